@@ -82,7 +82,7 @@ import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.turns.JobRunner;
-import dev.pleach.replica.internal.view.Views;
+import dev.pleach.replica.internal.view.ViewManager;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -130,7 +130,7 @@ public final class Engine {
   private final ChunkTable chunks;
   private final ChunkFetcher fetches;
   private final ChangeFeed changes;
-  private final Views views;
+  private final ViewManager views;
   private final HistoryCompactor compactor;
   private final DocumentReader reader;
   private final RootHashCalculator roots;
@@ -166,7 +166,7 @@ public final class Engine {
     gate = new TransactionGate(local, scopes, documents, ports.wallClock(), this::maySync);
     compactor = new HistoryCompactor(executor, jobs, ports.ticker(), local, scopes, documents);
     reader = new DocumentReader(documents, compactor, gate, local.tombstones());
-    views = new Views(store, executor, jobs, scopes, histories, documents, reader::visible);
+    views = new ViewManager(store, executor, jobs, scopes, histories, documents, reader::visible);
     roots = new RootHashCalculator(jobs, local, scopes, documents, compactor);
     changes = new ChangeFeed(scopes, new ChangeLog(store.indexes()));
 
@@ -418,7 +418,7 @@ public final class Engine {
     changes.await(scope, after, max, result);
   }
 
-  public Views views() {
+  public ViewManager views() {
     return views;
   }
 

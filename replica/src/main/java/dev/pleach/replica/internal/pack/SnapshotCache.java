@@ -67,7 +67,7 @@ public final class SnapshotCache {
 
   private byte[] header(DocumentId document) {
     Digest heads = store.heads().heads(document).stateDigest();
-    return ByteBuffer.allocate(36).putInt(ViewRecord.READING).put(heads.bytes()).array();
+    return ByteBuffer.allocate(36).putInt(ViewRecord.SEMANTICS_VERSION).put(heads.bytes()).array();
   }
 
   /** Caches the state of a document, unless it is already cached. */

@@ -39,8 +39,8 @@ public final class OpenView {
   private final int version;
   private final ViewFunction function;
   private final IndexStore indexes;
-  private final Consumer<ViewTable> whenDamaged;
-  private int renewals;
+  private final Consumer<ViewTable> onCorruption;
+  private int rebuilds;
   private volatile ViewTable table;
   private volatile CompletableFuture<OpenView> caughtUp = new CompletableFuture<>();
 
@@ -48,16 +48,16 @@ public final class OpenView {
    * The documents that were processed but not written yet. The next two fields contain their rows
    * and the position after them.
    */
-  final Set<DocumentId> taken = new HashSet<>();
+  final Set<DocumentId> pendingDocuments = new HashSet<>();
 
   final List<IndexRow> rows = new ArrayList<>();
-  Optional<Position> ahead = Optional.empty();
+  Optional<Position> pendingPosition = Optional.empty();
 
   /**
    * Opens the rows of a view.
    *
-   * @param renewals the number of times the view was rebuilt because of corruption
-   * @param whenDamaged receives the table whose rows cannot be read; may be called on any thread
+   * @param rebuilds the number of times the view was rebuilt because of corruption
+   * @param onCorruption receives the table whose rows cannot be read; may be called on any thread
    */
   OpenView(
       ScopeId scope,
@@ -65,16 +65,16 @@ public final class OpenView {
       int version,
       ViewFunction function,
       IndexStore indexes,
-      int renewals,
-      Consumer<ViewTable> whenDamaged) {
+      int rebuilds,
+      Consumer<ViewTable> onCorruption) {
     this.scope = scope;
     this.name = name;
     this.version = version;
     this.function = function;
     this.indexes = indexes;
-    this.renewals = renewals;
-    this.whenDamaged = whenDamaged;
-    this.table = new ViewTable(indexes, name, renewals);
+    this.rebuilds = rebuilds;
+    this.onCorruption = onCorruption;
+    this.table = new ViewTable(indexes, name, rebuilds);
   }
 
   /** Returns a future that completes once the view has caught up with its documents. */
@@ -86,7 +86,7 @@ public final class OpenView {
     return caughtUp.isDone() && !caughtUp.isCompletedExceptionally();
   }
 
-  boolean isIn(ViewTable rows) {
+  boolean usesTable(ViewTable rows) {
     return table == rows;
   }
 
@@ -106,7 +106,7 @@ public final class OpenView {
     try {
       return reader.apply(now);
     } catch (CorruptDataException e) {
-      whenDamaged.accept(now);
+      onCorruption.accept(now);
       throw e;
     }
   }
@@ -114,29 +114,30 @@ public final class OpenView {
   /**
    * Starts a rebuild under an unused key prefix. The view cannot be read until it has caught up.
    */
-  void renew() {
+  void startRebuild() {
     caughtUp = new CompletableFuture<>();
-    leavePlace();
+    switchToNewPrefix();
   }
 
   /**
    * Switches to an unused key prefix and abandons the corrupt rows. Must be called while no reader
    * can use the view.
    */
-  void leavePlace() {
-    renewals++;
-    table = new ViewTable(indexes, name, renewals);
-    taken.clear();
+  void switchToNewPrefix() {
+    rebuilds++;
+    table = new ViewTable(indexes, name, rebuilds);
+    pendingDocuments.clear();
     rows.clear();
-    ahead = Optional.of(Position.START); // overrides the position stored for the old prefix
+    pendingPosition =
+        Optional.of(Position.START); // overrides the position stored for the old prefix
   }
 
-  StateRecord at(Position position) {
+  StateRecord recordAt(Position position) {
     return record(Stage.FOLLOWING, position).put(name);
   }
 
   ViewRecord record(Stage stage, Position position) {
-    return new ViewRecord(stage, renewals, ViewRecord.READING, version, position);
+    return new ViewRecord(stage, rebuilds, ViewRecord.SEMANTICS_VERSION, version, position);
   }
 
   List<IndexRow> derive(

@@ -19,22 +19,23 @@ import java.util.Optional;
  * and the {@link Position}.
  *
  * @param stage the current stage of the view
- * @param renewals the number of times the view was rebuilt because its rows were corrupt, up to 63
- * @param reading the value of {@link #READING} when the documents were read
+ * @param rebuilds the number of times the view was rebuilt because its rows were corrupt, up to 63
+ * @param semanticsVersion the value of {@link #SEMANTICS_VERSION} when the documents were read
  * @param version the version of the view function
  * @param position the position up to which the view's rows are written
  */
-public record ViewRecord(Stage stage, int renewals, int reading, int version, Position position) {
+public record ViewRecord(
+    Stage stage, int rebuilds, int semanticsVersion, int version, Position position) {
   static final String RECORD = StoreSchema.Records.VIEWS;
 
   /**
    * The version of the read semantics. Increment it whenever a release interprets stored documents
    * differently, so that views are rebuilt.
    */
-  public static final int READING = 4;
+  public static final int SEMANTICS_VERSION = 4;
 
   private static final int STAGE_BITS = 2;
-  private static final int RENEWALS_MAX = 63;
+  private static final int REBUILDS_MAX = 63;
 
   /** The lifecycle stage of a view. */
   public enum Stage {
@@ -56,11 +57,11 @@ public record ViewRecord(Stage stage, int renewals, int reading, int version, Po
       throw new IllegalArgumentException(
           "the name of a view has 1 to " + View.NAME_CHARS_MAX + " characters, got '" + view + "'");
     }
-    return namesOf(scope) + view;
+    return namePrefix(scope) + view;
   }
 
   /** Returns the name prefix that identifies the records of a scope's views. */
-  static String namesOf(ScopeId scope) {
+  static String namePrefix(ScopeId scope) {
     return RECORD + scope.hex() + "/";
   }
 
@@ -75,27 +76,29 @@ public record ViewRecord(Stage stage, int renewals, int reading, int version, Po
       throw new CorruptDataException("state record " + name + " is corrupt");
     }
     ByteBuffer in = ByteBuffer.wrap(value);
-    int renewals = (in.get() & 0xff) >> STAGE_BITS;
+    int rebuilds = (in.get() & 0xff) >> STAGE_BITS;
     Position position = Position.of(Arrays.copyOfRange(value, header, value.length));
-    return new ViewRecord(Stage.values()[stage], renewals, in.getInt(), in.getInt(), position);
+    return new ViewRecord(Stage.values()[stage], rebuilds, in.getInt(), in.getInt(), position);
   }
 
-  boolean isOf(int ownVersion) {
-    return stage == Stage.FOLLOWING && reading == READING && version == ownVersion;
+  boolean isUsableFor(int functionVersion) {
+    return stage == Stage.FOLLOWING
+        && semanticsVersion == SEMANTICS_VERSION
+        && version == functionVersion;
   }
 
   StateRecord put(String name) {
-    if (renewals > RENEWALS_MAX) {
+    if (rebuilds > REBUILDS_MAX) {
       throw new StoreException(
-          name + " was corrupted on disk " + renewals + " times; move the data to another disk");
+          name + " was corrupted on disk " + rebuilds + " times; move the data to another disk");
     }
-    byte[] place = position.bytes();
+    byte[] positionBytes = position.bytes();
     byte[] value =
-        ByteBuffer.allocate(1 + 2 * Integer.BYTES + place.length)
-            .put((byte) (stage.ordinal() | renewals << STAGE_BITS))
-            .putInt(reading)
+        ByteBuffer.allocate(1 + 2 * Integer.BYTES + positionBytes.length)
+            .put((byte) (stage.ordinal() | rebuilds << STAGE_BITS))
+            .putInt(semanticsVersion)
             .putInt(version)
-            .put(place)
+            .put(positionBytes)
             .array();
     return StateRecord.put(name, value);
   }

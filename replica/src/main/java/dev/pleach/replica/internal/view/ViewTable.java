@@ -34,61 +34,63 @@ import java.util.function.Predicate;
  * </ul>
  */
 public final class ViewTable {
-  static final String VIEW = StoreSchema.Tables.VIEW_ROWS;
-  static final String VIEWED = StoreSchema.Tables.VIEW_ROWS_BY_DOCUMENT;
+  static final String ROWS_TABLE = StoreSchema.Tables.VIEW_ROWS;
+  static final String BY_DOCUMENT_TABLE = StoreSchema.Tables.VIEW_ROWS_BY_DOCUMENT;
 
-  private static final int NAME = 16;
-  private static final int ID = 32;
+  private static final int PREFIX_BYTES = 16;
+  private static final int ID_BYTES = 32;
   private static final byte[] NOTHING = {};
 
   private final IndexStore index;
   private final byte[] name;
 
-  ViewTable(IndexStore index, String record, int renewals) {
+  ViewTable(IndexStore index, String record, int rebuilds) {
     this.index = index;
-    String place = renewals == 0 ? record : record + " " + renewals;
-    byte[] full = place.getBytes(StandardCharsets.UTF_8);
-    this.name = Arrays.copyOf(Digest.sha256(full).bytes(), NAME);
+    String hashedName = rebuilds == 0 ? record : record + " " + rebuilds;
+    byte[] full = hashedName.getBytes(StandardCharsets.UTF_8);
+    this.name = Arrays.copyOf(Digest.sha256(full).bytes(), PREFIX_BYTES);
   }
 
   /** Visits the rows with a key. Always returns true. */
   public boolean get(byte[] key, Predicate<ViewRow> visitor) {
-    byte[] prefix = join(name, ended(key));
-    index.scan(VIEW, prefix, prefix, (row, value) -> visitor.test(read(row, value)));
+    byte[] prefix = concat(name, terminated(key));
+    index.scan(ROWS_TABLE, prefix, prefix, (row, value) -> visitor.test(read(row, value)));
     return true;
   }
 
   /** Visits rows starting at a key, like {@link View#scan}. Always returns true. */
   public boolean scan(byte[] prefix, byte[] from, Predicate<ViewRow> visitor) {
     index.scan(
-        VIEW,
-        join(name, escaped(prefix)),
-        join(name, escaped(from)),
+        ROWS_TABLE,
+        concat(name, escaped(prefix)),
+        concat(name, escaped(from)),
         (row, value) -> visitor.test(read(row, value)));
     return true;
   }
 
   /** Returns up to {@code max} rows after the given row, or from the first row if none is given. */
-  List<ViewRow> behind(Optional<ViewRow> last, int max) {
+  List<ViewRow> rowsAfter(Optional<ViewRow> last, int max) {
     byte[] from =
-        last.map(row -> join(rowKey(ended(row.key()), row.document()), new byte[1])).orElse(name);
+        last.map(row -> concat(rowKey(terminated(row.key()), row.document()), new byte[1]))
+            .orElse(name);
     List<ViewRow> found = new ArrayList<>();
-    index.scan(VIEW, name, from, (row, value) -> found.add(read(row, value)) && found.size() < max);
+    index.scan(
+        ROWS_TABLE, name, from, (row, value) -> found.add(read(row, value)) && found.size() < max);
     return found;
   }
 
   /** Returns the row of one document under a key. */
   public Optional<byte[]> get(byte[] key, DocumentId document) {
-    return index.get(VIEW, rowKey(ended(key), document));
+    return index.get(ROWS_TABLE, rowKey(terminated(key), document));
   }
 
   /** Returns the last row whose key is less than the given key. */
   public Optional<ViewRow> last(byte[] before) {
     List<ViewRow> found = new ArrayList<>();
     index.scanDown(
-        VIEW,
+        ROWS_TABLE,
         name,
-        join(name, escaped(before)),
+        concat(name, escaped(before)),
         (row, value) -> {
           found.add(read(row, value));
           return false;
@@ -97,10 +99,10 @@ public final class ViewTable {
   }
 
   private static ViewRow read(byte[] row, byte[] value) {
-    int end = row.length - ID;
-    byte[] key = new byte[end - 2 - NAME];
+    int end = row.length - ID_BYTES;
+    byte[] key = new byte[end - 2 - PREFIX_BYTES];
     int length = 0;
-    for (int at = NAME; at < end - 2; at++) {
+    for (int at = PREFIX_BYTES; at < end - 2; at++) {
       key[length++] = row[at];
       if (row[at] == 0) {
         at++; // skip the FF that follows
@@ -129,7 +131,7 @@ public final class ViewTable {
     return out;
   }
 
-  private static byte[] ended(byte[] key) {
+  private static byte[] terminated(byte[] key) {
     byte[] escaped = escaped(key);
     return Arrays.copyOf(escaped, escaped.length + 2);
   }
@@ -139,8 +141,8 @@ public final class ViewTable {
     private final Map<byte[], byte[]> values = new TreeMap<>(Arrays::compareUnsigned);
 
     void put(byte[] key, byte[] value) {
-      byte[] ended = ended(key);
-      if (ended.length > View.KEY_BYTES_MAX + 2 || value.length > IndexRow.VALUE_BYTES_MAX) {
+      byte[] terminated = terminated(key);
+      if (terminated.length > View.KEY_BYTES_MAX + 2 || value.length > IndexRow.VALUE_BYTES_MAX) {
         throw new IllegalArgumentException(
             "a row of a view has a key of up to "
                 + View.KEY_BYTES_MAX
@@ -151,42 +153,42 @@ public final class ViewTable {
                 + " and "
                 + value.length);
       }
-      values.put(ended, value.clone());
+      values.put(terminated, value.clone());
     }
   }
 
   /** Returns the changes that add the rows of a document that has no rows yet. */
   List<IndexRow> put(DocumentId document, Rows rows) {
-    byte[] own = join(name, document.bytes());
+    byte[] documentPrefix = concat(name, document.bytes());
     List<IndexRow> changes = new ArrayList<>();
     rows.values.forEach(
         (key, value) -> {
-          changes.add(IndexRow.put(VIEW, rowKey(key, document), value));
-          changes.add(IndexRow.put(VIEWED, join(own, key), NOTHING));
+          changes.add(IndexRow.put(ROWS_TABLE, rowKey(key, document), value));
+          changes.add(IndexRow.put(BY_DOCUMENT_TABLE, concat(documentPrefix, key), NOTHING));
         });
     return changes;
   }
 
   /** Returns the changes that replace the rows of a document. */
   List<IndexRow> replace(DocumentId document, Rows rows) {
-    SortedSet<byte[]> gone = new TreeSet<>(Arrays::compareUnsigned);
-    byte[] own = join(name, document.bytes());
+    SortedSet<byte[]> obsolete = new TreeSet<>(Arrays::compareUnsigned);
+    byte[] documentPrefix = concat(name, document.bytes());
     index.scan(
-        VIEWED,
-        own,
-        own,
-        (key, value) -> gone.add(Arrays.copyOfRange(key, own.length, key.length)));
+        BY_DOCUMENT_TABLE,
+        documentPrefix,
+        documentPrefix,
+        (key, value) -> obsolete.add(Arrays.copyOfRange(key, documentPrefix.length, key.length)));
     List<IndexRow> changes = new ArrayList<>();
     rows.values.forEach(
         (key, value) -> {
-          changes.add(IndexRow.put(VIEW, rowKey(key, document), value));
-          if (!gone.remove(key)) {
-            changes.add(IndexRow.put(VIEWED, join(own, key), NOTHING));
+          changes.add(IndexRow.put(ROWS_TABLE, rowKey(key, document), value));
+          if (!obsolete.remove(key)) {
+            changes.add(IndexRow.put(BY_DOCUMENT_TABLE, concat(documentPrefix, key), NOTHING));
           }
         });
-    for (byte[] key : gone) {
-      changes.add(IndexRow.delete(VIEW, rowKey(key, document)));
-      changes.add(IndexRow.delete(VIEWED, join(own, key)));
+    for (byte[] key : obsolete) {
+      changes.add(IndexRow.delete(ROWS_TABLE, rowKey(key, document)));
+      changes.add(IndexRow.delete(BY_DOCUMENT_TABLE, concat(documentPrefix, key)));
     }
     return changes;
   }
@@ -198,8 +200,9 @@ public final class ViewTable {
    */
   List<IndexRow> clear(Optional<IndexRow> last, int max) {
     List<IndexRow> changes = new ArrayList<>();
-    boolean isViewClear = last.filter(row -> row.index().equals(VIEWED)).isPresent();
-    for (String table : isViewClear ? List.of(VIEWED) : List.of(VIEW, VIEWED)) {
+    boolean isViewClear = last.filter(row -> row.index().equals(BY_DOCUMENT_TABLE)).isPresent();
+    for (String table :
+        isViewClear ? List.of(BY_DOCUMENT_TABLE) : List.of(ROWS_TABLE, BY_DOCUMENT_TABLE)) {
       byte[] from = last.filter(row -> row.index().equals(table)).map(IndexRow::key).orElse(name);
       index.scan(
           table,
@@ -211,14 +214,14 @@ public final class ViewTable {
   }
 
   private byte[] rowKey(byte[] key, DocumentId document) {
-    return ByteBuffer.allocate(NAME + key.length + ID)
+    return ByteBuffer.allocate(PREFIX_BYTES + key.length + ID_BYTES)
         .put(name)
         .put(key)
         .put(document.bytes())
         .array();
   }
 
-  private static byte[] join(byte[] first, byte[] second) {
+  private static byte[] concat(byte[] first, byte[] second) {
     byte[] joined = Arrays.copyOf(first, first.length + second.length);
     System.arraycopy(second, 0, joined, first.length, second.length);
     return joined;

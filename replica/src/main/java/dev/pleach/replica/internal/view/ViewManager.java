@@ -52,8 +52,8 @@ import org.slf4j.LoggerFactory;
  * view has caught up, its rows are written in the same batch as the documents from which they are
  * derived. Must be used only on the engine thread.
  */
-public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
-  private static final Logger LOG = LoggerFactory.getLogger(Views.class);
+public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(ViewManager.class);
 
   /** The number of documents that are read in one step. */
   private static final int DOCUMENTS_PER_STEP = 32;
@@ -71,19 +71,19 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
   private static final int DELETIONS_PER_STEP = 1_024;
 
   private final Store store;
-  private final Scheduler lane;
+  private final Scheduler scheduler;
   private final JobRunner jobs;
   private final Scopes scopes;
   private final HistoryReader histories;
   private final DocumentCache cache;
 
-  private final ChangeLog moved;
+  private final ChangeLog changeLog;
   private final Function<DocumentId, Optional<DocumentSnapshot>> reader;
   private final TreeMap<String, OpenView> views = new TreeMap<>();
   private final Map<String, CompletableFuture<Void>> dropping = new HashMap<>();
 
   /** The views that are being dropped and have corrupt rows, which cannot be deleted. */
-  private final Set<String> unclear = new HashSet<>();
+  private final Set<String> withCorruptRows = new HashSet<>();
 
   private boolean closed;
 
@@ -92,23 +92,23 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
    *
    * @param reader returns the state of a document in the cheapest available way
    */
-  public Views(
+  public ViewManager(
       Store store,
-      Scheduler lane,
+      Scheduler scheduler,
       JobRunner jobs,
       Scopes scopes,
       HistoryReader histories,
       DocumentCache cache,
       Function<DocumentId, Optional<DocumentSnapshot>> reader) {
     this.store = store;
-    this.lane = lane;
+    this.scheduler = scheduler;
     this.jobs = jobs;
     this.scopes = scopes;
     this.histories = histories;
     this.cache = cache;
 
     this.reader = reader;
-    this.moved = new ChangeLog(store.indexes());
+    this.changeLog = new ChangeLog(store.indexes());
   }
 
   // ---- opening and dropping
@@ -129,13 +129,13 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
             version,
             function,
             store.indexes(),
-            before.map(ViewRecord::renewals).orElse(0),
-            rows -> lane.run(() -> renewIfIn(name, rows)));
+            before.map(ViewRecord::rebuilds).orElse(0),
+            rows -> scheduler.run(() -> rebuildIfUsing(name, rows)));
     views.put(name, open);
-    forgetIfItFails(open);
+    removeOnFailure(open);
     if (before.isEmpty()) {
       start(open, () -> fill(open));
-    } else if (before.get().isOf(version) && !wasBeingFilled(open, before.get())) {
+    } else if (before.get().isUsableFor(version) && !wasBeingFilled(open, before.get())) {
       start(open, () -> catchUp(open));
     } else {
       clear(
@@ -143,7 +143,7 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
           open.record(Stage.CLEARING, Position.START),
           open.caughtUp(),
           () -> {
-            write(List.of(), open.at(Position.START));
+            write(List.of(), open.recordAt(Position.START));
             return fill(open);
           });
     }
@@ -158,7 +158,7 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
     return open.source().isPresent() && record.position().equals(Position.START);
   }
 
-  private void forgetIfItFails(OpenView open) {
+  private void removeOnFailure(OpenView open) {
     var unused =
         open.caughtUp()
             .whenComplete(
@@ -171,18 +171,18 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
 
   // ---- corruption
 
-  private void renewIfIn(String name, ViewTable rows) {
+  private void rebuildIfUsing(String name, ViewTable rows) {
     OpenView open = views.get(name);
-    if (open != null && open.isIn(rows) && !closed) {
-      renew(open);
+    if (open != null && open.usesTable(rows) && !closed) {
+      rebuild(open);
     }
   }
 
   /** Rebuilds a view because some of its rows are corrupt. Other work continues in the meantime. */
-  private void renew(OpenView open) {
+  private void rebuild(OpenView open) {
     LOG.warn("rows of {} were corrupt on disk; rebuilding the view from its documents", open.name);
-    open.renew();
-    forgetIfItFails(open);
+    open.startRebuild();
+    removeOnFailure(open);
     start(open, () -> catchUp(open));
   }
 
@@ -233,29 +233,31 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
     if (before != null) {
       return before;
     }
-    CompletableFuture<Void> gone = new CompletableFuture<>();
-    dropping.put(name, gone);
-    var unused = gone.whenComplete((done, failure) -> dropping.remove(name));
-    int renewals = ViewRecord.find(store.states(), name).map(ViewRecord::renewals).orElse(0);
+    CompletableFuture<Void> removed = new CompletableFuture<>();
+    dropping.put(name, removed);
+    var unused = removed.whenComplete((done, failure) -> dropping.remove(name));
+    int rebuilds = ViewRecord.find(store.states(), name).map(ViewRecord::rebuilds).orElse(0);
     clear(
         name,
-        new ViewRecord(Stage.DROPPING, renewals, 0, 0, Position.START),
-        gone,
+        new ViewRecord(Stage.DROPPING, rebuilds, 0, 0, Position.START),
+        removed,
         () -> {
-          write(List.of(), unclear.remove(name) ? elsewhere(name) : StateRecord.delete(name));
-          gone.complete(null);
+          write(
+              List.of(),
+              withCorruptRows.remove(name) ? recordWithNewPrefix(name) : StateRecord.delete(name));
+          removed.complete(null);
           return Optional.empty();
         });
-    return gone;
+    return removed;
   }
 
   /**
    * Returns a record that moves the view to a new key prefix, so that reopening the view does not
    * find the rows that could not be deleted.
    */
-  private StateRecord elsewhere(String name) {
-    int renewals = ViewRecord.find(store.states(), name).map(ViewRecord::renewals).orElse(0);
-    return new ViewRecord(Stage.CLEARING, renewals + 1, 0, 0, Position.START).put(name);
+  private StateRecord recordWithNewPrefix(String name) {
+    int rebuilds = ViewRecord.find(store.states(), name).map(ViewRecord::rebuilds).orElse(0);
+    return new ViewRecord(Stage.CLEARING, rebuilds + 1, 0, 0, Position.START).put(name);
   }
 
   // ---- steps
@@ -292,10 +294,10 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
   /** Persists the stage, so that the work resumes after a crash, and deletes all rows. */
   private void clear(String name, ViewRecord record, CompletableFuture<?> result, Step afterwards) {
     write(List.of(), record.put(name));
-    start(result, () -> clearOn(name, record, Optional.empty(), afterwards));
+    start(result, () -> clearNextRows(name, record, Optional.empty(), afterwards));
   }
 
-  private Optional<Step> clearOn(
+  private Optional<Step> clearNextRows(
       String name, ViewRecord record, Optional<IndexRow> last, Step afterwards) {
     if (ViewRecord.find(store.states(), name).filter(record::equals).isEmpty()) {
       throw new IllegalStateException(name + " was opened or dropped in the meantime");
@@ -306,7 +308,7 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
     }
     write(rows, record.put(name));
     Optional<IndexRow> newLast = Optional.of(rows.get(rows.size() - 1));
-    return Optional.of(() -> clearOn(name, record, newLast, afterwards));
+    return Optional.of(() -> clearNextRows(name, record, newLast, afterwards));
   }
 
   /**
@@ -315,12 +317,12 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
    */
   private List<IndexRow> rowsToClear(String name, ViewRecord record, Optional<IndexRow> last) {
     try {
-      return new ViewTable(store.indexes(), name, record.renewals())
+      return new ViewTable(store.indexes(), name, record.rebuilds())
           .clear(last, DELETIONS_PER_STEP);
     } catch (CorruptDataException e) {
       LOG.warn("corrupt rows of {} remain on the disk: {}", name, e.getMessage());
       Optional.ofNullable(views.get(name))
-          .ifPresentOrElse(OpenView::leavePlace, () -> unclear.add(name));
+          .ifPresentOrElse(OpenView::switchToNewPrefix, () -> withCorruptRows.add(name));
       return List.of();
     }
   }
@@ -332,46 +334,50 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
         open.source()
             .map(name -> views.get(ViewRecord.name(open.scope, name)))
             .filter(OpenView::isCurrent);
-    return source.isPresent() ? fillOn(open, source.get(), Optional.empty(), now) : catchUp(open);
+    return source.isPresent()
+        ? fillNextRows(open, source.get(), Optional.empty(), now)
+        : catchUp(open);
   }
 
   /**
    * Processes the next rows of the source view. The position stays at the start until the last row,
    * so that the view catches up from the start if the source disappears.
    *
-   * @param began the position when filling began; later changes are processed afterwards, as for
-   *     any view that is behind
+   * @param startPosition the position when filling began; later changes are processed afterwards,
+   *     as for any view that is behind
    */
-  private Optional<Step> fillOn(
-      OpenView open, OpenView source, Optional<ViewRow> last, Position began) {
+  private Optional<Step> fillNextRows(
+      OpenView open, OpenView source, Optional<ViewRow> last, Position startPosition) {
     if (views.get(open.name) != open) {
       return Optional.empty();
     }
-    Optional<List<ViewRow>> page = page(source, last);
+    Optional<List<ViewRow>> page = sourcePage(source, last);
     List<ViewRow> rows = page.orElse(List.of());
     for (ViewRow row : rows) {
       DocumentId document = row.document();
-      open.taken.add(document);
+      open.pendingDocuments.add(document);
       open.deriveFrom(row)
           .or(() -> read(open, document).map(state -> derive(open, document, true, state)))
           .ifPresent(open.rows::addAll);
     }
-    open.ahead = Optional.of(page.isPresent() && rows.isEmpty() ? began : Position.START);
-    if (rows.isEmpty() || open.taken.size() >= DOCUMENTS_PER_WRITE) {
+    open.pendingPosition =
+        Optional.of(page.isPresent() && rows.isEmpty() ? startPosition : Position.START);
+    if (rows.isEmpty() || open.pendingDocuments.size() >= DOCUMENTS_PER_WRITE) {
       flush(open);
     }
     cache.trim();
     return Optional.of(
         rows.isEmpty()
             ? () -> catchUp(open)
-            : () -> fillOn(open, source, Optional.of(rows.get(rows.size() - 1)), began));
+            : () ->
+                fillNextRows(open, source, Optional.of(rows.get(rows.size() - 1)), startPosition));
   }
 
   /** Returns the next rows of the source view, or empty if the source was dropped or is corrupt. */
-  private Optional<List<ViewRow>> page(OpenView source, Optional<ViewRow> last) {
+  private Optional<List<ViewRow>> sourcePage(OpenView source, Optional<ViewRow> last) {
     try {
       return views.get(source.name) == source
-          ? Optional.of(source.read(table -> table.behind(last, ROWS_PER_STEP)))
+          ? Optional.of(source.read(table -> table.rowsAfter(last, ROWS_PER_STEP)))
           : Optional.empty();
     } catch (CorruptDataException e) {
       return Optional.empty();
@@ -386,7 +392,7 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
     try {
       hasMore = step(open);
     } catch (CorruptDataException e) {
-      open.leavePlace();
+      open.switchToNewPrefix();
     }
     if (!hasMore) {
       open.caughtUp().complete(open);
@@ -397,23 +403,23 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
 
   /** Processes the next changed documents. Returns false if there are none. */
   private boolean step(OpenView open) {
-    Position position = open.ahead.orElseGet(() -> stored(open));
-    Changes changes = moved.changes(open.scope, position, DOCUMENTS_PER_STEP);
-    boolean isOver = changes.documents().isEmpty();
+    Position position = open.pendingPosition.orElseGet(() -> storedPosition(open));
+    Changes changes = changeLog.changes(open.scope, position, DOCUMENTS_PER_STEP);
+    boolean isCaughtUp = changes.documents().isEmpty();
     // The previous rows of a document are read from the store, so they must be written first.
-    if (isOver || changes.documents().stream().anyMatch(open.taken::contains)) {
+    if (isCaughtUp || changes.documents().stream().anyMatch(open.pendingDocuments::contains)) {
       flush(open);
     }
     for (DocumentId document : changes.documents()) {
-      read(open, document).ifPresent(state -> take(open, document, state));
+      read(open, document).ifPresent(state -> addDocument(open, document, state));
     }
-    if (!isOver) {
-      open.ahead = Optional.of(changes.next());
+    if (!isCaughtUp) {
+      open.pendingPosition = Optional.of(changes.next());
     }
-    if (open.taken.size() >= DOCUMENTS_PER_WRITE) {
+    if (open.pendingDocuments.size() >= DOCUMENTS_PER_WRITE) {
       flush(open);
     }
-    return !isOver;
+    return !isCaughtUp;
   }
 
   private Optional<DocumentSnapshot> read(OpenView open, DocumentId document) {
@@ -425,14 +431,14 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
     }
   }
 
-  private Position stored(OpenView open) {
+  private Position storedPosition(OpenView open) {
     return ViewRecord.find(store.states(), open.name)
         .map(ViewRecord::position)
         .orElse(Position.START);
   }
 
-  private void take(OpenView open, DocumentId document, DocumentSnapshot state) {
-    open.taken.add(document);
+  private void addDocument(OpenView open, DocumentId document, DocumentSnapshot state) {
+    open.pendingDocuments.add(document);
     open.rows.addAll(derive(open, document, false, state));
   }
 
@@ -442,9 +448,9 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
   }
 
   private void flush(OpenView open) {
-    open.ahead.ifPresent(position -> write(open.rows, open.at(position)));
-    open.ahead = Optional.empty();
-    open.taken.clear();
+    open.pendingPosition.ifPresent(position -> write(open.rows, open.recordAt(position)));
+    open.pendingPosition = Optional.empty();
+    open.pendingDocuments.clear();
     open.rows.clear();
   }
 
@@ -456,12 +462,12 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
 
   @Override
   public boolean isIndexed(ScopeId scope) {
-    return of(scope).stream().anyMatch(OpenView::isCurrent);
+    return openViewsOf(scope).stream().anyMatch(OpenView::isCurrent);
   }
 
   /** Returns the open views of a scope. Their names have a common prefix. */
-  private List<OpenView> of(ScopeId scope) {
-    String first = ViewRecord.namesOf(scope);
+  private List<OpenView> openViewsOf(ScopeId scope) {
+    String first = ViewRecord.namePrefix(scope);
     return List.copyOf(views.subMap(first, first + Character.MAX_VALUE).values());
   }
 
@@ -476,12 +482,12 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
             .collect(
                 Collectors.groupingBy(PendingDocument::scope, TreeMap::new, Collectors.toList()));
     byScope.forEach(
-        (scope, own) ->
-            follow(scope, own)
+        (scope, ofScope) ->
+            deriveRows(scope, ofScope)
                 .forEach(
                     (open, derived) -> {
                       rows.addAll(derived);
-                      records.add(open.at(position));
+                      records.add(open.recordAt(position));
                     }));
     return new Batch(List.of(), List.of(), rows, records);
   }
@@ -491,23 +497,23 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
    * document is passed to all views before the next document, because views may share values that
    * they derive from it.
    */
-  private Map<OpenView, List<IndexRow>> follow(ScopeId scope, List<PendingDocument> own) {
+  private Map<OpenView, List<IndexRow>> deriveRows(ScopeId scope, List<PendingDocument> ofScope) {
     Map<OpenView, List<IndexRow>> rows = new LinkedHashMap<>();
-    of(scope).stream()
+    openViewsOf(scope).stream()
         .filter(OpenView::isCurrent)
         .forEach(open -> rows.put(open, new ArrayList<>()));
-    for (PendingDocument one : own) {
-      rows.entrySet().removeIf(view -> !follow(view.getKey(), one, view.getValue()));
+    for (PendingDocument one : ofScope) {
+      rows.entrySet().removeIf(view -> !deriveRows(view.getKey(), one, view.getValue()));
     }
     return rows;
   }
 
-  private boolean follow(OpenView open, PendingDocument one, List<IndexRow> rows) {
+  private boolean deriveRows(OpenView open, PendingDocument one, List<IndexRow> rows) {
     try {
       rows.addAll(open.derive(one.document(), one.isNew(), one.state(), one.history()));
       return true;
     } catch (CorruptDataException e) {
-      renew(open);
+      rebuild(open);
       return false;
     }
   }
@@ -516,30 +522,31 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
    * Returns the rows that remove documents from all views, including the views that are not open.
    */
   @Override
-  public List<IndexRow> delete(Collection<DocumentName> gone) {
+  public List<IndexRow> delete(Collection<DocumentName> removed) {
     Map<ScopeId, List<DocumentId>> byScope = new TreeMap<>();
-    gone.forEach(
+    removed.forEach(
         name ->
             byScope.computeIfAbsent(name.scope(), s -> new ArrayList<>()).add(name.documentId()));
     List<IndexRow> rows = new ArrayList<>();
     byScope.forEach(
         (scope, documents) -> {
-          of(scope).forEach(this::flush);
-          records(scope).forEach((name, record) -> forget(name, record, documents, rows));
+          openViewsOf(scope).forEach(this::flush);
+          records(scope).forEach((name, record) -> addRowDeletions(name, record, documents, rows));
         });
     return rows;
   }
 
-  private void forget(String name, ViewRecord record, List<DocumentId> gone, List<IndexRow> rows) {
+  private void addRowDeletions(
+      String name, ViewRecord record, List<DocumentId> removed, List<IndexRow> rows) {
     if (record.stage() != Stage.FOLLOWING) {
       return; // all its rows are being deleted
     }
-    ViewTable table = new ViewTable(store.indexes(), name, record.renewals());
+    ViewTable table = new ViewTable(store.indexes(), name, record.rebuilds());
     try {
-      gone.forEach(document -> rows.addAll(table.replace(document, new ViewTable.Rows())));
+      removed.forEach(document -> rows.addAll(table.replace(document, new ViewTable.Rows())));
     } catch (CorruptDataException e) {
       LOG.warn("corrupt rows of {} remain on the disk: {}", name, e.getMessage());
-      Optional.ofNullable(views.get(name)).filter(OpenView::isCurrent).ifPresent(this::renew);
+      Optional.ofNullable(views.get(name)).filter(OpenView::isCurrent).ifPresent(this::rebuild);
     }
   }
 
@@ -548,7 +555,7 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
     store
         .states()
         .forEach(
-            ViewRecord.namesOf(scope),
+            ViewRecord.namePrefix(scope),
             (name, value) -> found.put(name, ViewRecord.read(name, value)));
     return found;
   }
@@ -559,11 +566,11 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
    */
   public CompletableFuture<Void> dropAll(ScopeId scope) {
     Set<String> names = new TreeSet<>(records(scope).keySet());
-    of(scope).forEach(open -> names.add(open.name));
-    int head = ViewRecord.namesOf(scope).length();
+    openViewsOf(scope).forEach(open -> names.add(open.name));
+    int prefixLength = ViewRecord.namePrefix(scope).length();
     return CompletableFuture.allOf(
         names.stream()
-            .map(name -> drop(scope, name.substring(head)))
+            .map(name -> drop(scope, name.substring(prefixLength)))
             .toArray(CompletableFuture[]::new));
   }
 
@@ -573,12 +580,12 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
     if (change.cause() != ChangeCause.REPAIRED && change.cause() != ChangeCause.REEVALUATED) {
       return;
     }
-    for (OpenView open : of(change.scope())) {
+    for (OpenView open : openViewsOf(change.scope())) {
       if (open.isCurrent()) {
         try {
           while (step(open)) {}
         } catch (CorruptDataException e) {
-          renew(open);
+          rebuild(open);
         } catch (StoreException e) {
           LOG.error("{} will have document {} after a restart", open.name, change.document(), e);
         }
