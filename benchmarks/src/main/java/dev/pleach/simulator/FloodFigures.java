@@ -44,13 +44,13 @@ public final class FloodFigures {
    * Syncs with the honest peer while the flooders follow the script, or without flooders if the
    * script is empty.
    */
-  FloodCase.Round sync(long seed, Optional<HostileScript> script) {
-    return flood.meet(seed, script, THREADS::getCurrentThreadCpuTime);
+  FloodCase.Result sync(long seed, Optional<HostileScript> script) {
+    return flood.run(seed, script, THREADS::getCurrentThreadCpuTime);
   }
 
   private double throughputByCountedWork(Optional<HostileScript> script) {
-    long baseline = flood.meet(0, Optional.empty(), new CountedLabour()).nanos();
-    return (double) baseline / flood.meet(0, script, new CountedLabour()).nanos();
+    long baseline = flood.run(0, Optional.empty(), new CountingWorkMeter()).nanos();
+    return (double) baseline / flood.run(0, script, new CountingWorkMeter()).nanos();
   }
 
   /**
@@ -59,17 +59,17 @@ public final class FloodFigures {
    * code that the script exercises.
    */
   private void print(int rounds, Optional<HostileScript> script) {
-    List<FloodCase.Round> baseline = new ArrayList<>();
-    List<FloodCase.Round> flooded = new ArrayList<>();
+    List<FloodCase.Result> baseline = new ArrayList<>();
+    List<FloodCase.Result> flooded = new ArrayList<>();
     for (int seed = -rounds; seed < rounds; seed++) {
-      FloodCase.Round baselineRound = sync(seed, Optional.empty());
-      FloodCase.Round floodedRound = sync(seed, script);
+      FloodCase.Result baselineRound = sync(seed, Optional.empty());
+      FloodCase.Result floodedRound = sync(seed, script);
       if (seed >= 0) {
         baseline.add(baselineRound);
         flooded.add(floodedRound);
       }
     }
-    long pending = flooded.stream().mapToLong(FloodCase.Round::pendingBytes).max().orElse(0);
+    long pending = flooded.stream().mapToLong(FloodCase.Result::pendingBytes).max().orElse(0);
     if (pending > Math.min(PENDING_MAX, flooders * PENDING_PEER_MAX)) {
       throw new IllegalStateException(pending + " bytes are pending with the script " + script);
     }
@@ -82,12 +82,12 @@ public final class FloodFigures {
         100 * throughputByCountedWork(script),
         100.0 * median(baseline) / median(flooded),
         median(baseline) / 1e3 / blocks,
-        flooded.get(0).turns(),
+        flooded.get(0).scriptSteps(),
         pending >> 10);
   }
 
-  private static long median(List<FloodCase.Round> rounds) {
-    return rounds.stream().mapToLong(FloodCase.Round::nanos).sorted().toArray()[rounds.size() / 2];
+  private static long median(List<FloodCase.Result> rounds) {
+    return rounds.stream().mapToLong(FloodCase.Result::nanos).sorted().toArray()[rounds.size() / 2];
   }
 
   /** Prints a line for each named script, or for all scripts if none is named. */

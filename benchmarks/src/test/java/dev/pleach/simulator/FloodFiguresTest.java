@@ -12,7 +12,7 @@ class FloodFiguresTest {
   @Test
   void sync_withFlooders_completesWithBoundedPendingBytes() {
     FloodFigures figures = new FloodFigures(3, 100, 5);
-    FloodCase.Round round = figures.sync(1, Optional.of(HostileScript.ORPHANS));
+    FloodCase.Result round = figures.sync(1, Optional.of(HostileScript.ORPHANS));
     assertThat(round.pendingBytes()).isLessThanOrEqualTo(FloodFigures.PENDING_MAX);
     assertThat(round.nanos()).isPositive();
   }

@@ -42,19 +42,25 @@ public record CaseReport(
   }
 
   static CaseReport of(
-      CaseResult result, Encounter.Seen seen, CaseBar bar, long boundBytes, boolean hasScopes) {
+      CaseResult result,
+      SyncMeasurement.Observation observation,
+      CostBudget budget,
+      long boundBytes,
+      boolean hasScopes) {
     Map<String, Comparison.Cost> comparisons = new LinkedHashMap<>();
-    Comparison.installed().forEach(way -> comparisons.put(way.name(), way.cost(seen.gap())));
+    Comparison.installed()
+        .forEach(
+            comparison -> comparisons.put(comparison.name(), comparison.cost(observation.gap())));
     return new CaseReport(
         result,
-        seen.packs(),
-        hasScopes ? OptionalLong.of(seen.scopeBytes()) : OptionalLong.empty(),
-        bar.roundTrips(),
-        bar.overheadBytes(seen.packs()),
-        hasScopes ? OptionalLong.of(bar.scopeBytes()) : OptionalLong.empty(),
+        observation.packs(),
+        hasScopes ? OptionalLong.of(observation.scopeBytes()) : OptionalLong.empty(),
+        budget.roundTrips(),
+        budget.overheadBytes(observation.packs()),
+        hasScopes ? OptionalLong.of(budget.scopeBytes()) : OptionalLong.empty(),
         boundBytes,
         comparisons,
-        seen.trace());
+        observation.trace());
   }
 
   /**
@@ -72,34 +78,36 @@ public record CaseReport(
     List<Figure> figures = new ArrayList<>();
     figures.add(
         Figure.of("rtts", result.rtts(), rttsBar)
-            .beside(others(Map.of(), Comparison.Cost::roundTrips)));
+            .beside(comparisonValues(Map.of(), Comparison.Cost::roundTrips)));
     figures.add(
         Figure.of("overheadBytes", result.overheadBytes(), overheadBar)
-            .beside(others(bound(), cost -> cost.bytes())));
+            .beside(comparisonValues(lowerBound(), cost -> cost.bytes())));
     if (scopeBytes.isPresent() && scopeBar.isPresent()) {
       figures.add(
           Figure.of("scopeBytes", scopeBytes.getAsLong(), scopeBar.getAsLong())
-              .beside(others(bound(), cost -> cost.bytes())));
+              .beside(comparisonValues(lowerBound(), cost -> cost.bytes())));
     }
-    figures.add(Figure.of("packRatio", packRatio(), CaseBar.PACK_RATIO));
-    figures.add(Figure.of("packs", packs).beside(others(Map.of(), cost -> cost.requests())));
+    figures.add(Figure.of("packRatio", packRatio(), CostBudget.PACK_RATIO));
+    figures.add(
+        Figure.of("packs", packs).beside(comparisonValues(Map.of(), cost -> cost.requests())));
     figures.add(Figure.of("packBytes", result.packBytes()));
     figures.add(Figure.of("blockBytes", result.blockBytes()));
     figures.add(Figure.of("duplicateBlocks", result.duplicateBlocks(), 0));
     return figures;
   }
 
-  private Map<String, Double> bound() {
+  private Map<String, Double> lowerBound() {
     return Map.of("bound", (double) boundBytes);
   }
 
-  private Map<String, Double> others(
-      Map<String, Double> first, java.util.function.ToDoubleFunction<Comparison.Cost> of) {
-    Map<String, Double> others = new LinkedHashMap<>(first);
+  private Map<String, Double> comparisonValues(
+      Map<String, Double> initialValues,
+      java.util.function.ToDoubleFunction<Comparison.Cost> metric) {
+    Map<String, Double> values = new LinkedHashMap<>(initialValues);
     comparisons.keySet().stream()
         .sorted()
-        .forEach(name -> others.put(name, of.applyAsDouble(cost(name))));
-    return others;
+        .forEach(name -> values.put(name, metric.applyAsDouble(cost(name))));
+    return values;
   }
 
   private Comparison.Cost cost(String name) {
@@ -109,10 +117,10 @@ public record CaseReport(
   /** Returns the single line of JSON that {@code pleach simulate} prints. */
   public String toJson() {
     String common = result.toJson();
-    return common.substring(0, common.length() - 1) + more() + "}";
+    return common.substring(0, common.length() - 1) + additionalJsonFields() + "}";
   }
 
-  private String more() {
+  private String additionalJsonFields() {
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("packs", Long.toString(packs));
     fields.put("packRatio", String.format(Locale.ROOT, "%.4f", packRatio()));

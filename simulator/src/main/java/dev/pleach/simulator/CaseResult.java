@@ -40,25 +40,25 @@ public record CaseResult(
    * the run timed out.
    */
   static CaseResult of(
-      boolean converged, long endNanos, WireMeter meter, Gap gap, Measured measured) {
-    long took = endNanos - meter.beganNanos().orElse(endNanos);
+      boolean converged, long endNanos, WireMeter meter, Gap gap, RunInfo runInfo) {
+    long elapsedNanos = endNanos - meter.beganNanos().orElse(endNanos);
     WireMeter.Counts counts = meter.counts();
     return new CaseResult(
         converged,
-        Math.round(1_000.0 * took / measured.roundTrip().toNanos()) / 1_000.0,
+        Math.round(1_000.0 * elapsedNanos / runInfo.roundTrip().toNanos()) / 1_000.0,
         counts.overheadBytes(),
         counts.packBytes(),
         gap.missing().stream().flatMap(List::stream).mapToLong(Block::length).sum(),
         gap.blocks(),
         counts.duplicates(),
-        took / 1_000_000,
-        measured.faults(),
-        measured.seed(),
-        measured.proofs());
+        elapsedNanos / 1_000_000,
+        runInfo.faults(),
+        runInfo.seed(),
+        runInfo.proofs());
   }
 
   /** The facts about a run that the wire meter cannot observe. */
-  record Measured(long seed, Duration roundTrip, long faults, int proofs) {}
+  record RunInfo(long seed, Duration roundTrip, long faults, int proofs) {}
 
   /** Returns the single line of JSON that {@code pleach simulate} prints. */
   public String toJson() {

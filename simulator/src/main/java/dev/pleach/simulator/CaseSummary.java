@@ -27,24 +27,26 @@ public final class CaseSummary {
       return values.stream().mapToDouble(Figure::value).max().orElse(0);
     }
 
-    boolean hasBar() {
+    boolean hasLimit() {
       return values.get(0).bar().isPresent();
     }
 
-    double bar() {
-      return CaseSummary.median(values.stream().map(one -> one.bar().orElse(0)).toList());
+    double medianLimit() {
+      return CaseSummary.median(values.stream().map(figure -> figure.bar().orElse(0)).toList());
     }
 
-    long met() {
+    long runsWithinLimit() {
       return values.stream().filter(Figure::isWithin).count();
     }
 
-    double beside(String other) {
+    double comparisonMedian(String comparisonName) {
       return CaseSummary.median(
-          values.stream().map(one -> one.beside().getOrDefault(other, 0.0)).toList());
+          values.stream()
+              .map(figure -> figure.beside().getOrDefault(comparisonName, 0.0))
+              .toList());
     }
 
-    List<String> others() {
+    List<String> comparisonNames() {
       return List.copyOf(values.get(0).beside().keySet());
     }
   }
@@ -75,20 +77,28 @@ public final class CaseSummary {
   public String toText() {
     StringBuilder text = new StringBuilder();
     text.append(
-        line("of " + reports.size() + " runs", "median", "maximum", "bar", "compared with"));
+        formatLine("of " + reports.size() + " runs", "median", "maximum", "bar", "compared with"));
     for (Row row : rows()) {
-      String bar = row.hasBar() ? number(row.bar()) + " (met by " + row.met() + ")" : "";
-      String beside =
-          row.others().stream()
-              .map(other -> other + " " + number(row.beside(other)))
+      String limit =
+          row.hasLimit()
+              ? formatNumber(row.medianLimit()) + " (met by " + row.runsWithinLimit() + ")"
+              : "";
+      String comparisons =
+          row.comparisonNames().stream()
+              .map(
+                  comparisonName ->
+                      comparisonName + " " + formatNumber(row.comparisonMedian(comparisonName)))
               .collect(Collectors.joining(", "));
-      text.append(line(row.name(), number(row.median()), number(row.max()), bar, beside));
+      text.append(
+          formatLine(
+              row.name(), formatNumber(row.median()), formatNumber(row.max()), limit, comparisons));
     }
     return text.toString();
   }
 
-  private static String line(String name, String median, String max, String bar, String beside) {
-    String line = String.format("%-16s %12s %12s  %-26s %s", name, median, max, bar, beside);
+  private static String formatLine(
+      String name, String median, String max, String limit, String comparisons) {
+    String line = String.format("%-16s %12s %12s  %-26s %s", name, median, max, limit, comparisons);
     return line.stripTrailing() + "\n";
   }
 
@@ -103,19 +113,22 @@ public final class CaseSummary {
 
   private static String json(Row row) {
     StringBuilder text = new StringBuilder();
-    text.append(String.format("\"%s\":{\"median\":%s", row.name(), number(row.median())));
-    text.append(",\"max\":").append(number(row.max()));
-    if (row.hasBar()) {
-      text.append(",\"bar\":").append(number(row.bar()));
-      text.append(",\"met\":").append(row.met());
+    text.append(String.format("\"%s\":{\"median\":%s", row.name(), formatNumber(row.median())));
+    text.append(",\"max\":").append(formatNumber(row.max()));
+    if (row.hasLimit()) {
+      text.append(",\"bar\":").append(formatNumber(row.medianLimit()));
+      text.append(",\"met\":").append(row.runsWithinLimit());
     }
-    row.others()
-        .forEach(other -> text.append(",\"" + other + "\":").append(number(row.beside(other))));
+    row.comparisonNames()
+        .forEach(
+            comparisonName ->
+                text.append(",\"" + comparisonName + "\":")
+                    .append(formatNumber(row.comparisonMedian(comparisonName))));
     return text.append("}").toString();
   }
 
   /** Formats an integer without decimals, and any other number with up to four decimals. */
-  private static String number(double value) {
+  private static String formatNumber(double value) {
     return value == Math.rint(value)
         ? Long.toString((long) value)
         : String.format(Locale.ROOT, "%.4f", value).replaceAll("0+$", "");

@@ -47,36 +47,37 @@ public record CollectionCase(long seed, int documents, int changed, CaseConditio
   }
 
   /** Runs the case, using the prebuilt collection if the collection is large. */
-  CaseReport measure(Optional<SyntheticCollection> made) {
+  CaseReport measure(Optional<SyntheticCollection> prebuilt) {
     EnginePeer.Setting setting = EnginePeer.Setting.of(documents);
-    if (made.isPresent()) {
-      return measureLarge(made.get(), setting);
+    if (prebuilt.isPresent()) {
+      return measureLarge(prebuilt.get(), setting);
     }
-    SeededRandom chance = SeededRandom.of(seed).split("collection");
-    List<SigningKey> keys = DocumentHistory.drawAuthors(3, chance.split("authors"));
-    List<DocumentHistory> histories = new ArrayList<>();
+    SeededRandom random = SeededRandom.of(seed).split("collection");
+    List<SigningKey> keys = DocumentHistoryGenerator.generateAuthorKeys(3, random.split("authors"));
+    List<DocumentHistoryGenerator> histories = new ArrayList<>();
     for (int number = 0; number < documents; number++) {
-      histories.add(new DocumentHistory(setting.document(number), keys, chance.split(number)));
+      histories.add(
+          new DocumentHistoryGenerator(setting.document(number), keys, random.split(number)));
     }
     SimulatedDisk one = SimulatedDisk.empty();
-    grow(one, histories, 0);
+    appendBlocks(one, histories, 0);
     SimulatedDisk other = one.copy();
     int half = changed / 2;
-    Encounter encounter =
-        new Encounter(
+    SyncMeasurement measurement =
+        new SyncMeasurement(
             seed,
             conditions,
-            Encounter.Contents.of(setting, one),
-            Encounter.Contents.of(setting, other));
+            SyncMeasurement.InitialData.of(setting, one),
+            SyncMeasurement.InitialData.of(setting, other));
     CaseResult result =
-        encounter.run(
+        measurement.run(
             () -> {
-              grow(one, histories.subList(0, half), 1);
-              grow(other, histories.subList(half, changed), 2);
+              appendBlocks(one, histories.subList(0, half), 1);
+              appendBlocks(other, histories.subList(half, changed), 2);
             },
             documents,
             Set.of());
-    return report(result, encounter.seen());
+    return report(result, measurement.observation());
   }
 
   /**
@@ -86,39 +87,44 @@ public record CollectionCase(long seed, int documents, int changed, CaseConditio
   private CaseReport measureLarge(SyntheticCollection collection, EnginePeer.Setting setting) {
     LayeredStore one = new LayeredStore(collection);
     LayeredStore other = new LayeredStore(collection);
-    SeededRandom chance = SeededRandom.of(seed).split("addition");
-    List<SigningKey> writers = DocumentHistory.drawAuthors(2, chance.split("writers"));
+    SeededRandom random = SeededRandom.of(seed).split("addition");
+    List<SigningKey> writers =
+        DocumentHistoryGenerator.generateAuthorKeys(2, random.split("writers"));
     int stride = Math.max(1, documents / Math.max(1, changed));
-    int offset = chance.nextInt(stride);
+    int offset = random.nextInt(stride);
     IntStream ranks = IntStream.range(0, changed).map(i -> i * stride + offset);
-    List<Integer> all = ranks.boxed().toList();
-    Encounter encounter =
-        new Encounter(
+    List<Integer> changedRanks = ranks.boxed().toList();
+    SyncMeasurement measurement =
+        new SyncMeasurement(
             seed,
             conditions,
-            Encounter.Contents.of(setting, one),
-            Encounter.Contents.of(setting, other));
+            SyncMeasurement.InitialData.of(setting, one),
+            SyncMeasurement.InitialData.of(setting, other));
     CaseResult result =
-        encounter.run(
+        measurement.run(
             () -> {
-              List<Block> ones = collection.grow(one, writers.get(0), all.subList(0, changed / 2));
-              List<Block> others =
-                  collection.grow(other, writers.get(1), all.subList(changed / 2, changed));
-              return new Gap(documents, List.of(others, ones));
+              List<Block> firstBlocks =
+                  collection.appendBlocks(
+                      one, writers.get(0), changedRanks.subList(0, changed / 2));
+              List<Block> secondBlocks =
+                  collection.appendBlocks(
+                      other, writers.get(1), changedRanks.subList(changed / 2, changed));
+              return new Gap(documents, List.of(secondBlocks, firstBlocks));
             },
             Set.of(),
             () -> one.hasHeadsOf(other) && other.hasHeadsOf(one));
-    return report(result, encounter.seen());
+    return report(result, measurement.observation());
   }
 
-  private CaseReport report(CaseResult result, Encounter.Seen seen) {
-    CaseBar bar = CaseBar.collection(changed, conditions.warm());
+  private CaseReport report(CaseResult result, SyncMeasurement.Observation observation) {
+    CostBudget budget = CostBudget.collection(changed, conditions.warm());
     long bound = InformationBound.collection(documents, changed);
-    return CaseReport.of(result, seen, bar, bound, true);
+    return CaseReport.of(result, observation, budget, bound, true);
   }
 
   /** Appends one block to each of the documents. */
-  private static void grow(SimulatedDisk disk, List<DocumentHistory> histories, int writer) {
-    histories.forEach(one -> DocumentCase.load(disk, one, one.grow(1, List.of(writer))));
+  private static void appendBlocks(
+      SimulatedDisk disk, List<DocumentHistoryGenerator> histories, int writer) {
+    histories.forEach(one -> DocumentCase.load(disk, one, one.appendBlocks(1, List.of(writer))));
   }
 }

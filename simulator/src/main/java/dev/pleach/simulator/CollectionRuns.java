@@ -13,24 +13,24 @@ public final class CollectionRuns {
   private final int documents;
   private final int changed;
   private final CaseConditions conditions;
-  private final Optional<SyntheticCollection> large;
+  private final Optional<SyntheticCollection> largeCollection;
 
   /** Creates a runner from the parameters that all runs share. */
   public CollectionRuns(int documents, int changed, CaseConditions conditions) {
     this.documents = documents;
     this.changed = changed;
     this.conditions = conditions;
-    this.large =
+    this.largeCollection =
         documents >= CollectionCase.LARGE
             ? Optional.of(
                 new SyntheticCollection(
                     EnginePeer.Setting.of(documents),
-                    SimulatedKeys.drawKey(SeededRandom.of(0).split(AUTHOR))))
+                    SimulatedKeys.generateKey(SeededRandom.of(0).split(AUTHOR))))
             : Optional.empty();
   }
 
   /** Runs the case once with the given seed. */
   public CaseReport run(long seed) {
-    return new CollectionCase(seed, documents, changed, conditions).measure(large);
+    return new CollectionCase(seed, documents, changed, conditions).measure(largeCollection);
   }
 }

@@ -33,64 +33,70 @@ final class DiskChecker {
   private final Map<DocumentId, Frontier> heads = new HashMap<>();
   private final Map<DocumentId, List<Block>> blocks = new HashMap<>();
   private final Set<Cid> seen = new HashSet<>();
-  private final Set<Cid> kept = new HashSet<>();
-  private final Set<DocumentId> withKept = new HashSet<>();
+  private final Set<Cid> detached = new HashSet<>();
+  private final Set<DocumentId> documentsWithDetached = new HashSet<>();
 
   DiskChecker(String host, SimulatedDisk disk, Set<SignedBlock> verified) {
     this.host = host;
     this.disk = disk;
     this.verified = verified;
     disk.indexes()
-        .forEach((index, rows) -> rows.keySet().forEach(key -> noteKept(index, key, true)));
-    disk.blocks().values().forEach(signed -> take(signed.block()));
+        .forEach((index, rows) -> rows.keySet().forEach(key -> updateDetached(index, key, true)));
+    disk.blocks().values().forEach(signed -> trackBlock(signed.block()));
   }
 
   /** Checks a batch that has just become durable. */
-  void committed(Batch batch) {
-    batch.indexRows().forEach(row -> noteKept(row.index(), row.key(), row.value().isPresent()));
+  void checkCommit(Batch batch) {
+    batch
+        .indexRows()
+        .forEach(row -> updateDetached(row.index(), row.key(), row.value().isPresent()));
     for (SignedBlock signed : batch.blocks()) {
       Block block = signed.block();
-      if (kept.contains(block.cid())) {
+      if (detached.contains(block.cid())) {
         continue;
       }
       for (Cid link : block.links()) {
         if (!disk.blocks().containsKey(link)) {
-          throw fault("stored " + block + " without its ancestor " + link);
+          throw failure("stored " + block + " without its ancestor " + link);
         }
       }
-      Optional<?> broken = BlockStructure.check(block, this::stored);
-      if (broken.isPresent()) {
-        throw fault("stored an invalid block: " + broken.get());
+      Optional<?> violation = BlockStructure.check(block, this::storedBlock);
+      if (violation.isPresent()) {
+        throw failure("stored an invalid block: " + violation.get());
       }
     }
-    batch.blocks().stream().map(SignedBlock::block).sorted(Block.TOPOLOGICAL).forEach(this::take);
+    batch.blocks().stream()
+        .map(SignedBlock::block)
+        .sorted(Block.TOPOLOGICAL)
+        .forEach(this::trackBlock);
     Set<DocumentId> touched = new HashSet<>();
     batch.headMoves().stream()
         .filter(move -> move.next().isEmpty())
-        .forEach(move -> forget(move.document(), Set.copyOf(batch.dropped())));
+        .forEach(move -> removeDocument(move.document(), Set.copyOf(batch.dropped())));
     batch.headMoves().forEach(move -> touched.add(move.document()));
     touched.forEach(this::checkHeads);
   }
 
-  private void noteKept(String index, byte[] key, boolean isKept) {
+  private void updateDetached(String index, byte[] key, boolean isDetached) {
     Optional<Cid> marked = StoredMarks.kept(index, key);
-    if (marked.isPresent() && isKept) {
-      kept.add(marked.get());
+    if (marked.isPresent() && isDetached) {
+      detached.add(marked.get());
     } else {
-      marked.ifPresent(kept::remove);
+      marked.ifPresent(detached::remove);
     }
   }
 
-  private Block stored(Cid cid) {
+  private Block storedBlock(Cid cid) {
     return Optional.ofNullable(disk.blocks().get(cid)).orElseThrow().block();
   }
 
-  private void take(Block block) {
+  private void trackBlock(Block block) {
     if (seen.add(block.cid())) {
-      heads.merge(block.document(), Frontier.EMPTY.with(block), (now, alone) -> now.with(block));
+      heads.merge(
+          block.document(), Frontier.EMPTY.with(block), (current, initial) -> current.with(block));
       blocks.computeIfAbsent(block.document(), any -> new ArrayList<>()).add(block);
-      if (kept.contains(block.cid())) {
-        withKept.add(block.document());
+      if (detached.contains(block.cid())) {
+        documentsWithDetached.add(block.document());
       }
     }
   }
@@ -99,10 +105,10 @@ final class DiskChecker {
    * Checks that a removed document is removed together with all of its blocks, and stops tracking
    * the document.
    */
-  private void forget(DocumentId document, Set<Cid> dropped) {
+  private void removeDocument(DocumentId document, Set<Cid> dropped) {
     for (Block block : blocks.getOrDefault(document, List.of())) {
       if (!dropped.contains(block.cid())) {
-        throw fault("removed the heads of " + document + " but did not remove " + block);
+        throw failure("removed the heads of " + document + " but did not remove " + block);
       }
       seen.remove(block.cid());
     }
@@ -111,25 +117,25 @@ final class DiskChecker {
   }
 
   private void checkHeads(DocumentId document) {
-    Frontier kept = disk.heads(document);
-    Frontier right = rightHeads(document);
-    if (!kept.equals(right)) {
-      throw fault(
+    Frontier detached = disk.heads(document);
+    Frontier expected = expectedHeads(document);
+    if (!detached.equals(expected)) {
+      throw failure(
           "stored wrong heads for "
               + document
               + ": the heads are "
-              + kept
+              + detached
               + " but must be "
-              + right);
+              + expected);
     }
   }
 
-  private Frontier rightHeads(DocumentId document) {
-    if (!withKept.contains(document)) {
+  private Frontier expectedHeads(DocumentId document) {
+    if (!documentsWithDetached.contains(document)) {
       return heads.getOrDefault(document, Frontier.EMPTY);
     }
     Set<Cid> found = new HashSet<>();
-    List<Block> all = counting(document);
+    List<Block> all = attachedBlocks(document);
     all.forEach(block -> found.add(block.cid()));
     all.forEach(block -> found.removeAll(block.links()));
     return Frontier.of(found);
@@ -139,31 +145,31 @@ final class DiskChecker {
    * Returns the blocks of a document that are not marked as detached. Checks that each returned
    * block is structurally valid and depends only on stored blocks that are not detached.
    */
-  private List<Block> counting(DocumentId document) {
-    List<Block> counting =
+  private List<Block> attachedBlocks(DocumentId document) {
+    List<Block> attached =
         blocks.getOrDefault(document, List.of()).stream()
-            .filter(block -> !kept.contains(block.cid()))
+            .filter(block -> !detached.contains(block.cid()))
             .toList();
-    for (Block block : counting) {
+    for (Block block : attached) {
       for (Cid link : block.links()) {
-        if (kept.contains(link) || !disk.blocks().containsKey(link)) {
-          throw fault("ingested " + block + " without its ancestor " + link);
+        if (detached.contains(link) || !disk.blocks().containsKey(link)) {
+          throw failure("ingested " + block + " without its ancestor " + link);
         }
       }
-      BlockStructure.check(block, this::stored)
+      BlockStructure.check(block, this::storedBlock)
           .ifPresent(
-              broken -> {
-                throw fault("ingested an invalid block: " + broken);
+              violation -> {
+                throw failure("ingested an invalid block: " + violation);
               });
     }
-    return counting;
+    return attached;
   }
 
   /**
    * Checks the heads and signatures of the entire disk. Each block must be signed, or must have a
    * signed descendant in its author's chain.
    */
-  void checkWhole() {
+  void checkAll() {
     checkSignatures();
     blocks.keySet().forEach(this::checkHeads);
   }
@@ -173,17 +179,17 @@ final class DiskChecker {
    * most of the time, and the predecessors of an authenticated block need no verification.
    */
   private void checkSignatures() {
-    Set<Cid> vouched = new HashSet<>();
-    List<SignedBlock> endsFirst = new ArrayList<>(disk.blocks().values());
-    endsFirst.sort(Comparator.comparingLong(signed -> -signed.block().seq()));
-    for (SignedBlock signed : endsFirst) {
-      if (!vouched.contains(signed.block().cid()) && isVerified(signed)) {
-        vouch(signed.block(), vouched);
+    Set<Cid> authenticated = new HashSet<>();
+    List<SignedBlock> newestFirst = new ArrayList<>(disk.blocks().values());
+    newestFirst.sort(Comparator.comparingLong(signed -> -signed.block().seq()));
+    for (SignedBlock signed : newestFirst) {
+      if (!authenticated.contains(signed.block().cid()) && isVerified(signed)) {
+        authenticateChain(signed.block(), authenticated);
       }
     }
     for (SignedBlock signed : disk.blocks().values()) {
-      if (!vouched.contains(signed.block().cid())) {
-        throw fault("stores " + signed.block() + " that no signature covers");
+      if (!authenticated.contains(signed.block().cid())) {
+        throw failure("stores " + signed.block() + " that no signature covers");
       }
     }
   }
@@ -193,14 +199,14 @@ final class DiskChecker {
     return verified.contains(signed) || (signed.isVerified() && verified.add(signed));
   }
 
-  private void vouch(Block top, Set<Cid> vouched) {
-    Optional<Block> block = Optional.of(top);
-    while (block.isPresent() && vouched.add(block.get().cid())) {
+  private void authenticateChain(Block signedBlock, Set<Cid> authenticated) {
+    Optional<Block> block = Optional.of(signedBlock);
+    while (block.isPresent() && authenticated.add(block.get().cid())) {
       block = block.get().back().map(back -> disk.blocks().get(back)).map(signed -> signed.block());
     }
   }
 
-  private SimulationFailedException fault(String what) {
-    return new SimulationFailedException(host + " " + what);
+  private SimulationFailedException failure(String message) {
+    return new SimulationFailedException(host + " " + message);
   }
 }

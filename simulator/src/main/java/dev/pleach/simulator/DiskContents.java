@@ -32,7 +32,7 @@ final class DiskContents {
   final Map<Cid, SignedBlock> blocks = new LinkedHashMap<>();
 
   /** All blocks, both individual and packed, in the order of arrival. */
-  final Map<Cid, SignedBlock> all = new LinkedHashMap<>();
+  final Map<Cid, SignedBlock> allBlocks = new LinkedHashMap<>();
 
   final ConcurrentSkipListMap<DocumentId, Frontier> heads = new ConcurrentSkipListMap<>();
   final Map<String, ConcurrentSkipListMap<byte[], byte[]>> indexes = new LinkedHashMap<>();
@@ -41,7 +41,7 @@ final class DiskContents {
   DiskContents copy() {
     DiskContents copy = new DiskContents();
     copy.blocks.putAll(blocks);
-    copy.all.putAll(all);
+    copy.allBlocks.putAll(allBlocks);
     copy.heads.putAll(heads);
     // The clone of an emptied ConcurrentSkipListMap shares its nodes with the original.
     indexes.forEach((name, rows) -> copy.rows(name).putAll(rows));
@@ -69,17 +69,17 @@ final class DiskContents {
     batch.blocks().forEach(this::write);
     batch.headMoves().forEach(this::write);
     batch.dropped().forEach(blocks::remove);
-    batch.dropped().forEach(all::remove); // the index rows contain the packs
-    packed(batch).forEach(one -> all.remove(one.block().cid()));
+    batch.dropped().forEach(allBlocks::remove); // the index rows contain the packs
+    packedBlocks(batch).forEach(signed -> allBlocks.remove(signed.block().cid()));
     batch.indexRows().forEach(this::write);
-    packed(batch).forEach(one -> all.put(one.block().cid(), one));
+    packedBlocks(batch).forEach(signed -> allBlocks.put(signed.block().cid(), signed));
     batch.states().forEach(this::write);
   }
 
   private void write(SignedBlock block) {
     blocks.merge(
         block.block().cid(), block, (old, added) -> old.signature().isPresent() ? old : added);
-    all.put(block.block().cid(), Objects.requireNonNull(blocks.get(block.block().cid())));
+    allBlocks.put(block.block().cid(), Objects.requireNonNull(blocks.get(block.block().cid())));
   }
 
   private void write(HeadMove move) {
@@ -98,7 +98,7 @@ final class DiskContents {
    * Returns the blocks of the pack that starts at the given row. Returns an empty list for a
    * continuation row of a pack.
    */
-  static List<SignedBlock> packed(NavigableMap<byte[], byte[]> rows, byte[] key) {
+  static List<SignedBlock> packedBlocks(NavigableMap<byte[], byte[]> rows, byte[] key) {
     if (key.length != PACK_KEY_BYTES || !rows.containsKey(key)) {
       return List.of();
     }
@@ -110,10 +110,10 @@ final class DiskContents {
   }
 
   /** Returns the blocks that are currently in the packs that the batch writes or deletes. */
-  private Stream<SignedBlock> packed(Batch batch) {
+  private Stream<SignedBlock> packedBlocks(Batch batch) {
     return batch.indexRows().stream()
         .filter(row -> row.index().equals(PACK))
-        .flatMap(row -> packed(rows(PACK), row.key()).stream());
+        .flatMap(row -> packedBlocks(rows(PACK), row.key()).stream());
   }
 
   private void write(StateRecord record) {

@@ -44,10 +44,12 @@ public record DocumentCase(
       throw new IllegalArgumentException(
           "blocks and authors must be at least 1, and diff must be between 0 and blocks");
     }
-    int changedLeast = behind == Behind.BOTH ? 2 : 1;
-    if (authors < changedLeast || changedAuthors < changedLeast || changedAuthors > authors) {
+    int minChangedAuthors = behind == Behind.BOTH ? 2 : 1;
+    if (authors < minChangedAuthors
+        || changedAuthors < minChangedAuthors
+        || changedAuthors > authors) {
       throw new IllegalArgumentException(
-          "changed authors must be " + changedLeast + " to the number of authors, " + authors);
+          "changed authors must be " + minChangedAuthors + " to the number of authors, " + authors);
     }
     if (equivocators < 0 || (equivocators > 0 && behind != Behind.BOTH)) {
       throw new IllegalArgumentException(
@@ -67,8 +69,8 @@ public record DocumentCase(
    * Runs the case like {@link #run()}, with stores that retain only every {@code
    * signatureInterval}-th signature of each author.
    */
-  CaseResult run(int sparse) {
-    return measure(sparse).result();
+  CaseResult run(int signatureInterval) {
+    return measure(signatureInterval).result();
   }
 
   /**
@@ -79,12 +81,12 @@ public record DocumentCase(
     return measure(0);
   }
 
-  private CaseReport measure(int sparse) {
-    return measure(DocumentBase.of(this, chance(), sparse));
+  private CaseReport measure(int signatureInterval) {
+    return measure(SharedHistory.of(this, documentRandom(), signatureInterval));
   }
 
   /** Returns the source of all randomness that is used to generate the document. */
-  private SeededRandom chance() {
+  private SeededRandom documentRandom() {
     return SeededRandom.of(seed).split("document");
   }
 
@@ -92,39 +94,42 @@ public record DocumentCase(
    * Generates the history that both peers share from a fixed seed, so that runs with different
    * seeds can reuse the history.
    */
-  DocumentBase commonBase() {
-    return DocumentBase.of(this, SeededRandom.of(0).split("document"), 0);
+  SharedHistory buildSharedHistory() {
+    return SharedHistory.of(this, SeededRandom.of(0).split("document"), 0);
   }
 
   /** Runs the case on a prebuilt shared history. */
-  CaseReport measure(DocumentBase base) {
+  CaseReport measure(SharedHistory base) {
     EnginePeer.Setting setting = EnginePeer.Setting.of(1);
     SimulatedDisk one = base.disk().copy();
     SimulatedDisk other = base.disk().copy();
-    SeededRandom chance = chance().split("blocks");
-    int ones = behind == Behind.BOTH ? diff / 2 : 0;
-    DocumentHistory onesBranch = base.history().branch(chance.split("one"));
-    DocumentHistory othersBranch = base.history().branch(chance.split("other"));
-    Encounter encounter =
-        new Encounter(
+    SeededRandom random = documentRandom().split("blocks");
+    int firstBlockCount = behind == Behind.BOTH ? diff / 2 : 0;
+    DocumentHistoryGenerator firstBranch = base.history().branch(random.split("one"));
+    DocumentHistoryGenerator secondBranch = base.history().branch(random.split("other"));
+    SyncMeasurement measurement =
+        new SyncMeasurement(
             seed,
             conditions,
-            Encounter.Contents.of(setting, one),
-            Encounter.Contents.of(setting, other));
+            SyncMeasurement.InitialData.of(setting, one),
+            SyncMeasurement.InitialData.of(setting, other));
     CaseResult result =
-        encounter.run(
+        measurement.run(
             () -> {
-              load(one, onesBranch, onesBranch.grow(ones, writers(0)));
-              load(other, othersBranch, othersBranch.grow(diff - ones, writers(1)));
+              load(one, firstBranch, firstBranch.appendBlocks(firstBlockCount, writers(0)));
+              load(
+                  other,
+                  secondBranch,
+                  secondBranch.appendBlocks(diff - firstBlockCount, writers(1)));
             },
             1,
             Set.of(WireMeter.SCOPE_DIFF, WireMeter.DOC_OPEN, WireMeter.PACK));
-    CaseBar bar =
+    CostBudget budget =
         behind == Behind.ONE
-            ? CaseBar.behind()
-            : CaseBar.both(authors, changedAuthors, equivocators);
+            ? CostBudget.oneBehind()
+            : CostBudget.bothBehind(authors, changedAuthors, equivocators);
     long bound = InformationBound.document(blocks, diff);
-    return CaseReport.of(result, encounter.seen(), bar, bound, false);
+    return CaseReport.of(result, measurement.observation(), budget, bound, false);
   }
 
   /**
@@ -141,7 +146,7 @@ public record DocumentCase(
     return writers;
   }
 
-  static void load(SimulatedDisk disk, DocumentHistory history, List<SignedBlock> blocks) {
+  static void load(SimulatedDisk disk, DocumentHistoryGenerator history, List<SignedBlock> blocks) {
     Store store = disk.open();
     StoreLoader loader = new StoreLoader(store);
     blocks.forEach(block -> loader.add(history.name(), block));

@@ -10,27 +10,32 @@ public final class DocumentRuns {
   /** The number of blocks from which a document is treated as large. */
   static final int LARGE = 100_000;
 
-  private final DocumentCase first;
-  private final Optional<DocumentBase> large;
+  private final DocumentCase template;
+  private final Optional<SharedHistory> sharedHistory;
 
   /** Creates a runner for a case. The seed of the case is ignored. */
-  public DocumentRuns(DocumentCase any) {
-    first = any;
-    large = any.blocks() >= LARGE ? Optional.of(any.commonBase()) : Optional.empty();
+  public DocumentRuns(DocumentCase documentCase) {
+    template = documentCase;
+    sharedHistory =
+        documentCase.blocks() >= LARGE
+            ? Optional.of(documentCase.buildSharedHistory())
+            : Optional.empty();
   }
 
   /** Runs the case once with the given seed. */
   public CaseReport run(long seed) {
-    DocumentCase own =
+    DocumentCase seededCase =
         new DocumentCase(
             seed,
-            first.blocks(),
-            first.diff(),
-            first.authors(),
-            first.changedAuthors(),
-            first.behind(),
-            first.equivocators(),
-            first.conditions());
-    return large.isPresent() ? own.measure(large.get()) : own.measure();
+            template.blocks(),
+            template.diff(),
+            template.authors(),
+            template.changedAuthors(),
+            template.behind(),
+            template.equivocators(),
+            template.conditions());
+    return sharedHistory.isPresent()
+        ? seededCase.measure(sharedHistory.get())
+        : seededCase.measure();
   }
 }

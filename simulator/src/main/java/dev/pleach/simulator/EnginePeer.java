@@ -99,12 +99,12 @@ public final class EnginePeer implements SimulatedPeer {
   }
 
   @Override
-  public CompletionStage<List<String>> write(SeededRandom chance) {
+  public CompletionStage<List<String>> write(SeededRandom random) {
     List<DocumentEdit> edits = new ArrayList<>();
-    for (int i = chance.between(1, EDITS_MAX); i > 0; i--) {
-      SeededRandom own = chance.split(chance.nextLong());
-      DocumentName name = setting.document(chance.nextInt(setting.documents()));
-      edits.add(new DocumentEdit(name, (editor, current) -> change(editor, own)));
+    for (int i = random.between(1, EDITS_MAX); i > 0; i--) {
+      SeededRandom editRandom = random.split(random.nextLong());
+      DocumentName name = setting.document(random.nextInt(setting.documents()));
+      edits.add(new DocumentEdit(name, (editor, current) -> change(editor, editRandom)));
     }
     return replica
         .edit(edits)
@@ -116,9 +116,9 @@ public final class EnginePeer implements SimulatedPeer {
                     .toList());
   }
 
-  private static void change(DocumentEditor editor, SeededRandom chance) {
-    for (int i = chance.between(1, OPS_MAX); i > 0; i--) {
-      changeOnce(editor, chance);
+  private static void change(DocumentEditor editor, SeededRandom random) {
+    for (int i = random.between(1, OPS_MAX); i > 0; i--) {
+      changeOnce(editor, random);
     }
     if (editor.isEmpty()) {
       editor.addToCounter(Path.of("counter0"), 1); // the changes only removed absent values
@@ -129,16 +129,16 @@ public final class EnginePeer implements SimulatedPeer {
    * Makes one random change. Each container type has its own keys, so an edit never finds a value
    * of another type.
    */
-  private static void changeOnce(DocumentEditor editor, SeededRandom chance) {
-    String key = Integer.toString(chance.nextInt(KEYS));
-    Value value = Value.of((long) chance.nextInt(100));
-    switch (chance.nextInt(7)) {
+  private static void changeOnce(DocumentEditor editor, SeededRandom random) {
+    String key = Integer.toString(random.nextInt(KEYS));
+    Value value = Value.of((long) random.nextInt(100));
+    switch (random.nextInt(7)) {
       case 0 -> editor.set(Path.of("number" + key), value);
       case 1 -> editor.increment(Path.of("number" + key), value);
-      case 2 -> editor.addToCounter(Path.of("counter" + key), chance.between(-5, 5));
+      case 2 -> editor.addToCounter(Path.of("counter" + key), random.between(-5, 5));
       case 3 -> editor.addToSet(Path.of("set" + key), value);
       case 4 -> editor.removeFromSet(Path.of("set" + key), value);
-      case 5 -> editor.set(Path.of("map" + key, "text"), Value.of("v" + chance.nextInt(100)));
+      case 5 -> editor.set(Path.of("map" + key, "text"), Value.of("v" + random.nextInt(100)));
       default -> editor.unset(Path.of("map" + key));
     }
   }
@@ -159,8 +159,8 @@ public final class EnginePeer implements SimulatedPeer {
   }
 
   private PeerHoldings holdingsOf(ReplicaStatus status) {
-    Set<String> held = new HashSet<>();
-    ports.store().blocks().forEach(block -> held.add(block.cid().toString()));
+    Set<String> storedCids = new HashSet<>();
+    ports.store().blocks().forEach(block -> storedCids.add(block.cid().toString()));
     NavigableMap<byte[], byte[]> packs = DiskContents.newRows();
     ports
         .store()
@@ -174,10 +174,11 @@ public final class EnginePeer implements SimulatedPeer {
               return true;
             });
     for (byte[] key : packs.keySet()) {
-      DiskContents.packed(packs, key).forEach(one -> held.add(one.block().cid().toString()));
+      DiskContents.packedBlocks(packs, key)
+          .forEach(signed -> storedCids.add(signed.block().cid().toString()));
     }
     long received = status.peers().stream().mapToLong(PeerStatus::blocksIn).sum();
-    return new PeerHoldings(held, received, 0);
+    return new PeerHoldings(storedCids, received, 0);
   }
 
   @Override

@@ -33,7 +33,7 @@ public record Figure(String name, double value, OptionalDouble bar, Map<String, 
     return new Figure(name, value, OptionalDouble.of(bar), Map.of());
   }
 
-  Figure beside(Map<String, Double> others) {
-    return new Figure(name, value, bar, others);
+  Figure beside(Map<String, Double> comparisons) {
+    return new Figure(name, value, bar, comparisons);
   }
 }

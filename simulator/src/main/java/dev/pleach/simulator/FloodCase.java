@@ -15,37 +15,37 @@ import java.util.function.LongSupplier;
  * <p>A real engine with an empty disk syncs with an engine that has a collection, over a simulated
  * network with a round trip of 1 ms. Meanwhile, hostile peers run a {@link HostileScript} as fast
  * as back-pressure allows, and redial whenever they are disconnected. Computation consumes virtual
- * time only on the receiving engine (see {@link BusyLane}).
+ * time only on the receiving engine (see {@link WorkTimedScheduler}).
  */
 final class FloodCase {
-  private static final Duration LEAD = Duration.ofMillis(100);
-  private static final Duration LOOK_EVERY = Duration.ofMillis(50);
-  private static final Duration MEET_MAX = Duration.ofMinutes(2);
+  private static final Duration FLOOD_HEAD_START = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(2);
 
   private final int flooders;
   private final EnginePeer.Setting setting;
-  private final SimulatedDisk full = SimulatedDisk.empty();
+  private final SimulatedDisk sourceDisk = SimulatedDisk.empty();
 
   /**
    * The measurements of one sync.
    *
    * @param nanos the time until all blocks were stored
-   * @param turns the number of script steps that the flooding peers ran during the sync
+   * @param scriptSteps the number of script steps that the flooding peers ran during the sync
    * @param pendingBytes the largest observed size of the blocks that waited for missing parents
    */
-  record Round(long nanos, long turns, long pendingBytes) {}
+  record Result(long nanos, long scriptSteps, long pendingBytes) {}
 
   /** Measures the duration of an engine's work. */
-  interface Labour extends LongSupplier {
+  interface WorkMeter extends LongSupplier {
     /** Returns the work done so far, in nanoseconds. */
     @Override
     long getAsLong();
 
     /** Records the start of an engine task. */
-    default void task() {}
+    default void onTaskStart() {}
 
     /** Returns a view of the store whose operations are included in the measured work. */
-    default Store of(Store store) {
+    default Store wrap(Store store) {
       return store;
     }
   }
@@ -60,11 +60,12 @@ final class FloodCase {
   FloodCase(int documents, int blocks, int flooders) {
     this.flooders = flooders;
     setting = EnginePeer.Setting.of(documents);
-    SeededRandom chance = SeededRandom.of(2);
-    List<SigningKey> keys = DocumentHistory.drawAuthors(3, chance.split("authors"));
+    SeededRandom random = SeededRandom.of(2);
+    List<SigningKey> keys = DocumentHistoryGenerator.generateAuthorKeys(3, random.split("authors"));
     for (int i = 0; i < documents; i++) {
-      DocumentHistory history = new DocumentHistory(setting.document(i), keys, chance.split(i));
-      DocumentCase.load(full, history, history.grow(blocks, List.of(0, 1, 2)));
+      DocumentHistoryGenerator history =
+          new DocumentHistoryGenerator(setting.document(i), keys, random.split(i));
+      DocumentCase.load(sourceDisk, history, history.appendBlocks(blocks, List.of(0, 1, 2)));
     }
   }
 
@@ -72,55 +73,56 @@ final class FloodCase {
    * Polls the measured engine and records the largest size of the blocks that wait for missing
    * parents.
    */
-  private static final class Pending {
+  private static final class PendingBytesMonitor {
     private final SimulatedWorld world;
-    private final BusyPeer receiver;
+    private final WorkTimedPeer receiver;
     private long bytes;
 
-    Pending(SimulatedWorld world, BusyPeer receiver) {
+    PendingBytesMonitor(SimulatedWorld world, WorkTimedPeer receiver) {
       this.world = world;
       this.receiver = receiver;
     }
 
-    void look() {
+    void poll() {
       var unused =
           receiver
               .engine()
               .replica()
               .status()
               .thenAccept(status -> bytes = Math.max(bytes, status.pendingBytes()));
-      world.timeline().after(LOOK_EVERY, this::look);
+      world.timeline().after(POLL_INTERVAL, this::poll);
     }
   }
 
   /**
    * Syncs the two engines, with flooding peers if a script is given.
    *
-   * @param labour measures the work of the receiving engine
+   * @param workMeter measures the work of the receiving engine
    */
-  Round meet(long seed, Optional<HostileScript> script, Labour labour) {
-    NetworkConditions wire =
+  Result run(long seed, Optional<HostileScript> script, WorkMeter workMeter) {
+    NetworkConditions conditions =
         NetworkConditions.ideal(Duration.ofMillis(1))
             .withWindowBytes(NetworkConditions.WINDOW_BYTES_DEFAULT);
-    SimulatedWorld world = new SimulatedWorld(seed, wire);
-    SimulatedHost honest = world.host("honest", setting.engine(), full.copy());
+    SimulatedWorld world = new SimulatedWorld(seed, conditions);
+    SimulatedHost honest = world.host("honest", setting.engine(), sourceDisk.copy());
     honest.start();
-    BusyPeer receiver = new BusyPeer(world, "receiver", setting, SimulatedDisk.empty(), labour);
-    Pending pending = new Pending(world, receiver);
-    List<Flooder> others = new ArrayList<>();
+    WorkTimedPeer receiver =
+        new WorkTimedPeer(world, "receiver", setting, SimulatedDisk.empty(), workMeter);
+    PendingBytesMonitor pending = new PendingBytesMonitor(world, receiver);
+    List<Flooder> floodingPeers = new ArrayList<>();
     for (int i = 0; i < flooders && script.isPresent(); i++) {
-      others.add(new Flooder(world, setting, script.get(), receiver.id(), i));
+      floodingPeers.add(new Flooder(world, setting, script.get(), receiver.id(), i));
     }
-    world.runFor(LEAD);
-    long began = world.timeline().nanos();
-    long before = others.stream().mapToLong(Flooder::turns).sum();
-    pending.look();
+    world.runFor(FLOOD_HEAD_START);
+    long startNanos = world.timeline().nanos();
+    long stepsBefore = floodingPeers.stream().mapToLong(Flooder::steps).sum();
+    pending.poll();
     receiver.engine().follow(honest.address());
-    if (!world.runUntil(() -> receiver.hasAllOf(full), MEET_MAX)) {
+    if (!world.runUntil(() -> receiver.hasAllBlocksOf(sourceDisk), SYNC_TIMEOUT)) {
       throw new IllegalStateException(
-          "the sync did not complete within " + MEET_MAX + ": " + script);
+          "the sync did not complete within " + SYNC_TIMEOUT + ": " + script);
     }
-    long turns = others.stream().mapToLong(Flooder::turns).sum() - before;
-    return new Round(world.timeline().nanos() - began, turns, pending.bytes);
+    long scriptSteps = floodingPeers.stream().mapToLong(Flooder::steps).sum() - stepsBefore;
+    return new Result(world.timeline().nanos() - startNanos, scriptSteps, pending.bytes);
   }
 }

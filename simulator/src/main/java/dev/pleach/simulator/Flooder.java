@@ -11,18 +11,18 @@ import java.time.Duration;
  */
 final class Flooder {
   private static final Duration PAUSE = Duration.ofNanos(20_000);
-  private static final Duration REDIAL = Duration.ofMillis(1);
-  private static final int TURNS_AT_ONCE = 16;
+  private static final Duration REDIAL_DELAY = Duration.ofMillis(1);
+  private static final int STEPS_PER_BURST = 16;
 
   private final SimulatedWorld world;
   private final EnginePeer.Setting setting;
   private final HostileScript script;
   private final PeerId victim;
-  private final SeededRandom chance;
+  private final SeededRandom random;
   private final SimulatedKeys keys;
   private final SimulatedTransport transport;
   private long connections;
-  private long turns;
+  private long steps;
 
   Flooder(
       SimulatedWorld world,
@@ -34,16 +34,16 @@ final class Flooder {
     this.setting = setting;
     this.script = script;
     this.victim = victim;
-    chance = world.chance("flooder").split(number);
-    keys = SimulatedKeys.draw(chance.split("keys"));
-    Incarnation life = new Incarnation(e -> world.fail(script.toString(), e));
-    transport = world.network().transport(keys.peer(), life);
+    random = world.chance("flooder").split(number);
+    keys = SimulatedKeys.draw(random.split("keys"));
+    Incarnation incarnation = new Incarnation(e -> world.fail(script.toString(), e));
+    transport = world.network().transport(keys.peer(), incarnation);
     transport.start(this::connected);
     dial();
   }
 
-  long turns() {
-    return turns;
+  long steps() {
+    return steps;
   }
 
   private void dial() {
@@ -51,26 +51,27 @@ final class Flooder {
   }
 
   private ConnectionListener connected(Connection connection) {
-    HostileLink link = new HostileLink(connection, setting, keys, chance.split(connections++));
-    world.timeline().after(Duration.ZERO, () -> link.greet(1));
-    turnSoon(link);
-    return link.heardBy(
-        script.isListening(),
-        () -> turnSoon(link),
-        () -> world.timeline().after(REDIAL, this::dial));
+    HostileConnection link =
+        new HostileConnection(connection, setting, keys, random.split(connections++));
+    world.timeline().after(Duration.ZERO, () -> link.sendHandshake(1));
+    scheduleBurst(link);
+    return link.createListener(
+        script.consumesFrames(),
+        () -> scheduleBurst(link),
+        () -> world.timeline().after(REDIAL_DELAY, this::dial));
   }
 
-  private void turnSoon(HostileLink link) {
-    world.timeline().after(PAUSE, () -> turn(link));
+  private void scheduleBurst(HostileConnection link) {
+    world.timeline().after(PAUSE, () -> runBurst(link));
   }
 
-  private void turn(HostileLink link) {
-    for (int i = 0; i < TURNS_AT_ONCE && link.isWritable(); i++) {
-      script.turn(link);
-      turns++;
+  private void runBurst(HostileConnection link) {
+    for (int i = 0; i < STEPS_PER_BURST && link.isWritable(); i++) {
+      script.runStep(link);
+      steps++;
     }
     if (link.isWritable()) {
-      turnSoon(link);
+      scheduleBurst(link);
     }
   }
 }

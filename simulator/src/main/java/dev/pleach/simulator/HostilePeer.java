@@ -13,25 +13,25 @@ import java.util.stream.IntStream;
  * script steps. The checkers do not inspect this peer; they inspect its effect on the honest peers.
  */
 public final class HostilePeer {
-  private static final Duration TURN = Duration.ofMillis(100);
-  private static final Duration REDIAL = Duration.ofSeconds(2);
-  private static final int TURNS_MAX = 2_000;
+  private static final Duration STEP_INTERVAL = Duration.ofMillis(100);
+  private static final Duration REDIAL_INTERVAL = Duration.ofSeconds(2);
+  private static final int MAX_STEPS = 2_000;
 
   private final SimulatedWorld world;
   private final EnginePeer.Setting setting;
   private final HostileScript script;
-  private final SeededRandom chance;
+  private final SeededRandom random;
   private final SimulatedKeys keys;
   private final SimulatedTransport transport;
-  private int turns;
+  private int steps;
 
   private HostilePeer(
       SimulatedWorld world, EnginePeer.Setting setting, HostileScript script, int number) {
     this.world = world;
     this.setting = setting;
     this.script = script;
-    this.chance = world.chance("hostile").split(number);
-    this.keys = SimulatedKeys.draw(chance.split("keys"));
+    this.random = world.chance("hostile").split(number);
+    this.keys = SimulatedKeys.draw(random.split("keys"));
     this.transport =
         world
             .network()
@@ -58,37 +58,37 @@ public final class HostilePeer {
   }
 
   private void dial() {
-    if (turns < TURNS_MAX) {
+    if (steps < MAX_STEPS) {
       world.hosts().forEach(host -> transport.dial(host.address()));
-      world.timeline().after(REDIAL, this::dial);
+      world.timeline().after(REDIAL_INTERVAL, this::dial);
     }
   }
 
   private ConnectionListener connected(Connection connection) {
-    HostileLink link =
-        new HostileLink(
-            connection, setting, keys, chance.split(connection.remote().toString()).split(turns));
+    HostileConnection link =
+        new HostileConnection(
+            connection, setting, keys, random.split(connection.remote().toString()).split(steps));
     world.timeline().after(Duration.ZERO, () -> begin(link));
-    return link.heardBy(script.isListening(), () -> {}, () -> {});
+    return link.createListener(script.consumesFrames(), () -> {}, () -> {});
   }
 
-  private void begin(HostileLink link) {
-    link.greet(1);
-    turn(link);
+  private void begin(HostileConnection link) {
+    link.sendHandshake(1);
+    runStep(link);
   }
 
-  private void turn(HostileLink link) {
-    if (link.isOpen() && turns++ < TURNS_MAX) {
-      script.turn(link);
-      world.timeline().after(TURN, () -> turn(link));
+  private void runStep(HostileConnection link) {
+    if (link.isOpen() && steps++ < MAX_STEPS) {
+      script.runStep(link);
+      world.timeline().after(STEP_INTERVAL, () -> runStep(link));
     }
   }
 
   /** Returns the given number of scripts, chosen at random from the seed. */
-  static List<HostileScript> scripts(long seed, int count) {
-    SeededRandom drawn = SeededRandom.of(seed).split("scripts");
+  static List<HostileScript> randomScripts(long seed, int count) {
+    SeededRandom scriptRandom = SeededRandom.of(seed).split("scripts");
     return IntStream.range(0, count)
-        .mapToObj(i -> drawn.pick(List.of(HostileScript.values())))
+        .mapToObj(i -> scriptRandom.pick(List.of(HostileScript.values())))
         .toList();
   }
 }

@@ -26,40 +26,40 @@ public enum HostileScript {
   DEAF(link -> {}),
 
   /** Sends random bytes. */
-  GARBAGE(link -> link.frame(link.someBytes(link.chance().between(1, 2_000)))),
+  GARBAGE(link -> link.frame(link.randomBytes(link.random().between(1, 2_000)))),
 
   /** Sends received frames back with some bits flipped. */
   TURNED_BITS(
       link ->
-          link.someHeard()
+          link.randomRecentFrame()
               .ifPresent(
-                  heard -> {
-                    byte[] turned = heard.clone();
-                    for (int i = link.chance().between(1, 4); i > 0; i--) {
-                      turned[link.chance().nextInt(turned.length)] ^=
-                          (byte) link.chance().nextLong();
+                  received -> {
+                    byte[] flipped = received.clone();
+                    for (int i = link.random().between(1, 4); i > 0; i--) {
+                      flipped[link.random().nextInt(flipped.length)] ^=
+                          (byte) link.random().nextLong();
                     }
-                    link.frame(turned);
+                    link.frame(flipped);
                   })),
 
   /** Repeatedly sends received frames back unchanged. */
-  ECHO(link -> link.someHeard().ifPresent(link::frame)),
+  ECHO(link -> link.randomRecentFrame().ifPresent(link::frame)),
 
   /** Announces heads and tips that do not exist. */
   FALSE_HEADS(
       link -> {
         PackedItems tips =
             PackedItems.ofTips(
-                List.of(new TipItem(link.chance().nextLong(), 7, link.chance().nextLong())));
-        open(link, someHeads(link), 7, new OpenBody.Listed(true, tips));
+                List.of(new TipItem(link.random().nextLong(), 7, link.random().nextLong())));
+        openDocument(link, randomHeads(link), 7, new OpenBody.Listed(true, tips));
       }),
 
   /** Pushes signed blocks whose parents do not exist. */
   ORPHANS(
       link -> {
         for (int i = 0; i < 8; i++) {
-          DocumentName name = link.someDocument();
-          link.push(name, link.orphan(name.documentId()));
+          DocumentName name = link.randomDocument();
+          link.push(name, link.orphanBlock(name.documentId()));
         }
       }),
 
@@ -69,11 +69,11 @@ public enum HostileScript {
    */
   FORGERIES(
       link -> {
-        DocumentName name = link.someDocument();
-        AuthorId other = AuthorId.of(SimulatedKeys.drawKey(link.chance()).publicKey());
-        link.push(name, link.first(other, name.documentId(), 1));
-        link.push(name, link.first(link.ownAuthor(), link.someDocument().documentId(), 1));
-        link.push(name, link.first(link.ownAuthor(), name.documentId(), 9));
+        DocumentName name = link.randomDocument();
+        AuthorId other = AuthorId.of(SimulatedKeys.generateKey(link.random()).publicKey());
+        link.push(name, link.firstBlock(other, name.documentId(), 1));
+        link.push(name, link.firstBlock(link.ownAuthor(), link.randomDocument().documentId(), 1));
+        link.push(name, link.firstBlock(link.ownAuthor(), name.documentId(), 9));
       }),
 
   /**
@@ -82,9 +82,9 @@ public enum HostileScript {
    */
   MISSHAPEN(
       link -> {
-        DocumentName name = link.someDocument();
-        byte[] block = link.misshapen(name.documentId());
-        link.push(name, block, Optional.of(Signature.of(link.someBytes(Signature.BYTES))));
+        DocumentName name = link.randomDocument();
+        byte[] block = link.malformedBlock(name.documentId());
+        link.push(name, block, Optional.of(Signature.of(link.randomBytes(Signature.BYTES))));
       }),
 
   /**
@@ -94,8 +94,8 @@ public enum HostileScript {
    */
   STRANGERS(
       link -> {
-        DocumentName name = link.someDocument();
-        link.push(name, link.stranger(name.documentId()));
+        DocumentName name = link.randomDocument();
+        link.push(name, link.newAuthorBlock(name.documentId()));
       }),
 
   /**
@@ -103,106 +103,113 @@ public enum HostileScript {
    */
   FORKS(
       link -> {
-        if (link.chance().chance(0.1)) {
-          DocumentName name = link.someDocument();
-          link.push(name, link.first(link.ownAuthor(), name.documentId(), 1));
+        if (link.random().chance(0.1)) {
+          DocumentName name = link.randomDocument();
+          link.push(name, link.firstBlock(link.ownAuthor(), name.documentId(), 1));
         }
       }),
 
   /** Writes a separate author chain for each connected peer. */
   TWO_FACED(
       link -> {
-        DocumentName name = link.someDocument();
-        link.push(name, link.next(name.documentId()));
+        DocumentName name = link.randomDocument();
+        link.push(name, link.nextBlock(name.documentId()));
       }),
 
   /** Reports a different digest every time, and opens the same documents repeatedly. */
   RESTLESS(
       link -> {
-        link.say(new Message.ScopeDigests(0, List.of(link.claim(1))));
-        open(link, Heads.of(Frontier.EMPTY), 0, nothing());
+        link.sendMessage(new Message.ScopeDigests(0, List.of(link.claim(1))));
+        openDocument(link, Heads.of(Frontier.EMPTY), 0, emptyTipList());
       }),
 
   /** Claims the largest representable numbers of documents, blocks and heads. */
   CLAIMS(
       link -> {
-        link.say(new Message.ScopeDigests(0, List.of(link.claim(Block.COUNT_MAX))));
-        Heads heads = new Heads(Block.COUNT_MAX, PackedItems.ofDigests(List.of(link.someDigest())));
-        open(link, heads, Block.COUNT_MAX, nothing());
+        link.sendMessage(new Message.ScopeDigests(0, List.of(link.claim(Block.COUNT_MAX))));
+        Heads heads =
+            new Heads(Block.COUNT_MAX, PackedItems.ofDigests(List.of(link.randomDigest())));
+        openDocument(link, heads, Block.COUNT_MAX, emptyTipList());
       }),
 
   /** Sends random sketch symbols that do not encode any set. */
   SYMBOLS(
       link -> {
         long xid = link.nextXid();
-        byte[] symbols = link.someBytes(25 * link.chance().between(1, 200));
-        link.say(
+        byte[] symbols = link.randomBytes(25 * link.random().between(1, 200));
+        link.sendMessage(
             new Message.ScopeSketch(
                 xid, link.scopeTags(), List.of(0L), Optional.empty(), 1_000, 0, symbols));
-        open(link, someHeads(link), 1_000, new OpenBody.Sketched(link.someSum(), 1_000, symbols));
+        openDocument(
+            link,
+            randomHeads(link),
+            1_000,
+            new OpenBody.Sketched(link.randomSum(), 1_000, symbols));
       }),
 
   /** Requests all blocks, never returns flow-control credit, and starts over. */
   GREED(
       link -> {
         for (int i = 0; i < 4; i++) {
-          open(link, Heads.of(Frontier.EMPTY), 0, nothing());
+          openDocument(link, Heads.of(Frontier.EMPTY), 0, emptyTipList());
         }
       }),
 
   /** Requests nonexistent blocks and tips in nonexistent exchanges. */
   NEEDS(
       link -> {
-        long xid = link.chance().nextInt(64);
-        PackedItems digests = PackedItems.ofDigests(List.of(link.someDigest(), link.someDigest()));
-        PackedItems tips = PackedItems.ofTips(List.of(new TipItem(link.chance().nextLong(), 1, 1)));
-        link.say(new Message.Need(xid, digests, tips, List.of(), PackedItems.none(8)));
-        link.say(new Message.Ack(xid, link.chance().nextInt(9), Optional.empty()));
-        link.say(new Message.Credit(xid, 1L << link.chance().nextInt(52)));
-        link.say(new Message.Reset(xid, link.chance().nextInt(12)));
+        long xid = link.random().nextInt(64);
+        PackedItems digests =
+            PackedItems.ofDigests(List.of(link.randomDigest(), link.randomDigest()));
+        PackedItems tips = PackedItems.ofTips(List.of(new TipItem(link.random().nextLong(), 1, 1)));
+        link.sendMessage(new Message.Need(xid, digests, tips, List.of(), PackedItems.none(8)));
+        link.sendMessage(new Message.Ack(xid, link.random().nextInt(9), Optional.empty()));
+        link.sendMessage(new Message.Credit(xid, 1L << link.random().nextInt(52)));
+        link.sendMessage(new Message.Reset(xid, link.random().nextInt(12)));
       });
 
-  private final Consumer<HostileLink> turn;
+  private final Consumer<HostileConnection> step;
 
-  HostileScript(Consumer<HostileLink> turn) {
-    this.turn = turn;
+  HostileScript(Consumer<HostileConnection> step) {
+    this.step = step;
   }
 
   /** Runs one step of the script. A hostile peer runs several steps per second. */
-  void turn(HostileLink link) {
-    turn.accept(link);
+  void runStep(HostileConnection link) {
+    step.accept(link);
   }
 
   /**
    * Returns false if all blocks that the script sends are valid and take effect. The honest peers
    * then converge only after the script stops.
    */
-  boolean breaksRules() {
+  boolean violatesProtocol() {
     return !EnumSet.of(STRANGERS, FORKS, TWO_FACED).contains(this);
   }
 
   /** Returns true if the hostile peer consumes the frames that it receives. */
-  boolean isListening() {
+  boolean consumesFrames() {
     return this != DEAF;
   }
 
-  private static void open(HostileLink link, Heads heads, long blocks, OpenBody body) {
-    link.say(
+  private static void openDocument(
+      HostileConnection link, Heads heads, long blocks, OpenBody body) {
+    link.sendMessage(
         new Message.DocOpen(
             link.nextXid(),
-            link.someDocument().documentId(),
+            link.randomDocument().documentId(),
             heads,
             blocks,
             PackedItems.none(PackedItems.NAME_BYTES),
             body));
   }
 
-  private static OpenBody nothing() {
+  private static OpenBody emptyTipList() {
     return new OpenBody.Listed(true, PackedItems.none(PackedItems.TIP_BYTES));
   }
 
-  private static Heads someHeads(HostileLink link) {
+  private static Heads randomHeads(HostileConnection link) {
     return Heads.of(
-        Frontier.of(List.of(Cid.ofBlock(link.someDigest()), Cid.ofBlock(link.someDigest()))));
+        Frontier.of(List.of(Cid.ofBlock(link.randomDigest()), Cid.ofBlock(link.randomDigest()))));
   }
 }

@@ -27,7 +27,7 @@ final class Incarnation {
    * Runs a call into the peer if the run has not ended. An exception that is caused by a crash
    * during the call is ignored.
    */
-  void enter(Runnable call) {
+  void runIfAlive(Runnable call) {
     if (!alive) {
       return;
     }

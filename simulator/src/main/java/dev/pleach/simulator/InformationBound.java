@@ -22,8 +22,8 @@ final class InformationBound {
     return bytes(documents, changed) + (long) STATE_BYTES * changed;
   }
 
-  private static long bytes(int all, int some) {
-    double nats = logFactorial(all) - logFactorial(some) - logFactorial(all - some);
+  private static long bytes(int total, int chosen) {
+    double nats = logFactorial(total) - logFactorial(chosen) - logFactorial(total - chosen);
     return (long) Math.ceil(nats / Math.log(2) / 8);
   }
 

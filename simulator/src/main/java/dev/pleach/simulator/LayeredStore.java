@@ -32,11 +32,11 @@ import java.util.function.Consumer;
  */
 final class LayeredStore implements Store {
   private static final String BY_SCOPE = "scope";
-  private static final int ID = 32;
+  private static final int ID_BYTES = 32;
 
   private final SyntheticCollection base;
   private final SimulatedDisk disk = SimulatedDisk.empty();
-  private final Store own = disk.open();
+  private final Store overlay = disk.open();
 
   /** The ranks of the documents that have been copied to the disk. */
   private final BitSet copied = new BitSet();
@@ -45,54 +45,55 @@ final class LayeredStore implements Store {
    * The rank of the most recently read document, which is cached because reads of one document come
    * in bursts.
    */
-  private int lastRank = -1;
+  private int cachedRank = -1;
 
-  private Store last = own;
+  private Store cachedStore = overlay;
 
   LayeredStore(SyntheticCollection base) {
     this.base = base;
   }
 
   /** Returns true if the block is on the disk or in the base collection. */
-  boolean holds(Cid cid) {
+  boolean hasBlock(Cid cid) {
     return disk.blocks().containsKey(cid) || base.rankOf(cid).isPresent();
   }
 
   /** Returns true if every document on this store's disk has the same heads in the other store. */
   boolean hasHeadsOf(LayeredStore other) {
     return disk.heads().entrySet().stream()
-        .allMatch(moved -> other.headsOf(moved.getKey()).equals(moved.getValue()));
+        .allMatch(entry -> other.headsOf(entry.getKey()).equals(entry.getValue()));
   }
 
   private Frontier headsOf(DocumentId document) {
-    OptionalInt rank = restingRank(document.bytes());
+    OptionalInt rank = uncopiedRank(document.bytes());
     return rank.isPresent()
         ? new Frontier(List.of(base.head(rank.getAsInt())))
-        : own.heads().heads(document);
+        : overlay.heads().heads(document);
   }
 
   /**
    * Returns the rank of the document whose id starts the key, or empty if the document is unknown
    * or has been copied to the disk.
    */
-  private OptionalInt restingRank(byte[] key) {
-    OptionalInt rank = key.length < ID ? OptionalInt.empty() : base.rank(Arrays.copyOf(key, ID));
+  private OptionalInt uncopiedRank(byte[] key) {
+    OptionalInt rank =
+        key.length < ID_BYTES ? OptionalInt.empty() : base.rank(Arrays.copyOf(key, ID_BYTES));
     return rank.isPresent() && copied.get(rank.getAsInt()) ? OptionalInt.empty() : rank;
   }
 
   @Override
   public CommitResult commit(Batch batch) {
-    batch.headMoves().forEach(move -> copy(move.document().bytes()));
-    batch.indexRows().forEach(row -> copy(row.key()));
-    return own.commit(batch);
+    batch.headMoves().forEach(move -> copyOnWrite(move.document().bytes()));
+    batch.indexRows().forEach(row -> copyOnWrite(row.key()));
+    return overlay.commit(batch);
   }
 
-  private void copy(byte[] key) {
-    restingRank(key)
+  private void copyOnWrite(byte[] key) {
+    uncopiedRank(key)
         .ifPresent(
             rank -> {
               copied.set(rank);
-              load(own, rank, base.block(rank));
+              load(overlay, rank, base.block(rank));
             });
   }
 
@@ -104,16 +105,19 @@ final class LayeredStore implements Store {
 
   /** Returns the store that contains the rows of the document whose id starts the key. */
   private Store storeOf(byte[] key) {
-    OptionalInt rank = restingRank(key);
+    OptionalInt rank = uncopiedRank(key);
     if (rank.isEmpty()) {
-      return own;
+      return overlay;
     }
-    if (rank.getAsInt() != lastRank) {
-      lastRank = rank.getAsInt();
-      last = SimulatedDisk.empty().open();
-      load(last, lastRank, new SignedBlock(base.unsigned(lastRank), Optional.empty()));
+    if (rank.getAsInt() != cachedRank) {
+      cachedRank = rank.getAsInt();
+      cachedStore = SimulatedDisk.empty().open();
+      load(
+          cachedStore,
+          cachedRank,
+          new SignedBlock(base.unsignedBlock(cachedRank), Optional.empty()));
     }
-    return last;
+    return cachedStore;
   }
 
   @Override
@@ -122,12 +126,14 @@ final class LayeredStore implements Store {
       @Override
       public Optional<SignedBlock> get(Cid cid) {
         OptionalInt rank = base.rankOf(cid);
-        return rank.isPresent() ? Optional.of(base.block(rank.getAsInt())) : own.blocks().get(cid);
+        return rank.isPresent()
+            ? Optional.of(base.block(rank.getAsInt()))
+            : overlay.blocks().get(cid);
       }
 
       @Override
       public boolean contains(Cid cid) {
-        return base.rankOf(cid).isPresent() || own.blocks().contains(cid);
+        return base.rankOf(cid).isPresent() || overlay.blocks().contains(cid);
       }
 
       @Override
@@ -137,7 +143,8 @@ final class LayeredStore implements Store {
           visitor.accept(
               new StoredBlock(block.block().cid(), block.block().bytes(), block.signature()));
         }
-        own.blocks()
+        overlay
+            .blocks()
             .forEach(
                 block -> {
                   if (base.rankOf(block.cid()).isEmpty()) {
@@ -171,10 +178,10 @@ final class LayeredStore implements Store {
     return new IndexStore() {
       @Override
       public Optional<byte[]> get(String index, byte[] key) {
-        boolean isOfScope =
+        boolean isScopeRow =
             index.equals(BY_SCOPE)
-                && base.rank(Arrays.copyOfRange(key, ID, key.length)).isPresent();
-        return isOfScope ? Optional.of(new byte[0]) : storeOf(key).indexes().get(index, key);
+                && base.rank(Arrays.copyOfRange(key, ID_BYTES, key.length)).isPresent();
+        return isScopeRow ? Optional.of(new byte[0]) : storeOf(key).indexes().get(index, key);
       }
 
       @Override
@@ -198,18 +205,19 @@ final class LayeredStore implements Store {
    */
   private void scanScope(
       byte[] scope, byte[] from, BiPredicate<? super byte[], ? super byte[]> visitor) {
-    byte[] first = from.length > ID ? Arrays.copyOfRange(from, ID, from.length) : new byte[0];
-    boolean goesOn = true;
-    for (int rank = base.ceiling(first); goesOn && rank < base.size(); rank++) {
-      byte[] key = Arrays.copyOf(scope, scope.length + ID);
-      System.arraycopy(base.id(rank).bytes(), 0, key, scope.length, ID);
-      goesOn = visitor.test(key, new byte[0]);
+    byte[] first =
+        from.length > ID_BYTES ? Arrays.copyOfRange(from, ID_BYTES, from.length) : new byte[0];
+    boolean shouldContinue = true;
+    for (int rank = base.ceiling(first); shouldContinue && rank < base.size(); rank++) {
+      byte[] key = Arrays.copyOf(scope, scope.length + ID_BYTES);
+      System.arraycopy(base.id(rank).bytes(), 0, key, scope.length, ID_BYTES);
+      shouldContinue = visitor.test(key, new byte[0]);
     }
   }
 
   @Override
   public StateStore states() {
-    return own.states();
+    return overlay.states();
   }
 
   @Override

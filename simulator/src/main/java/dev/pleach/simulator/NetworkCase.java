@@ -28,7 +28,7 @@ import java.util.Set;
 public record NetworkCase(
     long seed, int peers, int documents, int writes, int hostile, CaseConditions conditions) {
   private static final Duration PER_WRITE = Duration.ofMillis(200);
-  private static final Duration BUSY_LEAST = Duration.ofSeconds(10);
+  private static final Duration MIN_BUSY_TIME = Duration.ofSeconds(10);
 
   /** Checks that the numbers are consistent. */
   public NetworkCase {
@@ -46,7 +46,7 @@ public record NetworkCase(
         seed,
         peers,
         writes,
-        busy.compareTo(BUSY_LEAST) < 0 ? BUSY_LEAST : busy,
+        busy.compareTo(MIN_BUSY_TIME) < 0 ? MIN_BUSY_TIME : busy,
         conditions.network(),
         peers,
         1,
@@ -65,17 +65,17 @@ public record NetworkCase(
     EnginePeer.Setting setting = EnginePeer.Setting.of(documents);
     Simulation simulation = new Simulation(setting.engine(), options());
     SimulatedWorld world = simulation.world();
-    List<HostileScript> scripts = HostilePeer.scripts(seed, hostile);
-    Set<PeerId> others = new HashSet<>();
+    List<HostileScript> scripts = HostilePeer.randomScripts(seed, hostile);
+    Set<PeerId> hostilePeers = new HashSet<>();
     for (int i = 0; i < hostile; i++) {
-      others.add(HostilePeer.join(world, setting, scripts.get(i), i).peerId());
+      hostilePeers.add(HostilePeer.join(world, setting, scripts.get(i), i).peerId());
     }
-    WireMeter meter = new WireMeter(Set.of(), (peer, cid) -> holds(world, peer, cid));
+    WireMeter meter = new WireMeter(Set.of(), (peer, cid) -> hasBlock(world, peer, cid));
     world
         .network()
         .tap(
             (nanos, from, to, frame) -> {
-              if (!others.contains(from) && !others.contains(to)) {
+              if (!hostilePeers.contains(from) && !hostilePeers.contains(to)) {
                 meter.sent(nanos, from, to, frame); // the meter does not validate its input
               }
             });
@@ -96,7 +96,7 @@ public record NetworkCase(
         0);
   }
 
-  private static boolean holds(SimulatedWorld world, PeerId peer, Cid cid) {
+  private static boolean hasBlock(SimulatedWorld world, PeerId peer, Cid cid) {
     return world.hosts().stream()
         .filter(host -> host.peerId().equals(peer))
         .anyMatch(host -> host.disk().blocks().containsKey(cid));

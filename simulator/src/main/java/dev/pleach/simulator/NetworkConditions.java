@@ -53,10 +53,10 @@ public record NetworkConditions(
     }
   }
 
-  private static void checkProbability(String what, double value) {
+  private static void checkProbability(String name, double value) {
     if (!(value >= 0 && value < 1)) {
       throw new IllegalArgumentException(
-          what + " must be at least 0 and less than 1, got " + value);
+          name + " must be at least 0 and less than 1, got " + value);
     }
   }
 
@@ -68,9 +68,17 @@ public record NetworkConditions(
         roundTrip.dividedBy(2), Duration.ZERO, UNLIMITED, 0, 0, 0, Duration.ZERO, UNLIMITED);
   }
 
-  private NetworkConditions with(double lost, double doubled, double late, Duration delayMax) {
+  private NetworkConditions withFaults(
+      double newLoss, double newDuplication, double newReordering, Duration delayMax) {
     return new NetworkConditions(
-        latency, jitter, bytesPerSecond, lost, doubled, late, delayMax, windowBytes);
+        latency,
+        jitter,
+        bytesPerSecond,
+        newLoss,
+        newDuplication,
+        newReordering,
+        delayMax,
+        windowBytes);
   }
 
   /** Returns a copy with the given one-way latency and jitter. */
@@ -88,17 +96,17 @@ public record NetworkConditions(
 
   /** Returns a copy with the given probability of loss. */
   public NetworkConditions withLoss(double probability) {
-    return with(probability, duplication, reordering, reorderDelayMax);
+    return withFaults(probability, duplication, reordering, reorderDelayMax);
   }
 
   /** Returns a copy with the given probability of duplication. */
   public NetworkConditions withDuplication(double probability) {
-    return with(loss, probability, reordering, reorderDelayMax);
+    return withFaults(loss, probability, reordering, reorderDelayMax);
   }
 
   /** Returns a copy with the given probability and maximum delay of reordering. */
   public NetworkConditions withReordering(double probability, Duration delayMax) {
-    return with(loss, duplication, probability, delayMax);
+    return withFaults(loss, duplication, probability, delayMax);
   }
 
   /** Returns a copy with the given bandwidth. */
@@ -115,7 +123,7 @@ public record NetworkConditions(
 
   /** Returns a copy without loss, duplication and reordering. */
   public NetworkConditions calm() {
-    return with(0, 0, 0, Duration.ZERO);
+    return withFaults(0, 0, 0, Duration.ZERO);
   }
 
   /** Returns the round-trip time without jitter. */

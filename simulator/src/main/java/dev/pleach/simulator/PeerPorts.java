@@ -29,7 +29,7 @@ public record PeerPorts(
     Entropy entropy,
     Transport transport) {
   /** Returns a copy with the given store. */
-  PeerPorts with(Store other) {
-    return new PeerPorts(other, keys, scheduler, ticker, wallClock, entropy, transport);
+  PeerPorts withStore(Store replacement) {
+    return new PeerPorts(replacement, keys, scheduler, ticker, wallClock, entropy, transport);
   }
 }

@@ -67,13 +67,13 @@ public final class SeededRandom implements Entropy {
   }
 
   /** Returns a number from {@code min} to {@code max}, both inclusive. */
-  public int between(int least, int greatest) {
-    return least + nextInt(greatest - least + 1);
+  public int between(int min, int max) {
+    return min + nextInt(max - min + 1);
   }
 
   /** Returns a duration from {@code min} to {@code max}, both inclusive. */
-  public Duration between(Duration least, Duration greatest) {
-    return least.plusNanos((long) (nextDouble() * greatest.minus(least).toNanos()));
+  public Duration between(Duration min, Duration max) {
+    return min.plusNanos((long) (nextDouble() * max.minus(min).toNanos()));
   }
 
   /** Returns a number from 0 (inclusive) to 1 (exclusive). */

@@ -18,8 +18,8 @@ public final class SimulatedClock implements WallClock {
   }
 
   /** Changes the skew, which makes the time of day jump. */
-  public void setSkew(Duration next) {
-    skew = next;
+  public void setSkew(Duration newSkew) {
+    skew = newSkew;
   }
 
   @Override

@@ -31,15 +31,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimulatedDisk {
   private final DiskContents contents;
-  private Consumer<? super Batch> watcher = batch -> {};
+  private Consumer<? super Batch> commitListener = batch -> {};
   private @Nullable Runnable onPowerCut;
   private CrashPoint crashPoint = CrashPoint.BEFORE_COMMIT;
   private long commitsUntilCrash;
   private long commits;
-  private @Nullable SimulatedStore inUse;
-  private boolean isOutOfReach;
-  private CrashPoint leavePoint = CrashPoint.BEFORE_COMMIT;
-  private long commitsUntilLeave;
+  private @Nullable SimulatedStore openStore;
+  private boolean isUnavailable;
+  private CrashPoint outagePoint = CrashPoint.BEFORE_COMMIT;
+  private long commitsUntilOutage;
 
   private SimulatedDisk(DiskContents contents) {
     this.contents = contents;
@@ -62,11 +62,11 @@ public final class SimulatedDisk {
    *     and no power failure occurred
    */
   public Store open() {
-    if (inUse != null && inUse.isOpen()) {
+    if (openStore != null && openStore.isOpen()) {
       throw new StoreException("the simulated disk is in use");
     }
     SimulatedStore store = new SimulatedStore(this, contents);
-    inUse = store;
+    openStore = store;
     return store;
   }
 
@@ -81,8 +81,8 @@ public final class SimulatedDisk {
 
   /** Closes the open store, if there is one. A crash that is scheduled stays scheduled. */
   public void closeStore() {
-    if (inUse != null) {
-      inUse.close();
+    if (openStore != null) {
+      openStore.close();
     }
   }
 
@@ -91,16 +91,16 @@ public final class SimulatedDisk {
    *
    * @param commitsFromNow the position of the commit, where 1 is the next commit
    * @param point whether the failure occurs before or after the commit is durable
-   * @param then runs after the power failure and before the commit throws
+   * @param callback runs after the power failure and before the commit throws
    */
-  public void crashAt(int commitsFromNow, CrashPoint point, Runnable then) {
+  public void crashAt(int commitsFromNow, CrashPoint point, Runnable callback) {
     if (commitsFromNow < 1) {
       throw new IllegalArgumentException(
           "commitsFromNow must be at least 1, which is the next commit");
     }
     commitsUntilCrash = commitsFromNow;
     crashPoint = point;
-    onPowerCut = then;
+    onPowerCut = callback;
   }
 
   /** Cancels the scheduled crash, if there is one. */
@@ -110,35 +110,35 @@ public final class SimulatedDisk {
 
   /**
    * Makes the disk unavailable at a future commit, like a database server that restarts. Calls then
-   * throw until {@link #comeBack} is called.
+   * throw until {@link #endOutage} is called.
    *
    * @param commitsFromNow the position of the commit, where 1 is the next commit
    * @param point whether the outage starts before or after the commit is durable
    */
-  void leaveAt(int commitsFromNow, CrashPoint point) {
-    commitsUntilLeave = commitsFromNow;
-    leavePoint = point;
+  void scheduleOutage(int commitsFromNow, CrashPoint point) {
+    commitsUntilOutage = commitsFromNow;
+    outagePoint = point;
   }
 
   /** Makes the disk unavailable immediately. */
-  void leave() {
-    isOutOfReach = true;
+  void startOutage() {
+    isUnavailable = true;
   }
 
-  void comeBack() {
-    isOutOfReach = false;
-    commitsUntilLeave = 0;
+  void endOutage() {
+    isUnavailable = false;
+    commitsUntilOutage = 0;
   }
 
-  void requireReach() {
-    if (isOutOfReach) {
-      throw new OutOfReachException();
+  void requireAvailable() {
+    if (isUnavailable) {
+      throw new DiskUnavailableException();
     }
   }
 
   /** Sets the listener that receives each batch after the batch has become durable. */
-  public void watch(Consumer<? super Batch> next) {
-    watcher = next;
+  public void watch(Consumer<? super Batch> listener) {
+    commitListener = listener;
   }
 
   /** Returns the number of batches that have been written. */
@@ -148,13 +148,14 @@ public final class SimulatedDisk {
 
   /** Returns an unmodifiable view of the durable blocks, in the order of arrival. */
   public Map<Cid, SignedBlock> blocks() {
-    return Collections.unmodifiableMap(contents.all);
+    return Collections.unmodifiableMap(contents.allBlocks);
   }
 
   /** Returns true if a block, an index row or a state record contains a sequence of bytes. */
   public boolean contains(byte[] part) {
     String wanted = new String(part, StandardCharsets.ISO_8859_1);
-    Stream<byte[]> blocks = contents.all.values().stream().map(signed -> signed.block().bytes());
+    Stream<byte[]> blocks =
+        contents.allBlocks.values().stream().map(signed -> signed.block().bytes());
     Stream<byte[]> rows =
         Stream.concat(contents.indexes.values().stream(), Stream.of(contents.states))
             .flatMap(table -> Stream.concat(table.keySet().stream(), table.values().stream()));
@@ -187,12 +188,12 @@ public final class SimulatedDisk {
   }
 
   CommitResult commit(Batch batch) {
-    isOutOfReach = commitsUntilLeave > 0 && --commitsUntilLeave == 0;
-    if (leavePoint == CrashPoint.BEFORE_COMMIT) {
-      requireReach();
+    isUnavailable = commitsUntilOutage > 0 && --commitsUntilOutage == 0;
+    if (outagePoint == CrashPoint.BEFORE_COMMIT) {
+      requireAvailable();
     }
     CommitResult result = write(batch);
-    requireReach();
+    requireAvailable();
     return result;
   }
 
@@ -201,17 +202,17 @@ public final class SimulatedDisk {
     if (crashes && crashPoint == CrashPoint.BEFORE_COMMIT) {
       throw cutPower();
     }
-    Optional<HeadMove> moved =
+    Optional<HeadMove> staleMove =
         batch.headMoves().stream().filter(move -> !contents.isAsExpected(move)).findFirst();
-    if (moved.isEmpty()) {
+    if (staleMove.isEmpty()) {
       contents.write(batch);
       commits++;
-      watcher.accept(batch);
+      commitListener.accept(batch);
     }
     if (crashes) {
       throw cutPower();
     }
-    return moved
+    return staleMove
         .<CommitResult>map(
             move ->
                 new CommitResult.HeadsMoved(
@@ -220,10 +221,10 @@ public final class SimulatedDisk {
   }
 
   private PowerCutException cutPower() {
-    Runnable then = onPowerCut;
+    Runnable callback = onPowerCut;
     losePower();
-    if (then != null) {
-      then.run();
+    if (callback != null) {
+      callback.run();
     }
     return new PowerCutException(commits, crashPoint);
   }
@@ -231,7 +232,7 @@ public final class SimulatedDisk {
   /** Returns the blocks of all given disks in one map. */
   static Map<Cid, SignedBlock> union(Iterable<SimulatedDisk> disks) {
     Map<Cid, SignedBlock> all = new LinkedHashMap<>();
-    disks.forEach(disk -> all.putAll(disk.contents.all));
+    disks.forEach(disk -> all.putAll(disk.contents.allBlocks));
     return all;
   }
 }

@@ -21,55 +21,55 @@ public final class SimulatedHost {
   private final SimulatedWorld world;
   private final String name;
   private final SimulatedEngine engine;
-  private final SeededRandom chance;
+  private final SeededRandom random;
   private final SimulatedKeys keys;
   private final PeerId peerId;
   private SimulatedDisk disk;
   private final SimulatedClock clock;
   private DiskChecker checker;
-  private final Set<PeerAddress> follows = new LinkedHashSet<>();
+  private final Set<PeerAddress> followedAddresses = new LinkedHashSet<>();
   private final Set<String> acknowledged = new LinkedHashSet<>();
-  private int lives;
+  private int startCount;
   private int crashes;
-  private @Nullable Life life;
+  private @Nullable Run currentRun;
 
-  private record Life(Incarnation incarnation, SimulatedTransport transport, SimulatedPeer peer) {}
+  private record Run(Incarnation incarnation, SimulatedTransport transport, SimulatedPeer peer) {}
 
   SimulatedHost(
       SimulatedWorld world,
       String name,
       SimulatedEngine engine,
-      SeededRandom chance,
+      SeededRandom random,
       SimulatedDisk disk) {
     this.world = world;
     this.name = name;
     this.engine = engine;
-    this.chance = chance;
-    this.keys = SimulatedKeys.draw(chance.split("keys"));
+    this.random = random;
+    this.keys = SimulatedKeys.draw(random.split("keys"));
     this.peerId = keys.peer();
     this.disk = disk;
     this.clock = new SimulatedClock(world.timeline(), Duration.ZERO);
-    this.checker = new DiskChecker(name, disk, world.verified());
-    disk.watch(this::check);
+    this.checker = new DiskChecker(name, disk, world.verifiedBlocks());
+    disk.watch(this::checkCommit);
   }
 
   /**
    * Replaces the disk while the host is down, to simulate total data loss or a restore from a
    * backup.
    */
-  public void replaceDisk(SimulatedDisk next) {
-    if (life != null) {
+  public void replaceDisk(SimulatedDisk newDisk) {
+    if (currentRun != null) {
       throw new IllegalStateException(name + " is up");
     }
-    disk = next;
-    checker = new DiskChecker(name, next, world.verified());
-    next.watch(this::check);
+    disk = newDisk;
+    checker = new DiskChecker(name, newDisk, world.verifiedBlocks());
+    newDisk.watch(this::checkCommit);
     acknowledged.clear();
   }
 
-  private void check(Batch batch) {
+  private void checkCommit(Batch batch) {
     try {
-      checker.committed(batch);
+      checker.checkCommit(batch);
     } catch (SimulationFailedException e) {
       world.fail(e); // the engine might catch an exception from its commit
     }
@@ -107,16 +107,16 @@ public final class SimulatedHost {
 
   /** Returns true between a start and the next stop or crash. */
   public boolean isUp() {
-    return life != null;
+    return currentRun != null;
   }
 
   /** Starts the engine. */
   public void start() {
-    if (life != null) {
+    if (currentRun != null) {
       throw new IllegalStateException(name + " is up already");
     }
-    lives++;
-    Incarnation incarnation = new Incarnation(this::uncaught);
+    startCount++;
+    Incarnation incarnation = new Incarnation(this::handleUncaught);
     SimulatedTransport transport = world.network().transport(peerId(), incarnation);
     PeerPorts ports =
         new PeerPorts(
@@ -125,12 +125,12 @@ public final class SimulatedHost {
             new SimulatedScheduler(world.timeline(), incarnation),
             world.timeline(),
             clock,
-            chance.split("entropy").split(lives),
+            random.split("entropy").split(startCount),
             transport);
     try {
       SimulatedPeer peer = engine.open(ports);
-      life = new Life(incarnation, transport, peer);
-      follows.forEach(peer::follow);
+      currentRun = new Run(incarnation, transport, peer);
+      followedAddresses.forEach(peer::follow);
     } catch (PowerCutException e) {
       transport.crash(); // a commit during startup crashed, so there is no run to end
     }
@@ -140,26 +140,26 @@ public final class SimulatedHost {
    * Fails the simulation for an uncaught exception, except for a disk outage. A real engine thread
    * logs the exception of a task and continues.
    */
-  private void uncaught(Throwable failure) {
-    if (!(failure instanceof OutOfReachException)) {
+  private void handleUncaught(Throwable failure) {
+    if (!(failure instanceof DiskUnavailableException)) {
       world.fail(name, failure);
     }
   }
 
   /** Stops the engine gracefully. Virtual time advances during the call. */
   public void stop() {
-    Life ending = requireLife();
-    world.await(ending.peer.stop());
-    life = null;
-    ending.transport.close();
-    ending.incarnation.end();
+    Run endingRun = requireRunning();
+    world.await(endingRun.peer.stop());
+    currentRun = null;
+    endingRun.transport.close();
+    endingRun.incarnation.end();
     disk.losePower();
   }
 
   /** Simulates an immediate power failure. */
   public void crash() {
     disk.losePower();
-    endLife();
+    onPowerFailure();
   }
 
   /**
@@ -168,35 +168,35 @@ public final class SimulatedHost {
    * @param commitsFromNow the position of the commit, where 1 is the next commit
    */
   public void crashAtCommit(int commitsFromNow, CrashPoint point) {
-    disk.crashAt(commitsFromNow, point, this::endLife);
+    disk.crashAt(commitsFromNow, point, this::onPowerFailure);
   }
 
-  private void endLife() {
+  private void onPowerFailure() {
     crashes++;
     world.countCrash();
-    Life ending = life;
-    life = null;
-    if (ending != null) {
-      ending.transport.crash();
+    Run endingRun = currentRun;
+    currentRun = null;
+    if (endingRun != null) {
+      endingRun.transport.crash();
     }
   }
 
-  private Life requireLife() {
-    if (life == null) {
+  private Run requireRunning() {
+    if (currentRun == null) {
       throw new IllegalStateException(name + " is not up");
     }
-    return life;
+    return currentRun;
   }
 
   /** Returns the running engine. */
   public SimulatedPeer peer() {
-    return requireLife().peer;
+    return requireRunning().peer;
   }
 
   /** Keeps this host connected to another host, now and after every start. */
   public void follow(SimulatedHost other) {
-    if (follows.add(other.address()) && life != null) {
-      life.peer.follow(other.address());
+    if (followedAddresses.add(other.address()) && currentRun != null) {
+      currentRun.peer.follow(other.address());
     }
   }
 
@@ -204,21 +204,21 @@ public final class SimulatedHost {
    * Makes a random write. If the engine acknowledges the write before the engine stops or crashes,
    * the write is recorded for the checkers.
    */
-  public CompletionStage<List<String>> write(SeededRandom what) {
-    Life writing = requireLife();
-    return ask(() -> writing.peer.write(what))
+  public CompletionStage<List<String>> write(SeededRandom writeRandom) {
+    Run writingRun = requireRunning();
+    return callEngine(() -> writingRun.peer.write(writeRandom))
         .whenComplete(
             (names, failure) -> {
-              if (names != null && writing.incarnation.isAlive()) {
+              if (names != null && writingRun.incarnation.isAlive()) {
                 acknowledged.addAll(names);
               }
             });
   }
 
   /** Calls the engine, and converts a power failure during the call into a failed future. */
-  private static <T> CompletionStage<T> ask(Supplier<CompletionStage<T>> question) {
+  private static <T> CompletionStage<T> callEngine(Supplier<CompletionStage<T>> call) {
     try {
-      return question.get();
+      return call.get();
     } catch (PowerCutException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -241,14 +241,14 @@ public final class SimulatedHost {
    *     store
    */
   public void checkDisk() {
-    checker.checkWhole();
+    checker.checkAll();
   }
 
   /**
    * Returns the identifier of an acknowledged item that the peer no longer stores, or empty if no
    * item is lost.
    */
-  Optional<String> lostFrom(PeerHoldings holdings) {
+  Optional<String> findLostItem(PeerHoldings holdings) {
     return acknowledged.stream().filter(item -> !holdings.held().contains(item)).findFirst();
   }
 

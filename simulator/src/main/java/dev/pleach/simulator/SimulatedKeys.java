@@ -16,11 +16,11 @@ public record SimulatedKeys(SigningKey peerKey, SigningKey authorKey) implements
 
   /** Generates both keys from the given entropy. */
   public static SimulatedKeys draw(Entropy entropy) {
-    return new SimulatedKeys(drawKey(entropy), drawKey(entropy));
+    return new SimulatedKeys(generateKey(entropy), generateKey(entropy));
   }
 
   /** Generates one key from the given entropy. */
-  static SigningKey drawKey(Entropy entropy) {
+  static SigningKey generateKey(Entropy entropy) {
     byte[] seed = new byte[SEED_BYTES];
     entropy.fill(seed);
     return SigningKey.ofSeed(seed);

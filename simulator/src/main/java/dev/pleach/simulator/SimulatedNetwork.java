@@ -34,10 +34,10 @@ public final class SimulatedNetwork {
   public static final Duration DIAL_MAX = Duration.ofSeconds(10);
 
   private static final String ADDRESS_PREFIX = "/simulated/";
-  private static final Duration HANDSHAKE_REPEAT = Duration.ofSeconds(1);
+  private static final Duration HANDSHAKE_RETRY_DELAY = Duration.ofSeconds(1);
 
   private final Timeline timeline;
-  private final SeededRandom chance;
+  private final SeededRandom random;
   private final Trace trace = new Trace();
   private final Map<PeerId, SimulatedTransport> transports = new LinkedHashMap<>();
   private final Map<Route, Traffic> traffic = new LinkedHashMap<>();
@@ -48,9 +48,9 @@ public final class SimulatedNetwork {
   private Faults faults = Faults.NONE;
 
   /** Creates a network without peers. */
-  public SimulatedNetwork(Timeline timeline, SeededRandom chance, NetworkConditions conditions) {
+  public SimulatedNetwork(Timeline timeline, SeededRandom random, NetworkConditions conditions) {
     this.timeline = timeline;
-    this.chance = chance;
+    this.random = random;
     this.conditions = conditions;
   }
 
@@ -89,8 +89,8 @@ public final class SimulatedNetwork {
   }
 
   /** Changes the conditions for all frames that are sent from now on. */
-  public void setConditions(NetworkConditions next) {
-    conditions = next;
+  public void setConditions(NetworkConditions replacement) {
+    conditions = replacement;
   }
 
   /** Adds an observer that receives every sent frame. */
@@ -99,12 +99,12 @@ public final class SimulatedNetwork {
   }
 
   /** Sets the filter that selects frames to drop from now on, replacing the previous filter. */
-  public void loseIf(FrameFilter next) {
-    filter = next;
+  public void loseIf(FrameFilter replacement) {
+    filter = replacement;
   }
 
-  boolean loses(PeerId from, PeerId to, byte[] frame) {
-    return filter.loses(from, to, frame) || chance.chance(conditions.loss());
+  boolean shouldDrop(PeerId from, PeerId to, byte[] frame) {
+    return filter.loses(from, to, frame) || random.chance(conditions.loss());
   }
 
   /**
@@ -118,48 +118,50 @@ public final class SimulatedNetwork {
    * Closes the connection between two peers like {@link #cut(PeerId, PeerId)}, but notifies the
    * second peer only after a delay.
    */
-  public void cut(PeerId one, PeerId other, Duration later) {
+  public void cut(PeerId one, PeerId other, Duration remoteDelay) {
     connection(one, other)
         .ifPresent(
             end -> {
               faults = faults.plus(new Faults(0, 0, 0, 1, 0, 0, 0));
-              end.tear("the connection broke", later);
+              end.closeBothEnds("the connection broke", remoteDelay);
             });
   }
 
   /** Returns true if the connection between the two peers is open at both ends. */
   public boolean isConnected(PeerId one, PeerId other) {
-    return connection(one, other).filter(LinkEnd::isUpAtBothEnds).isPresent();
+    return connection(one, other).filter(SimulatedConnection::isUpAtBothEnds).isPresent();
   }
 
-  private Optional<LinkEnd> connection(PeerId one, PeerId other) {
-    return Optional.ofNullable(transports.get(one)).flatMap(transport -> transport.end(other));
+  private Optional<SimulatedConnection> connection(PeerId one, PeerId other) {
+    return Optional.ofNullable(transports.get(one))
+        .flatMap(transport -> transport.connectionTo(other));
   }
 
   /** Partitions two peers, so that no frame passes between them until {@link #heal} is called. */
   public void separate(PeerId one, PeerId other) {
     faults = faults.plus(new Faults(0, 0, 0, 0, 1, 0, 0));
-    part(one, other);
+    partition(one, other);
   }
 
   /** Partitions a group of peers from the other peers until {@link #heal} is called. */
   public void separate(Collection<PeerId> group, Collection<PeerId> others) {
     faults = faults.plus(new Faults(0, 0, 0, 0, 1, 0, 0));
-    group.forEach(one -> others.forEach(other -> part(one, other)));
+    group.forEach(one -> others.forEach(other -> partition(one, other)));
   }
 
-  private void part(PeerId one, PeerId other) {
+  private void partition(PeerId one, PeerId other) {
     separated.add(new Route(one, other));
     separated.add(new Route(other, one));
-    connection(one, other).ifPresent(this::breakOffAfterSilence);
+    connection(one, other).ifPresent(this::closeAfterTimeout);
   }
 
-  private void breakOffAfterSilence(LinkEnd end) {
+  private void closeAfterTimeout(SimulatedConnection end) {
     timeline.after(
         SILENCE_MAX,
         () -> {
           if (isSeparated(end.self(), end.remote())) {
-            end.tear("nothing was heard for " + SILENCE_MAX.toSeconds() + " s", Duration.ZERO);
+            end.closeBothEnds(
+                "nothing was heard for " + SILENCE_MAX.toSeconds() + " s", Duration.ZERO);
           }
         });
   }
@@ -208,17 +210,17 @@ public final class SimulatedNetwork {
     return trace.tail();
   }
 
-  void listen(SimulatedTransport transport) {
+  void register(SimulatedTransport transport) {
     if (transports.putIfAbsent(transport.self(), transport) != null) {
       throw new TransportException("peer " + transport.self() + " is already listening");
     }
   }
 
-  void vanish(SimulatedTransport transport) {
+  void unregister(SimulatedTransport transport) {
     transports.remove(transport.self(), transport);
   }
 
-  Optional<SimulatedTransport> listening(PeerId peer) {
+  Optional<SimulatedTransport> findTransport(PeerId peer) {
     return Optional.ofNullable(transports.get(peer));
   }
 
@@ -226,17 +228,17 @@ public final class SimulatedNetwork {
     return timeline;
   }
 
-  SeededRandom chance() {
-    return chance;
+  SeededRandom random() {
+    return random;
   }
 
   Trace trace() {
     return trace;
   }
 
-  void count(PeerId from, PeerId to, byte[] frame) {
-    Traffic more = new Traffic(1, Traffic.bytesOf(frame.length));
-    traffic.merge(new Route(from, to), more, Traffic::plus);
+  void recordSent(PeerId from, PeerId to, byte[] frame) {
+    Traffic frameTraffic = new Traffic(1, Traffic.bytesOf(frame.length));
+    traffic.merge(new Route(from, to), frameTraffic, Traffic::plus);
     trace.sent(timeline.nanos(), from, to, frame);
     taps.forEach(tap -> tap.sent(timeline.nanos(), from, to, frame));
   }
@@ -254,22 +256,22 @@ public final class SimulatedNetwork {
   }
 
   /** Returns a random one-way delay for a message. */
-  Duration passage() {
+  Duration nextDelay() {
     return conditions.jitter().isZero()
         ? conditions.latency()
-        : conditions.latency().plus(chance.between(Duration.ZERO, conditions.jitter()));
+        : conditions.latency().plus(random.between(Duration.ZERO, conditions.jitter()));
   }
 
   /**
    * Returns a random one-way delay for a handshake message, including the retransmissions after
    * losses.
    */
-  Duration handshakePassage() {
-    Duration passage = passage();
-    while (chance.chance(conditions.loss())) {
-      passage = passage.plus(HANDSHAKE_REPEAT);
+  Duration nextHandshakeDelay() {
+    Duration delay = nextDelay();
+    while (random.chance(conditions.loss())) {
+      delay = delay.plus(HANDSHAKE_RETRY_DELAY);
     }
-    return passage;
+    return delay;
   }
 
   private record Route(PeerId from, PeerId to) {}

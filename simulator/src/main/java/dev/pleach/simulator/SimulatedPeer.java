@@ -22,12 +22,12 @@ public interface SimulatedPeer {
   /**
    * Makes a random write.
    *
-   * @param chance determines the content of the write
+   * @param random determines the content of the write
    * @return the identifiers of the written items (as in {@link PeerHoldings#held}), available once
    *     the write is durable on this peer and must survive any crash. If the stage fails, nothing
    *     is guaranteed about the write
    */
-  CompletionStage<List<String>> write(SeededRandom chance);
+  CompletionStage<List<String>> write(SeededRandom random);
 
   /**
    * Returns the hashes of the peer's current history and visible data. The simulator calls this

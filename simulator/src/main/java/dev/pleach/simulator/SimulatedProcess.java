@@ -39,7 +39,7 @@ public final class SimulatedProcess {
    * Runs a callback of the process now, unless the process has ended, and reports its exception.
    */
   public void call(Runnable callback) {
-    incarnation.enter(callback);
+    incarnation.runIfAlive(callback);
   }
 
   /** Returns true until {@link #kill} is called. */

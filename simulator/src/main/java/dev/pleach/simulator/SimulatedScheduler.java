@@ -64,7 +64,7 @@ final class SimulatedScheduler implements Scheduler {
     isRunning = true;
     try {
       while (!due.isEmpty()) {
-        incarnation.enter(due.remove().action);
+        incarnation.runIfAlive(due.remove().action);
       }
     } finally {
       isRunning = false;

@@ -46,16 +46,16 @@ final class SimulatedStore implements Store {
 
   @Override
   public CommitResult commit(Batch batch) {
-    now();
+    requireContents();
     return disk.commit(batch);
   }
 
-  private DiskContents now() {
+  private DiskContents requireContents() {
     if (!open) {
       throw new StoreException(
           "the simulated store is closed, because its device has stopped or crashed; after a restart, get the databases and collections again");
     }
-    disk.requireReach();
+    disk.requireAvailable();
     return contents;
   }
 
@@ -92,17 +92,17 @@ final class SimulatedStore implements Store {
   private final class Blocks implements BlockStore {
     @Override
     public Optional<SignedBlock> get(Cid cid) {
-      return Optional.ofNullable(now().blocks.get(cid));
+      return Optional.ofNullable(requireContents().blocks.get(cid));
     }
 
     @Override
     public boolean contains(Cid cid) {
-      return now().blocks.containsKey(cid);
+      return requireContents().blocks.containsKey(cid);
     }
 
     @Override
     public void forEach(Consumer<? super StoredBlock> visitor) {
-      for (SignedBlock signed : List.copyOf(now().blocks.values())) {
+      for (SignedBlock signed : List.copyOf(requireContents().blocks.values())) {
         visitor.accept(
             new StoredBlock(signed.block().cid(), signed.block().bytes(), signed.signature()));
       }
@@ -112,19 +112,19 @@ final class SimulatedStore implements Store {
   private final class Heads implements HeadStore {
     @Override
     public Frontier heads(DocumentId document) {
-      return now().heads.getOrDefault(document, Frontier.EMPTY);
+      return requireContents().heads.getOrDefault(document, Frontier.EMPTY);
     }
 
     @Override
     public void forEach(BiConsumer<? super DocumentId, ? super Frontier> visitor) {
-      now().heads.forEach(visitor);
+      requireContents().heads.forEach(visitor);
     }
   }
 
   private final class Indexes implements IndexStore {
     @Override
     public Optional<byte[]> get(String index, byte[] key) {
-      return Optional.ofNullable(now().rows(index).get(key)).map(byte[]::clone);
+      return Optional.ofNullable(requireContents().rows(index).get(key)).map(byte[]::clone);
     }
 
     @Override
@@ -134,7 +134,8 @@ final class SimulatedStore implements Store {
         byte[] from,
         BiPredicate<? super byte[], ? super byte[]> visitor) {
       byte[] first = Arrays.compareUnsigned(prefix, from) > 0 ? prefix : from;
-      ConcurrentNavigableMap<byte[], byte[]> rows = now().rows(index).tailMap(first, true);
+      ConcurrentNavigableMap<byte[], byte[]> rows =
+          requireContents().rows(index).tailMap(first, true);
       for (Map.Entry<byte[], byte[]> row : rows.entrySet()) {
         if (!startsWith(row.getKey(), prefix)
             || !visitor.test(row.getKey().clone(), row.getValue().clone())) {
@@ -147,13 +148,15 @@ final class SimulatedStore implements Store {
   private final class States implements StateStore {
     @Override
     public Optional<byte[]> get(String name) {
-      return Optional.ofNullable(now().states.get(DiskContents.stateKey(name))).map(byte[]::clone);
+      return Optional.ofNullable(requireContents().states.get(DiskContents.stateKey(name)))
+          .map(byte[]::clone);
     }
 
     @Override
     public void forEach(String prefix, BiConsumer<? super String, ? super byte[]> visitor) {
       byte[] first = DiskContents.stateKey(prefix);
-      for (Map.Entry<byte[], byte[]> row : now().states.tailMap(first, true).entrySet()) {
+      for (Map.Entry<byte[], byte[]> row :
+          requireContents().states.tailMap(first, true).entrySet()) {
         if (!startsWith(row.getKey(), first)) {
           return;
         }

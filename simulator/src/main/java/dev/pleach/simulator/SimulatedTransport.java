@@ -25,12 +25,12 @@ public final class SimulatedTransport implements Transport {
    * The delay before a refused dial fails. During the delay, the winning connection may still
    * arrive.
    */
-  private static final Duration OTHER_AWAITED = Duration.ofSeconds(1);
+  private static final Duration REFUSED_DIAL_DELAY = Duration.ofSeconds(1);
 
   private final SimulatedNetwork network;
   private final PeerId self;
   private final Incarnation incarnation;
-  private final Map<PeerId, LinkEnd> ends = new LinkedHashMap<>();
+  private final Map<PeerId, SimulatedConnection> ends = new LinkedHashMap<>();
   private final Map<PeerId, CompletableFuture<PeerId>> dials = new LinkedHashMap<>();
   private @Nullable TransportListener listener;
   private boolean open;
@@ -47,12 +47,12 @@ public final class SimulatedTransport implements Transport {
   }
 
   @Override
-  public void start(TransportListener heard) {
+  public void start(TransportListener transportListener) {
     if (listener != null) {
       throw new IllegalStateException("the transport of " + self + " has already been started");
     }
-    network.listen(this);
-    listener = heard;
+    network.register(this);
+    listener = transportListener;
     open = true;
   }
 
@@ -80,35 +80,35 @@ public final class SimulatedTransport implements Transport {
 
   private CompletableFuture<PeerId> beginDial(PeerId peer) {
     CompletableFuture<PeerId> dial = new CompletableFuture<>();
-    LinkEnd end = ends.get(peer);
+    SimulatedConnection end = ends.get(peer);
     if (end == null) {
-      network.timeline().after(network.handshakePassage(), () -> knock(peer));
+      network.timeline().after(network.nextHandshakeDelay(), () -> onDialArrived(peer));
     } else if (end.isReported()) {
-      after(Duration.ZERO, () -> succeed(peer));
+      after(Duration.ZERO, () -> completeDial(peer));
     } // a connection that is about to be reported completes the dial
-    after(SimulatedNetwork.DIAL_MAX, () -> fail(dial, peer, "no answer from "));
+    after(SimulatedNetwork.DIAL_MAX, () -> failDial(dial, peer, "no answer from "));
     return dial;
   }
 
   /** Handles the arrival of this transport's dial at the remote peer. */
-  private void knock(PeerId peer) {
+  private void onDialArrived(PeerId peer) {
     if (!open || network.isSeparated(self, peer)) {
       return; // the dial will time out
     }
-    Optional<SimulatedTransport> target = network.listening(peer);
+    Optional<SimulatedTransport> target = network.findTransport(peer);
     if (target.isEmpty()) {
-      failLater(peer, Duration.ZERO, "no peer is listening at ");
+      failDialLater(peer, Duration.ZERO, "no peer is listening at ");
     } else if (target.get().refuses(self)) {
-      failLater(peer, OTHER_AWAITED, "another connection takes precedence for ");
+      failDialLater(peer, REFUSED_DIAL_DELAY, "another connection takes precedence for ");
     } else {
-      LinkEnd.connect(network, this, target.get());
+      SimulatedConnection.connect(network, this, target.get());
     }
   }
 
-  private void failLater(PeerId peer, Duration wait, String reason) {
+  private void failDialLater(PeerId peer, Duration wait, String reason) {
     CompletableFuture<PeerId> dial = dials.get(peer);
     if (dial != null) {
-      after(network.passage().plus(wait), () -> fail(dial, peer, reason));
+      after(network.nextDelay().plus(wait), () -> failDial(dial, peer, reason));
     }
   }
 
@@ -119,31 +119,31 @@ public final class SimulatedTransport implements Transport {
    * dials again has lost the connection.
    */
   private boolean refuses(PeerId dialler) {
-    LinkEnd held = ends.get(dialler);
-    return held != null
-        && held.isDialler()
-        && held.isYoungerThan(SimulatedNetwork.DIAL_MAX)
+    SimulatedConnection existing = ends.get(dialler);
+    return existing != null
+        && existing.isDialler()
+        && existing.isYoungerThan(SimulatedNetwork.DIAL_MAX)
         && self.compareTo(dialler) < 0;
   }
 
   private void after(Duration delay, Runnable action) {
-    network.timeline().after(delay, () -> incarnation.enter(action));
+    network.timeline().after(delay, () -> incarnation.runIfAlive(action));
   }
 
-  private void succeed(PeerId peer) {
+  private void completeDial(PeerId peer) {
     CompletableFuture<PeerId> dial = dials.remove(peer);
     if (dial != null) {
       dial.complete(peer);
     }
   }
 
-  private void fail(CompletableFuture<PeerId> dial, PeerId peer, String reason) {
+  private void failDial(CompletableFuture<PeerId> dial, PeerId peer, String reason) {
     if (dials.remove(peer, dial)) {
       dial.completeExceptionally(new TransportException(reason + SimulatedNetwork.addressOf(peer)));
     }
   }
 
-  Optional<LinkEnd> end(PeerId remote) {
+  Optional<SimulatedConnection> connectionTo(PeerId remote) {
     return Optional.ofNullable(ends.get(remote));
   }
 
@@ -151,35 +151,35 @@ public final class SimulatedTransport implements Transport {
    * Registers a new connection end. Returns the previous end, which is replaced as soon as the new
    * end is reported.
    */
-  Optional<LinkEnd> add(LinkEnd end) {
+  Optional<SimulatedConnection> add(SimulatedConnection end) {
     return Optional.ofNullable(ends.put(end.remote(), end));
   }
 
-  void remove(LinkEnd end) {
+  void remove(SimulatedConnection end) {
     ends.remove(end.remote(), end);
     CompletableFuture<PeerId> dial = dials.get(end.remote());
     if (dial != null && !end.isReported()) {
-      after(Duration.ZERO, () -> fail(dial, end.remote(), "the handshake was aborted with "));
+      after(Duration.ZERO, () -> failDial(dial, end.remote(), "the handshake was aborted with "));
     }
   }
 
   /** Reports a connection to the listener, and then completes the pending dial. */
-  void report(LinkEnd end) {
-    incarnation.enter(
+  void report(SimulatedConnection end) {
+    incarnation.runIfAlive(
         () -> {
-          TransportListener heard = listener;
-          if (heard == null) {
+          TransportListener transportListener = listener;
+          if (transportListener == null) {
             throw new IllegalStateException(
                 "a transport that has not been started cannot accept a connection");
           }
           network.trace().connected(network.timeline().nanos(), self, end.remote());
-          end.hearWith(heard.connected(end));
-          succeed(end.remote());
+          end.setListener(transportListener.connected(end));
+          completeDial(end.remote());
         });
   }
 
-  void enter(Runnable call) {
-    incarnation.enter(call);
+  void runIfAlive(Runnable call) {
+    incarnation.runIfAlive(call);
   }
 
   /**
@@ -190,10 +190,10 @@ public final class SimulatedTransport implements Transport {
   public void close() {
     if (open) {
       open = false;
-      network.vanish(this);
+      network.unregister(this);
       List.copyOf(ends.values()).forEach(end -> end.close("the transport closes"));
       List.copyOf(dials.entrySet())
-          .forEach(dial -> fail(dial.getValue(), dial.getKey(), "closed while dialling "));
+          .forEach(dial -> failDial(dial.getValue(), dial.getKey(), "closed while dialling "));
     }
   }
 
@@ -204,8 +204,8 @@ public final class SimulatedTransport implements Transport {
   public void crash() {
     incarnation.end();
     open = false;
-    network.vanish(this);
-    new ArrayList<>(ends.values()).forEach(LinkEnd::vanish);
+    network.unregister(this);
+    new ArrayList<>(ends.values()).forEach(SimulatedConnection::crash);
     dials.clear();
   }
 }

@@ -28,7 +28,7 @@ public final class SimulatedWorld {
   /** The interval at which {@link #awaitAgreement} polls the hosts. */
   public static final Duration LOOK_EVERY = Duration.ofMillis(100);
 
-  private final SeededRandom chance;
+  private final SeededRandom random;
   private final Timeline timeline = new Timeline();
   private final SimulatedNetwork network;
   private final Map<String, SimulatedHost> hosts = new LinkedHashMap<>();
@@ -38,8 +38,8 @@ public final class SimulatedWorld {
 
   /** Creates a world without hosts. */
   public SimulatedWorld(long seed, NetworkConditions conditions) {
-    this.chance = SeededRandom.of(seed);
-    this.network = new SimulatedNetwork(timeline, chance.split("network"), conditions);
+    this.random = SeededRandom.of(seed);
+    this.network = new SimulatedNetwork(timeline, random.split("network"), conditions);
   }
 
   /** Returns the timeline. */
@@ -54,7 +54,7 @@ public final class SimulatedWorld {
 
   /** Returns the random number stream with the given name. */
   public SeededRandom chance(String name) {
-    return chance.split("world").split(name);
+    return random.split("world").split(name);
   }
 
   /** Adds a host with an empty disk, without starting the host. */
@@ -65,7 +65,7 @@ public final class SimulatedWorld {
   /** Adds a host with the given disk, without starting the host. */
   public SimulatedHost host(String name, SimulatedEngine engine, SimulatedDisk disk) {
     SimulatedHost host =
-        new SimulatedHost(this, name, engine, chance.split("host").split(name), disk);
+        new SimulatedHost(this, name, engine, random.split("host").split(name), disk);
     if (hosts.putIfAbsent(name, host) != null) {
       throw new IllegalArgumentException("a host named " + name + " already exists");
     }
@@ -83,7 +83,7 @@ public final class SimulatedWorld {
   }
 
   /** Returns the blocks whose signatures have been verified on any disk. */
-  Set<SignedBlock> verified() {
+  Set<SignedBlock> verifiedBlocks() {
     return verified;
   }
 
@@ -110,9 +110,9 @@ public final class SimulatedWorld {
   }
 
   /** Advances virtual time by the given duration. */
-  public void runFor(Duration span) {
-    Duration end = timeline.elapsed().plus(span);
-    timeline.runUntil(this::hasFailed, span);
+  public void runFor(Duration duration) {
+    Duration end = timeline.elapsed().plus(duration);
+    timeline.runUntil(this::hasFailed, duration);
     checkFailures();
     timeline.runFor(end.minus(timeline.elapsed()));
   }
@@ -125,8 +125,8 @@ public final class SimulatedWorld {
    * Advances virtual time until the condition is true. Returns false if the condition does not
    * become true within the timeout.
    */
-  public boolean runUntil(BooleanSupplier condition, Duration bound) {
-    boolean done = timeline.runUntil(() -> hasFailed() || condition.getAsBoolean(), bound);
+  public boolean runUntil(BooleanSupplier condition, Duration timeout) {
+    boolean done = timeline.runUntil(() -> hasFailed() || condition.getAsBoolean(), timeout);
     checkFailures();
     return done;
   }
@@ -150,22 +150,23 @@ public final class SimulatedWorld {
 
   /** Returns the hashes of each running host, in the order in which the hosts were added. */
   public Map<SimulatedHost, PeerRoots> roots() {
-    return ask(SimulatedPeer::roots);
+    return queryRunningHosts(SimulatedPeer::roots);
   }
 
   /** Returns the stored items of each running host, in the order in which the hosts were added. */
   public Map<SimulatedHost, PeerHoldings> holdings() {
-    return ask(SimulatedPeer::holdings);
+    return queryRunningHosts(SimulatedPeer::holdings);
   }
 
-  private <T> Map<SimulatedHost, T> ask(Function<SimulatedPeer, CompletionStage<T>> question) {
-    Map<SimulatedHost, T> answers = new LinkedHashMap<>();
+  private <T> Map<SimulatedHost, T> queryRunningHosts(
+      Function<SimulatedPeer, CompletionStage<T>> query) {
+    Map<SimulatedHost, T> results = new LinkedHashMap<>();
     for (SimulatedHost host : hosts.values()) {
       if (host.isUp()) {
-        answers.put(host, await(question.apply(host.peer())));
+        results.put(host, await(query.apply(host.peer())));
       }
     }
-    return answers;
+    return results;
   }
 
   /**
@@ -173,12 +174,13 @@ public final class SimulatedWorld {
    *
    * @throws SimulationFailedException if the disks still differ after the timeout
    */
-  public void awaitDisks(List<SimulatedHost> some, Duration bound) {
-    Set<?> first = some.get(0).disk().blocks().keySet();
+  public void awaitDisks(List<SimulatedHost> selectedHosts, Duration timeout) {
+    Set<?> first = selectedHosts.get(0).disk().blocks().keySet();
     if (!runUntil(
-        () -> some.stream().allMatch(host -> host.disk().blocks().keySet().equals(first)), bound)) {
+        () -> selectedHosts.stream().allMatch(host -> host.disk().blocks().keySet().equals(first)),
+        timeout)) {
       throw new SimulationFailedException(
-          "the disks did not converge within " + bound + ": " + some);
+          "the disks did not converge within " + timeout + ": " + selectedHosts);
     }
   }
 
@@ -194,19 +196,19 @@ public final class SimulatedWorld {
    * @return the elapsed time, rounded up to a multiple of {@link #LOOK_EVERY}
    * @throws SimulationFailedException if the hosts do not converge within the timeout
    */
-  public Duration awaitAgreement(Duration bound) {
+  public Duration awaitAgreement(Duration timeout) {
     Duration begin = timeline.elapsed();
     while (!agree()) {
-      if (timeline.elapsed().minus(begin).compareTo(bound) > 0) {
+      if (timeline.elapsed().minus(begin).compareTo(timeout) > 0) {
         throw new SimulationFailedException(
-            "the hosts did not converge within " + bound + ":" + differences());
+            "the hosts did not converge within " + timeout + ":" + describeDifferences());
       }
       runFor(LOOK_EVERY);
     }
     return timeline.elapsed().minus(begin);
   }
 
-  private String differences() {
+  private String describeDifferences() {
     StringBuilder text = new StringBuilder();
     roots().forEach((host, roots) -> text.append("\n  ").append(host).append(" ").append(roots));
     holdings()
@@ -227,7 +229,7 @@ public final class SimulatedWorld {
     holdings()
         .forEach(
             (host, holdings) ->
-                host.lostFrom(holdings)
+                host.findLostItem(holdings)
                     .ifPresent(
                         item -> {
                           throw new SimulationFailedException(

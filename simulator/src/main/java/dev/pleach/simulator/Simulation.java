@@ -20,20 +20,20 @@ import java.util.function.Consumer;
  * and that every block is covered by a signature.
  */
 public final class Simulation {
-  private static final int WRITES_FOLLOWED_MAX = 3;
+  private static final int MAX_CONSECUTIVE_WRITES = 3;
   private static final int CRASH_COMMITS_AHEAD_MAX = 4;
 
   private final SimulationOptions options;
   private final SimulatedWorld world;
   private final List<SimulatedHost> hosts = new ArrayList<>();
   private final List<CompletionStage<?>> writes = new ArrayList<>();
-  private final SeededRandom plan;
-  private boolean mended;
+  private final SeededRandom scenarioRandom;
+  private boolean isRepaired;
 
   Simulation(SimulatedEngine engine, SimulationOptions options) {
     this.options = options;
     this.world = new SimulatedWorld(options.seed(), options.conditions());
-    this.plan = world.chance("plan");
+    this.scenarioRandom = world.chance("plan");
     for (int i = 0; i < options.peers(); i++) {
       hosts.add(world.host("peer" + i, engine));
     }
@@ -57,7 +57,7 @@ public final class Simulation {
 
   SimulationResult run(String replay) {
     try {
-      return tell();
+      return runScenario();
     } catch (RuntimeException | StackOverflowError e) {
       throw new SimulationFailedException(describe(e, replay), e);
     }
@@ -79,39 +79,39 @@ public final class Simulation {
         + String.join("\n    ", world.network().traceTail());
   }
 
-  private SimulationResult tell() {
-    drawClocks();
-    drawFollowing();
+  private SimulationResult runScenario() {
+    randomizeClocks();
+    connectHosts();
     hosts.forEach(SimulatedHost::start);
     schedule(options.writes(), this::write);
     schedule(options.cuts(), this::cut);
-    schedule(options.partitions(), this::part);
+    schedule(options.partitions(), this::partition);
     schedule(options.crashes(), this::crash);
-    schedule(options.clockJumps(), this::setClock);
+    schedule(options.clockJumps(), this::jumpClock);
     world.runFor(options.busy());
-    mend();
-    Duration settled = world.awaitAgreement(options.settleMax());
+    repairFaults();
+    Duration convergenceTime = world.awaitAgreement(options.settleMax());
     world.checkSafety();
-    return result(settled);
+    return result(convergenceTime);
   }
 
-  private void drawClocks() {
-    hosts.forEach(host -> host.clock().setSkew(drawSkew()));
+  private void randomizeClocks() {
+    hosts.forEach(host -> host.clock().setSkew(randomSkew()));
   }
 
-  private Duration drawSkew() {
-    return plan.between(options.skewMax().negated(), options.skewMax());
+  private Duration randomSkew() {
+    return scenarioRandom.between(options.skewMax().negated(), options.skewMax());
   }
 
   /**
    * Connects each host to the previous host, so that the network is connected, and adds some random
    * connections.
    */
-  private void drawFollowing() {
+  private void connectHosts() {
     for (int i = 1; i < hosts.size(); i++) {
       hosts.get(i).follow(hosts.get(i - 1));
-      if (plan.chance(0.5)) {
-        SimulatedHost other = plan.pick(hosts.subList(0, i));
+      if (scenarioRandom.chance(0.5)) {
+        SimulatedHost other = scenarioRandom.pick(hosts.subList(0, i));
         other.follow(hosts.get(i)); // sometimes both peers dial each other
       }
     }
@@ -119,25 +119,28 @@ public final class Simulation {
 
   private void schedule(int times, Consumer<SeededRandom> action) {
     for (int i = 0; i < times; i++) {
-      SeededRandom own = plan.split(plan.nextLong());
-      world.timeline().after(own.between(Duration.ZERO, options.busy()), () -> action.accept(own));
+      SeededRandom eventRandom = scenarioRandom.split(scenarioRandom.nextLong());
+      world
+          .timeline()
+          .after(
+              eventRandom.between(Duration.ZERO, options.busy()), () -> action.accept(eventRandom));
     }
   }
 
-  private void write(SeededRandom chance) {
-    SimulatedHost host = chance.pick(hosts);
-    for (int i = chance.between(1, WRITES_FOLLOWED_MAX); i > 0 && host.isUp(); i--) {
-      writes.add(host.write(chance));
+  private void write(SeededRandom random) {
+    SimulatedHost host = random.pick(hosts);
+    for (int i = random.between(1, MAX_CONSECUTIVE_WRITES); i > 0 && host.isUp(); i--) {
+      writes.add(host.write(random));
     }
   }
 
-  private void cut(SeededRandom chance) {
-    world.network().cut(chance.pick(hosts).peerId(), chance.pick(hosts).peerId());
+  private void cut(SeededRandom random) {
+    world.network().cut(random.pick(hosts).peerId(), random.pick(hosts).peerId());
   }
 
-  private void part(SeededRandom chance) {
+  private void partition(SeededRandom random) {
     Set<SimulatedHost> group = new HashSet<>();
-    hosts.stream().filter(host -> chance.chance(0.5)).forEach(group::add);
+    hosts.stream().filter(host -> random.chance(0.5)).forEach(group::add);
     world
         .network()
         .separate(
@@ -146,33 +149,33 @@ public final class Simulation {
                 .filter(host -> !group.contains(host))
                 .map(SimulatedHost::peerId)
                 .toList());
-    Duration parted = chance.between(Duration.ZERO, options.busy().dividedBy(4));
-    world.timeline().after(parted, world.network()::heal);
+    Duration partitionTime = random.between(Duration.ZERO, options.busy().dividedBy(4));
+    world.timeline().after(partitionTime, world.network()::heal);
   }
 
   /**
    * Schedules a power failure at one of the next commits, or within a second if that commit does
    * not occur.
    */
-  private void crash(SeededRandom chance) {
-    SimulatedHost host = chance.pick(hosts);
+  private void crash(SeededRandom random) {
+    SimulatedHost host = random.pick(hosts);
     if (!host.isUp()) {
       return;
     }
-    CrashPoint point = chance.pick(List.of(CrashPoint.values()));
+    CrashPoint point = random.pick(List.of(CrashPoint.values()));
     int crashes = host.crashes();
-    host.crashAtCommit(chance.between(1, CRASH_COMMITS_AHEAD_MAX), point);
-    Duration wait = chance.between(Duration.ZERO, Duration.ofSeconds(1));
-    Duration down = chance.between(Duration.ZERO, Duration.ofSeconds(5));
+    host.crashAtCommit(random.between(1, CRASH_COMMITS_AHEAD_MAX), point);
+    Duration wait = random.between(Duration.ZERO, Duration.ofSeconds(1));
+    Duration downtime = random.between(Duration.ZERO, Duration.ofSeconds(5));
     world
         .timeline()
         .after(
             wait,
             () -> {
-              if (!mended && host.isUp() && host.crashes() == crashes) {
+              if (!isRepaired && host.isUp() && host.crashes() == crashes) {
                 host.crash();
               }
-              world.timeline().after(down, () -> startIfDown(host));
+              world.timeline().after(downtime, () -> startIfDown(host));
             });
   }
 
@@ -182,26 +185,26 @@ public final class Simulation {
     }
   }
 
-  private void setClock(SeededRandom chance) {
+  private void jumpClock(SeededRandom random) {
     world.countClockJump();
-    chance.pick(hosts).clock().setSkew(drawSkew());
+    random.pick(hosts).clock().setSkew(randomSkew());
   }
 
-  private void mend() {
-    mended = true;
+  private void repairFaults() {
+    isRepaired = true;
     world.network().heal();
     world.network().setConditions(options.conditions().calm());
     hosts.forEach(host -> host.disk().crashNoMore());
     hosts.forEach(Simulation::startIfDown);
   }
 
-  private SimulationResult result(Duration settled) {
+  private SimulationResult result(Duration convergenceTime) {
     Set<String> acknowledged = new HashSet<>();
     hosts.forEach(host -> acknowledged.addAll(host.acknowledged()));
     Map<SimulatedHost, PeerHoldings> holdings = world.holdings();
     holdings.forEach(
-        (host, held) -> {
-          if (!held.held().containsAll(acknowledged)) {
+        (host, hostHoldings) -> {
+          if (!hostHoldings.held().containsAll(acknowledged)) {
             throw new SimulationFailedException(
                 host + " lacks an item that a peer had acknowledged");
           }
@@ -211,7 +214,7 @@ public final class Simulation {
         world.network().traceHash(),
         world.await(hosts.get(0).peer().roots()).stateRoot(),
         world.timeline().elapsed(),
-        settled,
+        convergenceTime,
         acknowledged.size(),
         world.network().traffic(),
         world.faults(),

@@ -56,35 +56,35 @@ public record SimulationOptions(
    * simulations, because some bugs appear only when other faults do not interfere.
    */
   public static SimulationOptions draw(long seed, int peersMax) {
-    SeededRandom chance = SeededRandom.of(seed).split("options");
-    int peers = chance.between(2, peersMax);
-    Duration latency = Duration.ofMillis(chance.between(1, 150));
+    SeededRandom random = SeededRandom.of(seed).split("options");
+    int peers = random.between(2, peersMax);
+    Duration latency = Duration.ofMillis(random.between(1, 150));
     NetworkConditions conditions =
         new NetworkConditions(
             latency,
-            chance.chance(0.5) ? latency.dividedBy(2) : Duration.ZERO,
-            chance.chance(0.3) ? chance.between(10_000, 1_000_000) : NetworkConditions.UNLIMITED,
-            chance.chance(0.5) ? 0.3 * chance.nextDouble() : 0,
-            chance.chance(0.5) ? 0.1 * chance.nextDouble() : 0,
-            chance.chance(0.5) ? 0.3 * chance.nextDouble() : 0,
+            random.chance(0.5) ? latency.dividedBy(2) : Duration.ZERO,
+            random.chance(0.3) ? random.between(10_000, 1_000_000) : NetworkConditions.UNLIMITED,
+            random.chance(0.5) ? 0.3 * random.nextDouble() : 0,
+            random.chance(0.5) ? 0.1 * random.nextDouble() : 0,
+            random.chance(0.5) ? 0.3 * random.nextDouble() : 0,
             latency.multipliedBy(4),
             NetworkConditions.WINDOW_BYTES_DEFAULT);
     return new SimulationOptions(
         seed,
         peers,
-        chance.between(20, 140),
-        Duration.ofSeconds(chance.between(10, 380)),
+        random.between(20, 140),
+        Duration.ofSeconds(random.between(10, 380)),
         conditions,
-        drawCount(chance, 12),
-        drawCount(chance, 3),
-        drawCount(chance, 2 * peers),
-        drawCount(chance, 3),
-        chance.chance(0.5) ? HOUR : TEN_YEARS,
+        randomCount(random, 12),
+        randomCount(random, 3),
+        randomCount(random, 2 * peers),
+        randomCount(random, 3),
+        random.chance(0.5) ? HOUR : TEN_YEARS,
         SETTLE_MAX_DEFAULT);
   }
 
-  private static int drawCount(SeededRandom chance, int most) {
-    return chance.chance(0.5) ? chance.between(1, most) : 0;
+  private static int randomCount(SeededRandom random, int max) {
+    return random.chance(0.5) ? random.between(1, max) : 0;
   }
 
   /** Returns a copy without any faults. */

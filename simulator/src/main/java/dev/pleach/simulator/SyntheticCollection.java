@@ -29,7 +29,7 @@ import java.util.OptionalInt;
  * instance. Only the simulation thread may use the collection.
  */
 final class SyntheticCollection {
-  private static final int ID = 32;
+  private static final int ID_BYTES = 32;
 
   private final EnginePeer.Setting setting;
   private final SigningKey key;
@@ -60,16 +60,16 @@ final class SyntheticCollection {
     payload =
         DocumentEditor.on(DocumentCrdt.MAP.empty()).addToCounter(Path.of("count"), 1).finish();
     int size = setting.documents();
-    ids = new byte[size * ID];
-    digests = new byte[size * ID];
+    ids = new byte[size * ID_BYTES];
+    digests = new byte[size * ID_BYTES];
     signatures = new byte[size * Signature.BYTES];
     numbers = new int[size];
     byDigest = new int[Integer.highestOneBit(Math.max(1, size)) * 4];
     sortIds(size);
     for (int rank = 0; rank < size; rank++) {
-      Digest digest = make(rank).cid().digest();
-      System.arraycopy(digest.bytes(), 0, digests, rank * ID, ID);
-      enter(rank, digest);
+      Digest digest = buildBlock(rank).cid().digest();
+      System.arraycopy(digest.bytes(), 0, digests, rank * ID_BYTES, ID_BYTES);
+      indexDigest(rank, digest);
     }
   }
 
@@ -81,12 +81,12 @@ final class SyntheticCollection {
     }
     Arrays.parallelSort(all, (a, b) -> a.id().compareTo(b.id()));
     for (int rank = 0; rank < size; rank++) {
-      System.arraycopy(all[rank].id().bytes(), 0, ids, rank * ID, ID);
+      System.arraycopy(all[rank].id().bytes(), 0, ids, rank * ID_BYTES, ID_BYTES);
       numbers[rank] = all[rank].number();
     }
   }
 
-  private void enter(int rank, Digest digest) {
+  private void indexDigest(int rank, Digest digest) {
     int at = slot(digest);
     while (byDigest[at] != 0) {
       at = at + 1 & byDigest.length - 1;
@@ -98,7 +98,7 @@ final class SyntheticCollection {
     return (int) digest.prefix64() & byDigest.length - 1;
   }
 
-  private Block make(int rank) {
+  private Block buildBlock(int rank) {
     return Block.append(
         author, id(rank), Optional.empty(), List.of(), payload.opCount(), payload.bytes());
   }
@@ -108,7 +108,7 @@ final class SyntheticCollection {
   }
 
   DocumentId id(int rank) {
-    return DocumentId.of(Arrays.copyOfRange(ids, rank * ID, (rank + 1) * ID));
+    return DocumentId.of(Arrays.copyOfRange(ids, rank * ID_BYTES, (rank + 1) * ID_BYTES));
   }
 
   DocumentName name(int rank) {
@@ -117,7 +117,8 @@ final class SyntheticCollection {
 
   /** Returns the CID of the only block of a document. */
   Cid head(int rank) {
-    return Cid.ofBlock(Digest.of(Arrays.copyOfRange(digests, rank * ID, (rank + 1) * ID)));
+    return Cid.ofBlock(
+        Digest.of(Arrays.copyOfRange(digests, rank * ID_BYTES, (rank + 1) * ID_BYTES)));
   }
 
   /**
@@ -128,9 +129,9 @@ final class SyntheticCollection {
     int at = rank * Signature.BYTES;
     if (signed.get(rank)) {
       byte[] bytes = Arrays.copyOfRange(signatures, at, at + Signature.BYTES);
-      return new SignedBlock(make(rank), Optional.of(Signature.of(bytes)));
+      return new SignedBlock(buildBlock(rank), Optional.of(Signature.of(bytes)));
     }
-    SignedBlock block = SignedBlock.sign(make(rank), key);
+    SignedBlock block = SignedBlock.sign(buildBlock(rank), key);
     byte[] bytes = block.signature().orElseThrow().bytes();
     System.arraycopy(bytes, 0, signatures, at, Signature.BYTES);
     signed.set(rank);
@@ -138,32 +139,32 @@ final class SyntheticCollection {
   }
 
   /** Returns a document's block without its signature. */
-  Block unsigned(int rank) {
-    return make(rank);
+  Block unsignedBlock(int rank) {
+    return buildBlock(rank);
   }
 
   /**
    * Appends one block by the writer to each of the documents, in a store that is layered on this
    * collection.
    */
-  List<Block> grow(LayeredStore store, SigningKey writer, List<Integer> ranks) {
-    List<Block> grown = new ArrayList<>();
+  List<Block> appendBlocks(LayeredStore store, SigningKey writer, List<Integer> ranks) {
+    List<Block> appended = new ArrayList<>();
     StoreLoader loader = new StoreLoader(store);
     for (int rank : ranks) {
-      Block below = unsigned(rank);
+      Block parent = unsignedBlock(rank);
       Block block =
           Block.append(
               AuthorId.of(writer.publicKey()),
-              below.document(),
+              parent.document(),
               Optional.empty(),
-              List.of(below),
-              below.opCount(),
-              below.payload());
+              List.of(parent),
+              parent.opCount(),
+              parent.payload());
       loader.add(name(rank), SignedBlock.sign(block, writer));
-      grown.add(block);
+      appended.add(block);
     }
     loader.finish();
-    return grown;
+    return appended;
   }
 
   /**
@@ -174,8 +175,8 @@ final class SyntheticCollection {
     int high = size();
     while (low < high) {
       int middle = low + high >>> 1;
-      int at = middle * ID;
-      if (Arrays.compareUnsigned(ids, at, at + ID, from, 0, from.length) < 0) {
+      int at = middle * ID_BYTES;
+      if (Arrays.compareUnsigned(ids, at, at + ID_BYTES, from, 0, from.length) < 0) {
         low = middle + 1;
       } else {
         high = middle;
@@ -186,9 +187,10 @@ final class SyntheticCollection {
 
   OptionalInt rank(byte[] id) {
     int rank = ceiling(id);
-    boolean isHere =
-        rank < size() && Arrays.equals(ids, rank * ID, (rank + 1) * ID, id, 0, id.length);
-    return isHere ? OptionalInt.of(rank) : OptionalInt.empty();
+    boolean isFound =
+        rank < size()
+            && Arrays.equals(ids, rank * ID_BYTES, (rank + 1) * ID_BYTES, id, 0, id.length);
+    return isFound ? OptionalInt.of(rank) : OptionalInt.empty();
   }
 
   /**
@@ -200,7 +202,7 @@ final class SyntheticCollection {
     ByteBuffer wanted = ByteBuffer.wrap(digest.bytes());
     for (int at = slot(digest); byDigest[at] != 0; at = at + 1 & byDigest.length - 1) {
       int rank = byDigest[at] - 1;
-      if (ByteBuffer.wrap(digests, rank * ID, ID).equals(wanted)) {
+      if (ByteBuffer.wrap(digests, rank * ID_BYTES, ID_BYTES).equals(wanted)) {
         return OptionalInt.of(rank);
       }
     }

@@ -28,9 +28,9 @@ public final class Timeline implements Ticker {
               .thenComparing(event -> event.isBackground)
               .thenComparingLong(event -> event.number));
   private long nanos;
-  private long handedIn;
-  private long run;
-  private int runThisInstant;
+  private long submittedCount;
+  private long eventsRun;
+  private int eventsAtInstant;
 
   /** Creates a timeline at time 0 with no events. */
   public Timeline() {}
@@ -47,7 +47,7 @@ public final class Timeline implements Ticker {
 
   /** Returns the number of events that have run. */
   public long eventsRun() {
-    return run;
+    return eventsRun;
   }
 
   /**
@@ -60,8 +60,8 @@ public final class Timeline implements Ticker {
   }
 
   /** Schedules an action at an absolute time. A time in the past is treated as the current time. */
-  Scheduler.Cancellation at(long when, Runnable action) {
-    return add(when, false, action);
+  Scheduler.Cancellation at(long timeNanos, Runnable action) {
+    return add(timeNanos, false, action);
   }
 
   /** Schedules an action that runs after all ordinary events of the same instant. */
@@ -70,20 +70,20 @@ public final class Timeline implements Ticker {
   }
 
   /** Returns the current time plus the duration, saturating instead of overflowing. */
-  private long endOf(Duration span) {
+  private long endOf(Duration duration) {
     return nanos
-        + Math.min(Long.MAX_VALUE - nanos, Math.max(0, TimeUnit.NANOSECONDS.convert(span)));
+        + Math.min(Long.MAX_VALUE - nanos, Math.max(0, TimeUnit.NANOSECONDS.convert(duration)));
   }
 
-  private Scheduler.Cancellation add(long when, boolean isBackground, Runnable action) {
+  private Scheduler.Cancellation add(long timeNanos, boolean isBackground, Runnable action) {
     if (Thread.currentThread() != owner) {
       throw new IllegalStateException(
           "a simulation has one thread, but the call came from "
               + Thread.currentThread()
               + "; make all calls on the thread that created the simulation");
     }
-    handedIn++;
-    Event event = new Event(Math.max(nanos, when), isBackground, handedIn, action);
+    submittedCount++;
+    Event event = new Event(Math.max(nanos, timeNanos), isBackground, submittedCount, action);
     queue.add(event);
     return event;
   }
@@ -102,10 +102,10 @@ public final class Timeline implements Ticker {
     if (event == null) {
       return false;
     }
-    moveTo(event.nanos);
-    run++;
-    runThisInstant++;
-    if (runThisInstant > EVENTS_PER_INSTANT_MAX) {
+    advanceTo(event.nanos);
+    eventsRun++;
+    eventsAtInstant++;
+    if (eventsAtInstant > EVENTS_PER_INSTANT_MAX) {
       throw new IllegalStateException(
           EVENTS_PER_INSTANT_MAX
               + " events at "
@@ -117,24 +117,24 @@ public final class Timeline implements Ticker {
   }
 
   /** Runs all events within the given duration and advances the time to the end of the duration. */
-  public void runFor(Duration span) {
-    long end = endOf(span);
-    while (nextIsAtMost(end)) {
+  public void runFor(Duration duration) {
+    long end = endOf(duration);
+    while (hasEventUntil(end)) {
       step();
     }
-    moveTo(end);
+    advanceTo(end);
   }
 
   /**
    * Runs events until the condition is true. The condition is evaluated after each event.
    *
-   * @param bound the timeout, beyond which the time does not advance
+   * @param timeout the timeout, beyond which the time does not advance
    * @return true if the condition is true; false if the timeout was reached or no events remain
    */
-  public boolean runUntil(BooleanSupplier condition, Duration bound) {
-    long end = endOf(bound);
+  public boolean runUntil(BooleanSupplier condition, Duration timeout) {
+    long end = endOf(timeout);
     while (!condition.getAsBoolean()) {
-      if (!nextIsAtMost(end)) {
+      if (!hasEventUntil(end)) {
         return false;
       }
       step();
@@ -142,7 +142,7 @@ public final class Timeline implements Ticker {
     return true;
   }
 
-  private boolean nextIsAtMost(long end) {
+  private boolean hasEventUntil(long end) {
     Event next = queue.peek();
     while (next != null && next.cancelled) {
       queue.poll();
@@ -151,10 +151,10 @@ public final class Timeline implements Ticker {
     return next != null && next.nanos <= end;
   }
 
-  private void moveTo(long when) {
-    if (when > nanos) {
-      nanos = when;
-      runThisInstant = 0;
+  private void advanceTo(long timeNanos) {
+    if (timeNanos > nanos) {
+      nanos = timeNanos;
+      eventsAtInstant = 0;
     }
   }
 

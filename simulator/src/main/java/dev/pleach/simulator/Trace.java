@@ -24,30 +24,30 @@ final class Trace {
   private static final int HEADER_BYTES = 1 + Long.BYTES + 32 + 32 + Integer.BYTES;
 
   private final MessageDigest hash = newSha256();
-  private final Deque<Note> tail = new ArrayDeque<>();
+  private final Deque<Event> tail = new ArrayDeque<>();
 
   void sent(long nanos, PeerId from, PeerId to, byte[] frame) {
     record(0, nanos, from, to, frame);
-    note(nanos, from, to, "sends " + frame.length + " bytes to");
+    addToTail(nanos, from, to, "sends " + frame.length + " bytes to");
   }
 
   void connected(long nanos, PeerId self, PeerId remote) {
     record(1, nanos, self, remote, new byte[0]);
-    note(nanos, self, remote, "is connected to");
+    addToTail(nanos, self, remote, "is connected to");
   }
 
   void closed(long nanos, PeerId self, PeerId remote, String reason) {
     record(2, nanos, self, remote, reason.getBytes(StandardCharsets.UTF_8));
-    note(nanos, self, remote, "is disconnected (" + reason + ") from");
+    addToTail(nanos, self, remote, "is disconnected (" + reason + ") from");
   }
 
-  private void record(int kind, long nanos, PeerId one, PeerId other, byte[] bytes) {
+  private void record(int kind, long nanos, PeerId first, PeerId second, byte[] bytes) {
     ByteBuffer header =
         ByteBuffer.allocate(HEADER_BYTES)
             .put((byte) kind)
             .putLong(nanos)
-            .put(one.key().bytes())
-            .put(other.key().bytes())
+            .put(first.key().bytes())
+            .put(second.key().bytes())
             .putInt(bytes.length);
     hash.update(header.array());
     hash.update(bytes);
@@ -57,17 +57,22 @@ final class Trace {
    * Retains an event without formatting it, because most events are evicted before anyone reads
    * them.
    */
-  private void note(long nanos, PeerId one, PeerId other, String what) {
+  private void addToTail(long nanos, PeerId first, PeerId second, String description) {
     if (tail.size() == TAIL_MAX) {
       tail.removeFirst();
     }
-    tail.addLast(new Note(nanos, one, other, what));
+    tail.addLast(new Event(nanos, first, second, description));
   }
 
-  private record Note(long nanos, PeerId one, PeerId other, String what) {
+  private record Event(long nanos, PeerId first, PeerId second, String description) {
     String text() {
       return String.format(
-          Locale.ROOT, "%14.6f ms %s %s %s", nanos / 1e6, shortName(one), what, shortName(other));
+          Locale.ROOT,
+          "%14.6f ms %s %s %s",
+          nanos / 1e6,
+          shortName(first),
+          description,
+          shortName(second));
     }
   }
 
@@ -85,7 +90,7 @@ final class Trace {
   }
 
   List<String> tail() {
-    return tail.stream().map(Note::text).toList();
+    return tail.stream().map(Event::text).toList();
   }
 
   private static MessageDigest newSha256() {

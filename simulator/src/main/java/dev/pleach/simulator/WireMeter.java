@@ -44,9 +44,9 @@ public final class WireMeter implements FrameTap {
   private static final int NESTING_MAX = 8;
   private static final int FRAME_FRAGMENT = 2;
 
-  private final Set<Integer> beginsWith;
-  private final BiPredicate<PeerId, Cid> holds;
-  private final Map<Route, Half> halves = new HashMap<>();
+  private final Set<Integer> startTypes;
+  private final BiPredicate<PeerId, Cid> hasBlock;
+  private final Map<Route, PartialMessage> partialMessages = new HashMap<>();
   private final Map<PeerId, Set<Cid>> sentTo = new HashMap<>();
   private final Map<Exchange, byte[]> documents = new HashMap<>();
   private final SortedMap<Integer, Traffic> byType = new TreeMap<>();
@@ -59,7 +59,7 @@ public final class WireMeter implements FrameTap {
   private record Exchange(Set<PeerId> peers, long xid) {}
 
   /** A message of which only some frames have been observed. */
-  private static final class Half {
+  private static final class PartialMessage {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private long beganNanos;
     private long wireBytes;
@@ -108,14 +108,14 @@ public final class WireMeter implements FrameTap {
   /**
    * Creates a meter that starts counting at the first message of one of the given types.
    *
-   * @param beginsWith the message types that start the counting, or an empty set to count
+   * @param startTypes the message types that start the counting, or an empty set to count
    *     everything. A {@link #SCOPE_DIFF} starts the counting only if it opens an exchange or
    *     carries packs
-   * @param holds tests whether a peer currently has a block
+   * @param hasBlock tests whether a peer currently has a block
    */
-  public WireMeter(Set<Integer> beginsWith, BiPredicate<PeerId, Cid> holds) {
-    this.beginsWith = Set.copyOf(beginsWith);
-    this.holds = holds;
+  public WireMeter(Set<Integer> startTypes, BiPredicate<PeerId, Cid> hasBlock) {
+    this.startTypes = Set.copyOf(startTypes);
+    this.hasBlock = hasBlock;
   }
 
   /** Returns the totals so far. */
@@ -138,79 +138,82 @@ public final class WireMeter implements FrameTap {
 
   @Override
   public void sent(long nanos, PeerId from, PeerId to, byte[] frame) {
-    Half half = halves.computeIfAbsent(new Route(from, to), route -> new Half());
+    PartialMessage partial =
+        partialMessages.computeIfAbsent(new Route(from, to), route -> new PartialMessage());
     ByteBuffer in = ByteBuffer.wrap(frame);
     boolean isLast = true;
     if (uvarint(in) == FRAME_FRAGMENT) {
       uvarint(in);
       isLast = uvarint(in) % 2 == 1;
     }
-    if (half.frames == 0) {
-      half.beganNanos = nanos;
+    if (partial.frames == 0) {
+      partial.beganNanos = nanos;
     }
-    half.frames++;
-    half.wireBytes += Traffic.bytesOf(frame.length);
-    half.bytes.write(frame, in.position(), in.remaining());
+    partial.frames++;
+    partial.wireBytes += Traffic.bytesOf(frame.length);
+    partial.bytes.write(frame, in.position(), in.remaining());
     if (isLast) {
-      halves.remove(new Route(from, to));
-      message(half, from, to);
+      partialMessages.remove(new Route(from, to));
+      countMessage(partial, from, to);
     }
   }
 
-  private void message(Half whole, PeerId from, PeerId to) {
-    Optional<Value> read =
+  private void countMessage(PartialMessage complete, PeerId from, PeerId to) {
+    Optional<Value> decoded =
         DagCbor.decodeLenient(
-                whole.bytes.toByteArray(), Integer.MAX_VALUE, reader -> reader.value(NESTING_MAX))
+                complete.bytes.toByteArray(),
+                Integer.MAX_VALUE,
+                reader -> reader.value(NESTING_MAX))
             .value();
-    if (read.isEmpty() || !(read.get() instanceof Value.ListValue list)) {
+    if (decoded.isEmpty() || !(decoded.get() instanceof Value.ListValue list)) {
       return;
     }
     List<Value> fields = list.values();
     int type = (int) number(fields.get(0));
-    learn(type, fields, from, to);
-    if (beganNanos.isEmpty() && !begins(type, fields)) {
+    recordDocument(type, fields, from, to);
+    if (beganNanos.isEmpty() && !startsCounting(type, fields)) {
       return;
     }
     if (beganNanos.isEmpty()) {
-      beganNanos = OptionalLong.of(whole.beganNanos);
+      beganNanos = OptionalLong.of(complete.beganNanos);
     }
-    byType.merge(type, new Traffic(whole.frames, whole.wireBytes), Traffic::plus);
-    counts = counts.plus(new Counts(1, whole.wireBytes, 0, 0, 0, 0, 0));
+    byType.merge(type, new Traffic(complete.frames, complete.wireBytes), Traffic::plus);
+    counts = counts.plus(new Counts(1, complete.wireBytes, 0, 0, 0, 0, 0));
     countBlocks(type, fields, new Route(from, to));
   }
 
   /** Records the document of an exchange, which the initiator of the exchange specifies. */
-  private void learn(int type, List<Value> fields, PeerId from, PeerId to) {
+  private void recordDocument(int type, List<Value> fields, PeerId from, PeerId to) {
     if (type == DOC_OPEN || (type == PACK && fields.get(2).kind() == Value.Kind.BYTES)) {
       documents.put(new Exchange(Set.of(from, to), number(fields.get(1))), bytes(fields.get(2)));
     } else if (type == SCOPE_DIFF) {
-      items(fields.get(4)).forEach(open -> learn(DOC_OPEN, items(open), from, to));
-      items(fields.get(5)).forEach(pack -> learn(PACK, items(pack), from, to));
+      items(fields.get(4)).forEach(open -> recordDocument(DOC_OPEN, items(open), from, to));
+      items(fields.get(5)).forEach(pack -> recordDocument(PACK, items(pack), from, to));
     }
   }
 
-  private boolean begins(int type, List<Value> fields) {
-    if (beginsWith.isEmpty()) {
+  private boolean startsCounting(int type, List<Value> fields) {
+    if (startTypes.isEmpty()) {
       return true;
     }
     if (type == SCOPE_DIFF && (items(fields.get(4)).isEmpty() && items(fields.get(5)).isEmpty())) {
       return false;
     }
-    return beginsWith.contains(type);
+    return startTypes.contains(type);
   }
 
   private void countBlocks(int type, List<Value> fields, Route route) {
     if (type == PACK) {
       Exchange exchange = new Exchange(Set.of(route.from, route.to), number(fields.get(1)));
       byte[] document = documents.getOrDefault(exchange, new byte[0]);
-      PackReading pack =
-          new PackReading(
+      PackBodyDecoder pack =
+          new PackBodyDecoder(
               document, number(fields.get(6)), number(fields.get(7)), bytes(fields.get(8)));
-      count(pack, fields.get(9), route.to);
+      countPack(pack, fields.get(9), route.to);
     } else if (type == PUSH) {
-      PackReading push =
-          new PackReading(bytes(fields.get(1)), number(fields.get(3)), 0, bytes(fields.get(4)));
-      count(push, fields.get(5), route.to);
+      PackBodyDecoder push =
+          new PackBodyDecoder(bytes(fields.get(1)), number(fields.get(3)), 0, bytes(fields.get(4)));
+      countPack(push, fields.get(5), route.to);
     } else if (type == SCOPE_DIFF) {
       for (Value pack : items(fields.get(5))) {
         countBlocks(PACK, items(pack), route);
@@ -218,13 +221,13 @@ public final class WireMeter implements FrameTap {
     }
   }
 
-  private void count(PackReading pack, Value signatures, PeerId to) {
+  private void countPack(PackBodyDecoder pack, Value signatures, PeerId to) {
     int packBytes = pack.body().length + ((Value.ByteString) signatures).length();
     counts = counts.plus(new Counts(0, 0, 1, packBytes, 0, 0, 0));
     for (byte[] block : pack.blocks()) {
       Cid cid = Cid.ofDagCbor(block);
       boolean isNew = sentTo.computeIfAbsent(to, peer -> new HashSet<>()).add(cid);
-      int duplicates = isNew && !holds.test(to, cid) ? 0 : 1;
+      int duplicates = isNew && !hasBlock.test(to, cid) ? 0 : 1;
       counts = counts.plus(new Counts(0, 0, 0, 0, 1, block.length, duplicates));
     }
   }

@@ -22,21 +22,21 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that {@link DiskChecker} detects wrong heads, missing ancestors and missing signatures. */
 class DiskCheckerTest {
-  private static final SigningKey FORKER = SimulatedKeys.drawKey(SeededRandom.of(1));
-  private static final SigningKey HONEST = SimulatedKeys.drawKey(SeededRandom.of(2));
+  private static final SigningKey FORKER = SimulatedKeys.generateKey(SeededRandom.of(1));
+  private static final SigningKey HONEST = SimulatedKeys.generateKey(SeededRandom.of(2));
   private static final DocumentId DOCUMENT = EnginePeer.Setting.of(1).document(0).documentId();
 
   private final SignedBlock left = block(FORKER, Optional.empty(), List.of(), 1);
   private final SignedBlock right = block(FORKER, Optional.empty(), List.of(), 2);
-  private final SignedBlock above = block(FORKER, Optional.of(right.block()), List.of(), 3);
-  private final SignedBlock onLeft = block(HONEST, Optional.empty(), List.of(left.block()), 4);
+  private final SignedBlock rightChild = block(FORKER, Optional.of(right.block()), List.of(), 3);
+  private final SignedBlock leftChild = block(HONEST, Optional.empty(), List.of(left.block()), 4);
 
   private final SimulatedDisk disk = SimulatedDisk.empty();
   private final DiskChecker checker = new DiskChecker("host", disk, new HashSet<>());
   private final Store store = disk.open();
 
   DiskCheckerTest() {
-    disk.watch(checker::committed);
+    disk.watch(checker::checkCommit);
   }
 
   private static SignedBlock block(
@@ -56,71 +56,72 @@ class DiskCheckerTest {
   }
 
   @Test
-  void bothBranchesOfAFork_haveHeads() {
-    List<SignedBlock> all = List.of(left, right, above, onLeft);
-    commit(Frontier.EMPTY, frontier(onLeft, above), all);
-    assertThatCode(checker::checkWhole).doesNotThrowAnyException();
+  void fork_bothBranchesHaveHeads_passes() {
+    List<SignedBlock> all = List.of(left, right, rightChild, leftChild);
+    commit(Frontier.EMPTY, frontier(leftChild, rightChild), all);
+    assertThatCode(checker::checkAll).doesNotThrowAnyException();
   }
 
   @Test
-  void branchWithoutItsHead_isAFault() {
-    List<SignedBlock> all = List.of(left, right, above, onLeft);
-    assertThatThrownBy(() -> commit(Frontier.EMPTY, frontier(onLeft), all))
+  void fork_branchWithoutHead_fails() {
+    List<SignedBlock> all = List.of(left, right, rightChild, leftChild);
+    assertThatThrownBy(() -> commit(Frontier.EMPTY, frontier(leftChild), all))
         .isInstanceOf(SimulationFailedException.class)
         .hasMessageContaining("must be");
   }
 
-  private static IndexRow mark(SignedBlock kept) {
-    return IndexRow.put("out", kept.block().cid().digest().bytes(), DOCUMENT.bytes());
+  private static IndexRow detachedMarker(SignedBlock detached) {
+    return IndexRow.put("out", detached.block().cid().digest().bytes(), DOCUMENT.bytes());
   }
 
-  private void keep(SignedBlock kept, IndexRow... rows) {
-    Batch batch = new Batch(List.of(kept), List.of(), List.of(rows), List.of());
+  private void commitDetached(SignedBlock detached, IndexRow... rows) {
+    Batch batch = new Batch(List.of(detached), List.of(), List.of(rows), List.of());
     assertThat(store.commit(batch)).isNotNull();
   }
 
   @Test
-  void blockThatIsKept_mayLackItsAncestors_andIsNoHead() {
-    keep(above, mark(above));
+  void detachedBlock_mayLackAncestorsAndMustNotBeAHead() {
+    commitDetached(rightChild, detachedMarker(rightChild));
     commit(Frontier.EMPTY, frontier(left), List.of(left));
-    assertThatThrownBy(() -> commit(frontier(left), frontier(left, above), List.of()))
+    assertThatThrownBy(() -> commit(frontier(left), frontier(left, rightChild), List.of()))
         .hasMessageContaining("must be");
   }
 
   @Test
-  void blockThatIsNotMarked_mustHaveItsAncestors() {
-    assertThatThrownBy(() -> keep(above)).hasMessageContaining("without its ancestor");
+  void unmarkedBlock_withoutAncestors_fails() {
+    assertThatThrownBy(() -> commitDetached(rightChild))
+        .hasMessageContaining("without its ancestor");
   }
 
   @Test
-  void blockThatIsKeptNoMore_mustHaveItsAncestorsThen() {
-    keep(above, mark(above));
-    IndexRow gone = IndexRow.delete("out", above.block().cid().digest().bytes());
-    HeadMove move = new HeadMove(DOCUMENT, Frontier.EMPTY, frontier(above));
-    Batch batch = new Batch(List.of(), List.of(move), List.of(gone), List.of());
+  void detachedMarkerRemoved_ancestorsMissing_fails() {
+    commitDetached(rightChild, detachedMarker(rightChild));
+    IndexRow markerDeletion = IndexRow.delete("out", rightChild.block().cid().digest().bytes());
+    HeadMove move = new HeadMove(DOCUMENT, Frontier.EMPTY, frontier(rightChild));
+    Batch batch = new Batch(List.of(), List.of(move), List.of(markerDeletion), List.of());
     assertThatThrownBy(() -> store.commit(batch)).hasMessageContaining("without its ancestor");
   }
 
   @Test
-  void blockBelowASignedOne_needsNoSignature() {
-    SignedBlock below = new SignedBlock(right.block(), Optional.empty());
-    commit(Frontier.EMPTY, frontier(above), List.of(below, above));
-    assertThatCode(checker::checkWhole).doesNotThrowAnyException();
+  void predecessorOfSignedBlock_needsNoSignature() {
+    SignedBlock predecessor = new SignedBlock(right.block(), Optional.empty());
+    commit(Frontier.EMPTY, frontier(rightChild), List.of(predecessor, rightChild));
+    assertThatCode(checker::checkAll).doesNotThrowAnyException();
   }
 
   @Test
-  void blockThatNoSignatureCovers_isFoundInTheEnd() {
-    SignedBlock unsigned = new SignedBlock(above.block(), Optional.empty());
-    SignedBlock forged = new SignedBlock(above.block(), right.signature());
+  void checkAll_blockNotCoveredBySignature_fails() {
+    SignedBlock unsigned = new SignedBlock(rightChild.block(), Optional.empty());
+    SignedBlock forged = new SignedBlock(rightChild.block(), right.signature());
     for (SignedBlock top : List.of(unsigned, forged)) {
       SimulatedDisk other = SimulatedDisk.empty();
-      DiskChecker watching = new DiskChecker("host", other, new HashSet<>());
-      other.watch(watching::committed);
-      HeadMove move = new HeadMove(DOCUMENT, Frontier.EMPTY, frontier(above));
+      DiskChecker otherChecker = new DiskChecker("host", other, new HashSet<>());
+      other.watch(otherChecker::checkCommit);
+      HeadMove move = new HeadMove(DOCUMENT, Frontier.EMPTY, frontier(rightChild));
       Batch batch = new Batch(List.of(right, top), List.of(move), List.of(), List.of());
       assertThat(other.open().commit(batch)).isNotNull();
-      assertThatThrownBy(watching::checkWhole)
-          .hasMessageContaining("stores " + above.block() + " that no signature covers");
+      assertThatThrownBy(otherChecker::checkAll)
+          .hasMessageContaining("stores " + rightChild.block() + " that no signature covers");
     }
   }
 }

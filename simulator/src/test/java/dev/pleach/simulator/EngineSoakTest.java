@@ -17,27 +17,27 @@ class EngineSoakTest {
   private static final int PEERS_MAX = 5;
 
   /** The number of seeds that are submitted to the threads at a time. */
-  private static final int PART = 500;
+  private static final int BATCH_SIZE = 500;
 
   @Test
   void engines_convergeUnderAllFaults() {
-    StorySums sums = new StorySums();
-    for (long from = FROM; from < FROM + COUNT; from += PART) {
-      DrawnStories.runAll(
-          LongStream.range(from, Math.min(from + PART, FROM + COUNT)),
+    ScenarioTotals totals = new ScenarioTotals();
+    for (long from = FROM; from < FROM + COUNT; from += BATCH_SIZE) {
+      RandomScenarios.runAll(
+          LongStream.range(from, Math.min(from + BATCH_SIZE, FROM + COUNT)),
           seed -> seed % 5 == 0 ? PEERS_MAX : 2,
-          ending -> note(ending, sums));
-      System.err.printf("seeds from %d: %s%n", FROM, sums);
+          outcome -> recordOutcome(outcome, totals));
+      System.err.printf("seeds from %d: %s%n", FROM, totals);
     }
-    assertThat(sums.failed()).isEmpty();
+    assertThat(totals.failed()).isEmpty();
   }
 
   /**
    * Adds an outcome to the totals. A failure is printed immediately, and reported again with all
    * other failures at the end.
    */
-  private static void note(DrawnStories.Ending ending, StorySums sums) {
-    sums.add(ending);
-    ending.found().ifPresent(found -> System.err.println(ending));
+  private static void recordOutcome(RandomScenarios.Outcome outcome, ScenarioTotals totals) {
+    totals.add(outcome);
+    outcome.failure().ifPresent(failure -> System.err.println(outcome));
   }
 }

@@ -10,9 +10,10 @@ import org.junit.jupiter.api.Test;
  */
 class ErasureProperties {
   @Test
-  void someStories_endSo() {
+  void randomScenarios_eraseEverywhereAndLoseNoOtherData() {
     Long seed = Long.getLong("pleach.simulator.seed");
-    (seed == null ? LongStream.range(0, 10) : LongStream.of(seed)).forEach(ErasureStory::tell);
+    (seed == null ? LongStream.range(0, 10) : LongStream.of(seed))
+        .forEach(ErasureScenario::runScenario);
   }
 
   /**
@@ -20,13 +21,13 @@ class ErasureProperties {
    * device detected the write.
    */
   @Test
-  void removalOfTheAdmin_thatWasWrittenThoughItFailed_reachesAll() {
-    ErasureStory.tell(40);
+  void adminRemoval_storedDespiteFailedCommit_reachesAllDevices() {
+    ErasureScenario.runScenario(40);
   }
 
   @Tag("soak")
   @Test
-  void manyMoreStories_endSoAsWell() {
-    LongStream.range(10, 200).forEach(ErasureStory::tell);
+  void manyRandomScenarios_eraseEverywhereAndLoseNoOtherData() {
+    LongStream.range(10, 200).forEach(ErasureScenario::runScenario);
   }
 }

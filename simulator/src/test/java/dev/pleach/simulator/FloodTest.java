@@ -14,30 +14,31 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("long")
 class FloodTest {
-  private static final double LEFT_MIN = 0.9;
+  private static final double MIN_SHARE = 0.9;
   private static final long SEED = 1;
   private static final FloodCase CASE = new FloodCase(8, 2_000, 1);
-  private static final FloodCase.Round ALONE =
-      CASE.meet(SEED, Optional.empty(), new CountedLabour());
+  private static final FloodCase.Result BASELINE =
+      CASE.run(SEED, Optional.empty(), new CountingWorkMeter());
 
   /**
    * The minimum share of throughput next to a peer that writes valid blocks. Such a peer receives
    * its share of the engine, even if its blocks are useless.
    */
-  private static final double LEFT_BESIDE_WRITER_MIN = 0.25;
+  private static final double MIN_SHARE_WITH_VALID_WRITER = 0.25;
 
-  private static double left(HostileScript script) {
-    FloodCase.Round beside = CASE.meet(SEED, Optional.of(script), new CountedLabour());
-    assertThat(beside.pendingBytes())
+  private static double throughputShare(HostileScript script) {
+    FloodCase.Result flooded = CASE.run(SEED, Optional.of(script), new CountingWorkMeter());
+    assertThat(flooded.pendingBytes())
         .isLessThanOrEqualTo(ReplicaOptions.defaults().pendingPeerBytesMax());
-    return (double) ALONE.nanos() / beside.nanos();
+    return (double) BASELINE.nanos() / flooded.nanos();
   }
 
   @ParameterizedTest
   @EnumSource
-  void besideOneThatFloods_anHonestPeerKeepsNineTenthsOfItsThroughput(HostileScript script) {
-    assertThat(left(script))
+  void oneFloodingPeer_honestPeerRetainsItsShareOfThroughput(HostileScript script) {
+    assertThat(throughputShare(script))
         .as("%s", script)
-        .isGreaterThanOrEqualTo(script.breaksRules() ? LEFT_MIN : LEFT_BESIDE_WRITER_MIN);
+        .isGreaterThanOrEqualTo(
+            script.violatesProtocol() ? MIN_SHARE : MIN_SHARE_WITH_VALID_WRITER);
   }
 }

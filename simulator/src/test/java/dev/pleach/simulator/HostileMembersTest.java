@@ -36,32 +36,33 @@ import org.junit.jupiter.api.Test;
  * owner. Every device that she invites is honest until the device is compromised.
  */
 class HostileMembersTest {
-  private static final Duration A_WHILE = Duration.ofSeconds(30);
+  private static final Duration SYNC_TIME = Duration.ofSeconds(30);
 
   private final SimulatedWorld world =
       new SimulatedWorld(1, NetworkConditions.ideal(Duration.ofMillis(40)));
-  private final ClosedPeer.Home home = new ClosedPeer.Home();
+  private final PrivateDatabasePeer.ScenarioContext context =
+      new PrivateDatabasePeer.ScenarioContext();
   private final List<SimulatedHost> hosts = new ArrayList<>();
-  private final Set<PeerId> turned = new HashSet<>();
+  private final Set<PeerId> compromised = new HashSet<>();
   private final SimulatedHost alice = host("alice");
   private int invites;
 
   private SimulatedHost host(String name) {
-    SimulatedHost host = world.host(name, home.engine());
+    SimulatedHost host = world.host(name, context.engine());
     hosts.forEach(host::follow);
     hosts.add(host);
     return host;
   }
 
   @BeforeEach
-  void found() {
+  void createDatabase() {
     alice.start();
-    world.await(peer(alice).found(home));
+    world.await(peer(alice).createDatabase(context));
     world.runFor(Duration.ofSeconds(1));
   }
 
-  private static ClosedPeer peer(SimulatedHost host) {
-    return (ClosedPeer) host.peer();
+  private static PrivateDatabasePeer peer(SimulatedHost host) {
+    return (PrivateDatabasePeer) host.peer();
   }
 
   private byte[] secret() {
@@ -84,7 +85,7 @@ class HostileMembersTest {
 
   private void accept(SimulatedHost host, byte[] secret) {
     world.await(peer(host).members(members -> members.accept(secret, host.name())));
-    world.runFor(A_WHILE);
+    world.runFor(SYNC_TIME);
   }
 
   private SimulatedHost member(String name, Role role) {
@@ -95,20 +96,20 @@ class HostileMembersTest {
     return host;
   }
 
-  private MemberState state(SimulatedHost at) {
-    return world.await(peer(at).members(MembersHandle::state));
+  private MemberState state(SimulatedHost observer) {
+    return world.await(peer(observer).members(MembersHandle::state));
   }
 
   private static PublicKey key(SimulatedHost host) {
     return host.peerId().key();
   }
 
-  private Optional<Role> role(SimulatedHost at, SimulatedHost whose) {
-    return state(at).role(key(whose));
+  private Optional<Role> role(SimulatedHost observer, SimulatedHost subject) {
+    return state(observer).role(key(subject));
   }
 
-  private void revoke(SimulatedHost whom) {
-    Cid member = state(alice).member(key(whom)).orElseThrow().id();
+  private void revoke(SimulatedHost target) {
+    Cid member = state(alice).member(key(target)).orElseThrow().id();
     world.await(peer(alice).members(members -> members.decide(member, Optional.empty(), Set.of())));
   }
 
@@ -120,38 +121,38 @@ class HostileMembersTest {
     return todos().document(name);
   }
 
-  private void write(SimulatedHost who, String document, String key) {
+  private void write(SimulatedHost writer, String document, String key) {
     world.await(
-        peer(who)
+        peer(writer)
             .replica()
             .edit(todo(document), (editor, now) -> editor.set(Path.of(key), Value.of(true))));
   }
 
-  private Set<String> keys(SimulatedHost at, String document) {
+  private Set<String> keys(SimulatedHost observer, String document) {
     return world
-        .await(peer(at).replica().read(todo(document).documentId()))
-        .map(found -> ((Value.MapValue) found.toValue()).entries().keySet())
+        .await(peer(observer).replica().read(todo(document).documentId()))
+        .map(snapshot -> ((Value.MapValue) snapshot.toValue()).entries().keySet())
         .map(Set::copyOf)
         .orElse(Set.of());
   }
 
-  private boolean holds(SimulatedHost host, SignedBlock block) {
+  private boolean hasBlock(SimulatedHost host, SignedBlock block) {
     return host.disk().blocks().containsKey(block.block().cid());
   }
 
   /** Stops the device and hands its current keys and data to an attacker. */
-  private TurnedDevice turn(SimulatedHost host) {
+  private CompromisedDevice compromise(SimulatedHost host) {
     host.stop();
     hosts.remove(host);
-    turned.add(host.peerId());
-    return new TurnedDevice(world, home.database(), host.keys(), host.disk());
+    compromised.add(host.peerId());
+    return new CompromisedDevice(world, context.database(), host.keys(), host.disk());
   }
 
-  private void part(SimulatedHost one, SimulatedHost other) {
+  private void partition(SimulatedHost one, SimulatedHost other) {
     world.network().separate(one.peerId(), other.peerId());
   }
 
-  private void meet() {
+  private void healAndSync() {
     world.network().heal();
     world.runFor(Duration.ofMinutes(3));
   }
@@ -160,25 +161,27 @@ class HostileMembersTest {
    * Asserts that the honest devices see the same data, can continue to write, and are not reported
    * as misbehaving.
    */
-  private void honestGoOn(SimulatedHost... readers) {
+  private void assertHonestDevicesUnaffected(SimulatedHost... readers) {
     write(alice, "after", "on");
-    world.runFor(A_WHILE);
+    world.runFor(SYNC_TIME);
     PeerRoots roots = world.await(alice.peer().roots());
     for (SimulatedHost reader : readers) {
       assertThat(keys(reader, "after")).as("%s", reader).containsExactly("on");
       assertThat(world.await(reader.peer().roots())).as("%s", reader).isEqualTo(roots);
     }
     for (SimulatedHost host : hosts) {
-      assertThat(offenders(host)).as("misbehaving peers reported by %s", host).isSubsetOf(turned);
+      assertThat(misbehavingPeers(host))
+          .as("misbehaving peers reported by %s", host)
+          .isSubsetOf(compromised);
     }
   }
 
-  private Set<PeerId> offenders(SimulatedHost host) {
-    Set<PeerId> named = new HashSet<>();
+  private Set<PeerId> misbehavingPeers(SimulatedHost host) {
+    Set<PeerId> reported = new HashSet<>();
     world.await(peer(host).replica().status()).offenders().stream()
         .map(Offender::peer)
-        .forEach(named::add);
-    return named;
+        .forEach(reported::add);
+    return reported;
   }
 
   private List<Block> blocks(SimulatedHost host, List<Cid> cids) {
@@ -186,119 +189,119 @@ class HostileMembersTest {
   }
 
   @Test
-  void writesBackDatedToBeforeTheRevocation_doNotCount_whoeverPassesThemOn() {
+  void writeBackdatedBeforeRevocation_hasNoEffectEvenIfForwarded() {
     SimulatedHost bob = member("bob", Role.WRITE);
     SimulatedHost carol = member("carol", Role.WRITE);
     write(bob, "seen", "by bob");
-    world.runFor(A_WHILE);
-    TurnedDevice thief = turn(bob);
-    part(alice, carol);
+    world.runFor(SYNC_TIME);
+    CompromisedDevice thief = compromise(bob);
+    partition(alice, carol);
     revoke(bob);
     SignedBlock late = thief.write(todo("late"), "evil", thief.log().heads());
     thief.push(carol, todos(), todo("late"), List.of(late));
     assertThat(keys(carol, "late")).containsExactly("evil"); // not yet aware of the revocation
     thief.push(alice, todos(), todo("late"), List.of(late));
     assertThat(keys(alice, "late")).isEmpty();
-    meet();
+    healAndSync();
     assertThat(keys(carol, "late")).isEmpty();
     assertThat(keys(alice, "late")).isEmpty();
     assertThat(keys(carol, "seen")).containsExactly("by bob");
-    honestGoOn(carol);
+    assertHonestDevicesUnaffected(carol);
   }
 
   @Test
-  void blocksUnderNoState_orOneWhereTheAuthorHadNoRight_areRefusedByEverybody() {
+  void blockWithMissingOrInsufficientAuthority_isRejectedByAllPeers() {
     SimulatedHost relay = member("relay", Role.RELAY);
     List<Cid> beforeBob = logHeads(alice);
     SimulatedHost bob = member("bob", Role.WRITE);
-    TurnedDevice thief = turn(bob);
-    SignedBlock under = thief.write(todo("nothing"), "evil", List.of());
+    CompromisedDevice thief = compromise(bob);
+    SignedBlock withoutAuthority = thief.write(todo("nothing"), "evil", List.of());
     SignedBlock early = thief.write(todo("early"), "evil", beforeBob);
-    SignedBlock right = thief.write(todo("right"), "good", thief.log().heads());
+    SignedBlock valid = thief.write(todo("right"), "good", thief.log().heads());
     for (SimulatedHost host : List.of(alice, relay)) {
-      thief.push(host, todos(), todo("nothing"), List.of(under));
+      thief.push(host, todos(), todo("nothing"), List.of(withoutAuthority));
       thief.push(host, todos(), todo("early"), List.of(early));
-      assertThat(offenders(host)).containsExactly(bob.peerId());
+      assertThat(misbehavingPeers(host)).containsExactly(bob.peerId());
     }
-    thief.push(relay, todos(), todo("right"), List.of(right));
-    meet();
+    thief.push(relay, todos(), todo("right"), List.of(valid));
+    healAndSync();
     for (SimulatedHost host : List.of(alice, relay)) {
-      assertThat(holds(host, under)).isFalse();
-      assertThat(holds(host, early)).isFalse();
-      assertThat(holds(host, right)).isTrue();
+      assertThat(hasBlock(host, withoutAuthority)).isFalse();
+      assertThat(hasBlock(host, early)).isFalse();
+      assertThat(hasBlock(host, valid)).isTrue();
     }
-    honestGoOn();
+    assertHonestDevicesUnaffected();
   }
 
   private List<Cid> logHeads(SimulatedHost host) {
-    DocumentId log = ScopeMembership.memberLog(home.database()).memberLogName().documentId();
+    DocumentId log = ScopeMembership.memberLog(context.database()).memberLogName().documentId();
     return world.await(peer(host).replica().heads(log)).heads();
   }
 
   @Test
-  void readerWhoseSoftwareWritesAllTheSame_isRefusedByEverybody_andNamed() {
+  void readerWrites_isRejectedAndReportedByAllPeers() {
     SimulatedHost carol = member("carol", Role.WRITE);
     SimulatedHost reader = member("reader", Role.READ);
-    TurnedDevice thief = turn(reader);
+    CompromisedDevice thief = compromise(reader);
     SignedBlock written = thief.write(todo("x"), "evil", thief.log().heads());
     for (SimulatedHost host : List.of(alice, carol)) {
       thief.push(host, todos(), todo("x"), List.of(written));
-      assertThat(holds(host, written)).isFalse();
-      assertThat(offenders(host)).containsExactly(reader.peerId());
+      assertThat(hasBlock(host, written)).isFalse();
+      assertThat(misbehavingPeers(host)).containsExactly(reader.peerId());
     }
-    honestGoOn(carol);
+    assertHonestDevicesUnaffected(carol);
   }
 
   @Test
-  void adminTakenOut_whoGoesOnUnderOldHeads_bringsNobodyIn_andHandsNoKeyOn() {
+  void removedAdminUsesOldHeads_cannotAddMembersOrShareKeys() {
     SimulatedHost carol = member("carol", Role.WRITE);
     SimulatedHost admin = member("admin", Role.ADMIN);
-    TurnedDevice thief = turn(admin);
-    part(alice, carol);
+    CompromisedDevice thief = compromise(admin);
+    partition(alice, carol);
     revoke(admin);
     List<Cid> old = thief.log().heads();
     byte[] secret = secret();
-    MemberState then = thief.log().now();
+    MemberState oldState = thief.log().now();
     SignedBlock invite =
-        thief.enter(
+        thief.logEntry(
             blocks(admin, old),
             thief
                 .entries()
-                .invite(then, Role.ADMIN, Set.of(), OptionalLong.empty(), "Eve", secret));
+                .invite(oldState, Role.ADMIN, Set.of(), OptionalLong.empty(), "Eve", secret));
     SignedBlock grant =
-        thief.enter(
+        thief.logEntry(
             blocks(admin, old),
             thief
                 .entries()
                 .decide(
-                    then,
-                    then.member(key(carol)).orElseThrow().id(),
+                    oldState,
+                    oldState.member(key(carol)).orElseThrow().id(),
                     Optional.empty(),
                     Set.of(),
                     Map.of())
                 .get(0));
     thief.pushEntries(carol, List.of(invite, grant));
-    assertThat(holds(carol, invite)).isTrue();
+    assertThat(hasBlock(carol, invite)).isTrue();
     SimulatedHost eve = host("eve");
     eve.start();
-    part(eve, alice);
+    partition(eve, alice);
     accept(eve, secret);
     assertThat(role(carol, eve)).contains(Role.ADMIN);
-    meet();
+    healAndSync();
     for (SimulatedHost host : List.of(alice, carol, eve)) {
       assertThat(role(host, eve)).as("%s", host).isEmpty();
       assertThat(role(host, carol)).as("%s", host).contains(Role.WRITE);
     }
     write(alice, "secret", "s");
-    world.runFor(A_WHILE);
+    world.runFor(SYNC_TIME);
     assertThat(keys(eve, "secret")).isEmpty();
     hosts.remove(eve);
-    turned.add(eve.peerId());
-    honestGoOn(carol);
+    compromised.add(eve.peerId());
+    assertHonestDevicesUnaffected(carol);
   }
 
   @Test
-  void inviteStolen_andUsedAfterTheHonestDevice_bringsNobodyIn() {
+  void stolenInvite_usedAfterHonestDevice_addsNoMember() {
     byte[] secret = invite(Role.WRITE, OptionalLong.empty());
     SimulatedHost bob = host("bob");
     bob.start();
@@ -310,16 +313,16 @@ class HostileMembersTest {
     assertThat(role(alice, eve)).isEmpty();
     assertThat(role(eve, eve)).isEmpty();
     assertThat(world.await(peer(eve).members(MembersHandle::trouble)))
-        .hasValueSatisfying(why -> assertThat(why).contains("another device has used"));
+        .hasValueSatisfying(reason -> assertThat(reason).contains("another device has used"));
     write(alice, "secret", "s");
-    world.runFor(A_WHILE);
+    world.runFor(SYNC_TIME);
     assertThat(keys(eve, "secret")).isEmpty();
     hosts.remove(eve);
-    honestGoOn(bob);
+    assertHonestDevicesUnaffected(bob);
   }
 
   @Test
-  void inviteStolen_andUsedBefore_isToldToTheHonestDevice_andTakenBack() {
+  void stolenInvite_usedFirst_isReportedToHonestDeviceAndCanBeRevoked() {
     byte[] secret = invite(Role.WRITE, OptionalLong.empty());
     SimulatedHost eve = host("eve");
     eve.start();
@@ -329,18 +332,18 @@ class HostileMembersTest {
     accept(bob, secret);
     assertThat(role(alice, bob)).isEmpty();
     assertThat(world.await(peer(bob).members(MembersHandle::trouble)))
-        .hasValueSatisfying(why -> assertThat(why).contains("another device has used"));
+        .hasValueSatisfying(reason -> assertThat(reason).contains("another device has used"));
     revoke(eve);
     accept(bob, invite(Role.WRITE, OptionalLong.empty()));
     write(alice, "secret", "s");
-    world.runFor(A_WHILE);
+    world.runFor(SYNC_TIME);
     assertThat(keys(eve, "secret")).isEmpty();
     hosts.remove(eve);
-    honestGoOn(bob);
+    assertHonestDevicesUnaffected(bob);
   }
 
   @Test
-  void joinAfterTheExpiry_isTakenByNobody() {
+  void join_afterInviteExpired_isRejected() {
     byte[] secret =
         invite(
             Role.WRITE, OptionalLong.of(alice.clock().millis() + Duration.ofMinutes(1).toMillis()));
@@ -351,24 +354,24 @@ class HostileMembersTest {
     accept(eve, secret);
     assertThat(role(alice, eve)).isEmpty();
     write(alice, "secret", "s");
-    world.runFor(A_WHILE);
+    world.runFor(SYNC_TIME);
     assertThat(keys(eve, "secret")).isEmpty();
     hosts.remove(eve);
-    turned.add(eve.peerId());
-    honestGoOn();
+    compromised.add(eve.peerId());
+    assertHonestDevicesUnaffected();
   }
 
   @Test
-  void joinReplayedAfterTheRevocation_bringsNobodyBack() {
+  void join_replayedAfterRevocation_doesNotRestoreMember() {
     SimulatedHost carol = member("carol", Role.WRITE);
     SimulatedHost bob = host("bob");
     bob.start();
     byte[] secret = invite(Role.WRITE, OptionalLong.empty());
     List<Cid> invited = logHeads(alice);
     accept(bob, secret);
-    TurnedDevice thief = turn(bob);
+    CompromisedDevice thief = compromise(bob);
     revoke(bob);
-    world.runFor(A_WHILE);
+    world.runFor(SYNC_TIME);
     List<Cid> now = logHeads(alice);
     byte[] join =
         bob.disk().blocks().values().stream()
@@ -378,45 +381,45 @@ class HostileMembersTest {
             .min(Block.TOPOLOGICAL)
             .orElseThrow()
             .payload();
-    SignedBlock again = thief.enter(blocks(alice, now), join);
-    SignedBlock backDated = thief.enter(blocks(alice, invited), join);
+    SignedBlock replayed = thief.logEntry(blocks(alice, now), join);
+    SignedBlock backDated = thief.logEntry(blocks(alice, invited), join);
     for (SimulatedHost host : List.of(alice, carol)) {
-      thief.pushEntries(host, List.of(again));
+      thief.pushEntries(host, List.of(replayed));
       thief.pushEntries(host, List.of(backDated));
     }
-    meet();
+    healAndSync();
     for (SimulatedHost host : List.of(alice, carol)) {
-      assertThat(holds(host, again)).isFalse();
+      assertThat(hasBlock(host, replayed)).isFalse();
       assertThat(role(host, bob)).isEmpty();
     }
-    honestGoOn(carol);
+    assertHonestDevicesUnaffected(carol);
   }
 
   /** A key that a removed member created must not encrypt later writes. */
   @Test
-  void keyMadeUnderOldHeads_isReplacedBeforeAnythingIsWritten() {
+  void keyCreatedByRemovedAdmin_isReplacedBeforeNextWrite() {
     SimulatedHost carol = member("carol", Role.WRITE);
     SimulatedHost admin = member("admin", Role.ADMIN);
-    TurnedDevice thief = turn(admin);
+    CompromisedDevice thief = compromise(admin);
     revoke(admin);
-    world.runFor(A_WHILE);
-    MemberState then = thief.log().now();
-    Cid hers = then.member(key(carol)).orElseThrow().id();
+    world.runFor(SYNC_TIME);
+    MemberState oldState = thief.log().now();
+    Cid carolId = oldState.member(key(carol)).orElseThrow().id();
     SignedBlock grant =
-        thief.enter(
+        thief.logEntry(
             blocks(admin, thief.log().heads()),
-            thief.entries().decide(then, hers, Optional.empty(), Set.of(), Map.of()).get(0));
+            thief.entries().decide(oldState, carolId, Optional.empty(), Set.of(), Map.of()).get(0));
     thief.log().add(grant.block());
-    SignedBlock made =
-        thief.enter(
+    SignedBlock newKeyEntry =
+        thief.logEntry(
             List.of(grant.block()),
             thief.entries().newKey(thief.log().now(), alice.clock().millis()).orElseThrow());
-    thief.log().add(made.block());
-    thief.pushEntries(carol, List.of(grant, made));
-    world.runFor(A_WHILE);
-    assertThat(holds(alice, made)).isTrue();
+    thief.log().add(newKeyEntry.block());
+    thief.pushEntries(carol, List.of(grant, newKeyEntry));
+    world.runFor(SYNC_TIME);
+    assertThat(hasBlock(alice, newKeyEntry)).isTrue();
     write(carol, "secret", "s");
-    world.runFor(A_WHILE);
+    world.runFor(SYNC_TIME);
     assertThat(keys(alice, "secret")).containsExactly("s");
     Block secret =
         alice.disk().blocks().values().stream()
@@ -425,15 +428,16 @@ class HostileMembersTest {
             .findFirst()
             .orElseThrow();
     int id = ContentKey.idOf(secret).orElseThrow();
-    TurnedDevice later = new TurnedDevice(world, home.database(), admin.keys(), alice.disk());
+    CompromisedDevice later =
+        new CompromisedDevice(world, context.database(), admin.keys(), alice.disk());
     assertThat(later.keyring().key(id)).isEmpty();
     assertThat(thief.keyring().key(id)).isEmpty();
-    honestGoOn(carol);
+    assertHonestDevicesUnaffected(carol);
   }
 
   /** The stolen device still contains the secret of the invite with which the device joined. */
   @Test
-  void stolenDevice_takenOut_bringsNoOtherInByItsOldInvite() {
+  void removedStolenDevice_cannotAddDeviceWithItsOldInvite() {
     SimulatedHost carol = member("carol", Role.WRITE);
     byte[] secret = secret();
     world.await(
@@ -448,50 +452,50 @@ class HostileMembersTest {
     phone.start();
     accept(phone, secret);
     assertThat(role(carol, phone)).contains(Role.OWNER);
-    TurnedDevice thief = turn(phone);
-    part(alice, carol);
+    CompromisedDevice thief = compromise(phone);
+    partition(alice, carol);
     world.await(peer(alice).members(members -> members.removeDevice(key(phone))));
 
     SimulatedKeys fresh = SimulatedKeys.draw(world.chance("fresh"));
     SimulatedDisk old = phone.disk();
-    TurnedDevice second = new TurnedDevice(world, home.database(), fresh, old);
-    MemberLog before = new MemberLog(home.database());
-    DocumentId log = ScopeMembership.memberLog(home.database()).memberLogName().documentId();
+    CompromisedDevice second = new CompromisedDevice(world, context.database(), fresh, old);
+    MemberLog before = new MemberLog(context.database());
+    DocumentId log = ScopeMembership.memberLog(context.database()).memberLogName().documentId();
     old.blocks().values().stream()
         .map(SignedBlock::block)
         .filter(block -> block.document().equals(log))
         .sorted(Block.TOPOLOGICAL)
         .filter(block -> block.height() <= invited.get(0).height())
         .forEach(before::add);
-    SignedBlock join = second.enter(invited, second.entries().join(before, secret, "second"));
+    SignedBlock join = second.logEntry(invited, second.entries().join(before, secret, "second"));
     thief.pushEntries(carol, List.of(join));
-    meet();
+    healAndSync();
     for (SimulatedHost host : List.of(alice, carol)) {
       assertThat(state(host).role(fresh.peerKey().publicKey()))
           .as("the thief's second device at %s", host)
           .isEmpty();
     }
-    honestGoOn(carol);
+    assertHonestDevicesUnaffected(carol);
   }
 
   @Test
-  void blockUnderAStateThatThereNeverWas_waitsForEver_andHindersNobody() {
+  void blockWithNonexistentAuthority_staysPendingAndDoesNotBlockOthers() {
     SimulatedHost carol = member("carol", Role.WRITE);
     SimulatedHost bob = member("bob", Role.WRITE);
-    TurnedDevice thief = turn(bob);
+    CompromisedDevice thief = compromise(bob);
     Cid nothing = Cid.ofBlock(Digest.of(secret()));
     SignedBlock written = thief.write(todo("x"), "evil", List.of(nothing));
     thief.push(alice, todos(), todo("x"), List.of(written));
     write(carol, "x", "good");
-    world.runFor(A_WHILE);
-    assertThat(holds(alice, written)).isFalse();
+    world.runFor(SYNC_TIME);
+    assertThat(hasBlock(alice, written)).isFalse();
     assertThat(keys(alice, "x")).containsExactly("good");
-    honestGoOn(carol);
+    assertHonestDevicesUnaffected(carol);
   }
 
   /** No device is hostile in this test; one clock is slow. */
   @Test
-  void joinThatCameTooLateByTheOthersClocks_isToldToTheDevice_andTheNextInviteWorks() {
+  void join_expiredByOtherClocks_isReportedAndNextInviteWorks() {
     SimulatedHost carol = member("carol", Role.WRITE);
     byte[] secret =
         invite(
@@ -505,6 +509,6 @@ class HostileMembersTest {
     assertThat(world.await(peer(bob).members(MembersHandle::trouble))).as("trouble").isPresent();
     accept(bob, invite(Role.WRITE, OptionalLong.empty()));
     assertThat(role(alice, bob)).contains(Role.WRITE);
-    honestGoOn(bob, carol);
+    assertHonestDevicesUnaffected(bob, carol);
   }
 }

@@ -34,7 +34,7 @@ class HostilePeersTest {
    * Returns the possible causes for reporting a peer whose script violates the protocol. At least
    * one of the causes must be reported.
    */
-  private static Set<Cause> causesOf(HostileScript script) {
+  private static Set<Cause> expectedCauses(HostileScript script) {
     return switch (script) {
       case DEAF -> EnumSet.of(Cause.STALLING);
       case GARBAGE, TURNED_BITS -> EnumSet.of(Cause.GARBAGE);
@@ -50,10 +50,10 @@ class HostilePeersTest {
   }
 
   /** The time for which a script continues after the scenario of the honest peers has ended. */
-  private static final Duration GOES_ON = Duration.ofSeconds(20);
+  private static final Duration SCRIPT_OVERRUN = Duration.ofSeconds(20);
 
   /** The time to wait after the scenario. A silent peer is reported after three minutes. */
-  private static final Duration AFTERWARDS = Duration.ofMinutes(4);
+  private static final Duration REPORTING_WAIT = Duration.ofMinutes(4);
 
   private static SimulationOptions options(long seed) {
     return new SimulationOptions(
@@ -70,7 +70,7 @@ class HostilePeersTest {
         SimulationOptions.SETTLE_MAX_DEFAULT);
   }
 
-  private static String replay(long seed) {
+  private static String replayCommand(long seed) {
     return "mvn -Plong -pl simulator -am verify -Dsurefire.failIfNoSpecifiedTests=false"
         + " -Dtest=HostilePeersTest -Dpleach.simulator.seed="
         + seed;
@@ -80,71 +80,74 @@ class HostilePeersTest {
    * The result of a scenario, and the peers that were reported as misbehaving during the scenario
    * and for some time afterwards.
    */
-  private record Told(SimulationResult result, Named named, List<PeerId> hostile) {}
+  private record Outcome(
+      SimulationResult result, MisbehaviourMonitor monitor, List<PeerId> hostile) {}
 
-  private static Told run(long seed, List<HostileScript> scripts) {
+  private static Outcome run(long seed, List<HostileScript> scripts) {
     Simulation simulation = new Simulation(SETTING.engine(), options(seed));
     List<PeerId> hostile = new ArrayList<>();
     for (int i = 0; i < scripts.size(); i++) {
       hostile.add(HostilePeer.join(simulation.world(), SETTING, scripts.get(i), i).peerId());
     }
-    Named named = Named.in(simulation.world());
-    SimulationResult result = simulation.run(replay(seed));
+    MisbehaviourMonitor monitor = MisbehaviourMonitor.start(simulation.world());
+    SimulationResult result = simulation.run(replayCommand(seed));
     if (!scripts.isEmpty()) {
-      simulation.world().runFor(AFTERWARDS);
+      simulation.world().runFor(REPORTING_WAIT);
     }
-    return new Told(result, named, hostile);
+    return new Outcome(result, monitor, hostile);
   }
 
   /**
    * The convergence time without hostile peers, by seed. The time is the same for every script, so
    * it is computed once for each seed.
    */
-  private static final Map<Long, Duration> SETTLED_ALONE = new HashMap<>();
+  private static final Map<Long, Duration> BASELINE_TIMES = new HashMap<>();
 
-  private static Duration settledAlone(long seed) {
-    return SETTLED_ALONE.computeIfAbsent(seed, one -> run(one, List.of()).result().settled());
+  private static Duration baselineConvergenceTime(long seed) {
+    return BASELINE_TIMES.computeIfAbsent(seed, one -> run(one, List.of()).result().settled());
   }
 
   private static List<Long> seeds() {
-    Long only = Long.getLong("pleach.simulator.seed");
+    Long selectedSeed = Long.getLong("pleach.simulator.seed");
     List<Long> seeds = new ArrayList<>();
-    for (long seed = 0; seed < SEEDS && only == null; seed++) {
+    for (long seed = 0; seed < SEEDS && selectedSeed == null; seed++) {
       seeds.add(seed);
     }
-    return only == null ? seeds : List.of(only);
+    return selectedSeed == null ? seeds : List.of(selectedSeed);
   }
 
   @ParameterizedTest
   @EnumSource
-  void oneAmongFour_harmsNobody_andIsNamedWithItsCause(HostileScript script) {
+  void oneHostilePeer_causesNoHarmAndIsReportedWithItsCause(HostileScript script) {
     for (long seed : seeds()) {
-      Told beside = run(seed, List.of(script));
-      Duration usual = settledAlone(seed).multipliedBy(2).plus(Duration.ofSeconds(2));
-      assertThat(beside.result().settled())
+      Outcome outcome = run(seed, List.of(script));
+      Duration allowedTime =
+          baselineConvergenceTime(seed).multipliedBy(2).plus(Duration.ofSeconds(2));
+      assertThat(outcome.result().settled())
           .as("seed %s: %s", seed, script)
-          .isLessThanOrEqualTo(script.breaksRules() ? usual : usual.plus(GOES_ON));
-      assertThat(beside.named().pendingBytes())
+          .isLessThanOrEqualTo(
+              script.violatesProtocol() ? allowedTime : allowedTime.plus(SCRIPT_OVERRUN));
+      assertThat(outcome.monitor().pendingBytes())
           .as("pending bytes")
           .isLessThanOrEqualTo(LIMITS.pendingPeerBytesMax());
-      assertThat(beside.named().causes().keySet())
+      assertThat(outcome.monitor().causes().keySet())
           .as("seed %s: peers reported in the status for %s", seed, script)
-          .isSubsetOf(beside.hostile());
-      if (script.breaksRules()) {
-        assertThat(beside.named().causes()).containsOnlyKeys(beside.hostile());
-        assertThat(beside.named().causes().get(beside.hostile().get(0)))
+          .isSubsetOf(outcome.hostile());
+      if (script.violatesProtocol()) {
+        assertThat(outcome.monitor().causes()).containsOnlyKeys(outcome.hostile());
+        assertThat(outcome.monitor().causes().get(outcome.hostile().get(0)))
             .as("seed %s: causes for %s", seed, script)
-            .containsAnyElementsOf(causesOf(script));
+            .containsAnyElementsOf(expectedCauses(script));
       }
     }
   }
 
   @Test
-  void manyAmongFew_harmNobody_andNobodyElseIsNamed() {
+  void manyHostilePeers_causeNoHarmAndNoHonestPeerIsReported() {
     for (long seed : seeds()) {
-      Told told = run(seed, HostilePeer.scripts(seed, 3 * HONEST));
-      assertThat(told.named().pendingBytes()).isLessThanOrEqualTo(LIMITS.pendingBytesMax());
-      assertThat(told.hostile()).containsAll(told.named().causes().keySet());
+      Outcome outcome = run(seed, HostilePeer.randomScripts(seed, 3 * HONEST));
+      assertThat(outcome.monitor().pendingBytes()).isLessThanOrEqualTo(LIMITS.pendingBytesMax());
+      assertThat(outcome.hostile()).containsAll(outcome.monitor().causes().keySet());
     }
   }
 }

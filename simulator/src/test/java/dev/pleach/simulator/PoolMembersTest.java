@@ -33,7 +33,7 @@ class PoolMembersTest {
    * A silent peer is reported as misbehaving after three minutes, and other hostile peers
    * immediately.
    */
-  private static final Duration NAMED_WITHIN = Duration.ofMinutes(4);
+  private static final Duration REPORTED_WITHIN = Duration.ofMinutes(4);
 
   private final SimulatedWorld world =
       new SimulatedWorld(1, NetworkConditions.ideal(Duration.ofMillis(50)));
@@ -41,7 +41,7 @@ class PoolMembersTest {
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "STRANGERS") // violates no rule
   @Tag("long")
-  void awaitInSync_besideAHostileMember_ends(HostileScript script) {
+  void awaitInSync_withHostileMember_completes(HostileScript script) {
     SimulatedHost alice = world.host("alice", SETTING.engine());
     SimulatedHost bob = world.host("bob", SETTING.engine());
     alice.start();
@@ -53,26 +53,26 @@ class PoolMembersTest {
     ReplicationPool pool = replica.replicate(new Topic("hedge"), PoolOptions.defaults());
     world.await(alice.peer().write(world.chance("edits")));
     CompletableFuture<Void> inSync = pool.awaitInSync().toCompletableFuture();
-    assertThat(world.runUntil(inSync::isDone, NAMED_WITHIN)).isTrue();
+    assertThat(world.runUntil(inSync::isDone, REPORTED_WITHIN)).isTrue();
   }
 
   /**
    * One member does not share the scope of the write, and the other member must receive the write.
    */
   @Test
-  void awaitInSync_afterAQuietTime_waitsForWhoeverIsConcerned() {
+  void awaitInSync_afterIdlePeriod_waitsForMembersOfTheScope() {
     SimulatedHost alice = world.host("alice", SETTING.engine());
     alice.start();
     Replica replica = ((EnginePeer) alice.peer()).replica();
     ScopeSecret secret = DatabaseId.of(new byte[32]).scopeSecret("of two alone");
-    ScopeMembership ofTwo = ScopeMembership.open(secret);
-    world.await(replica.join(ofTwo));
+    ScopeMembership sharedScope = ScopeMembership.open(secret);
+    world.await(replica.join(sharedScope));
     for (String name : List.of("bob", "carol")) {
       SimulatedHost other = world.host(name, SETTING.engine());
       other.start();
       alice.peer().follow(other.address());
       if (name.equals("carol")) {
-        world.await(((EnginePeer) other.peer()).replica().join(ofTwo));
+        world.await(((EnginePeer) other.peer()).replica().join(sharedScope));
       }
     }
     ReplicationPool pool = replica.replicate(new Topic("hedge"), PoolOptions.defaults());
@@ -80,7 +80,7 @@ class PoolMembersTest {
 
     DocumentName name =
         new DocumentName(
-            ofTwo.scopeId(),
+            sharedScope.scopeId(),
             ContainerType.MAP.number(),
             secret.idHash(DagCbor.encode(Value.of(1))));
     world.await(replica.edit(name, (editor, now) -> editor.addToCounter(Path.of("n"), 1)));

@@ -21,7 +21,7 @@ class SeededRandomTest {
   }
 
   @Test
-  void split_doesNotDependOnWhatWasDrawn() {
+  void split_doesNotDependOnEarlierNumbers() {
     SeededRandom one = SeededRandom.of(7);
     SeededRandom other = SeededRandom.of(7);
     other.nextLong();
@@ -31,14 +31,14 @@ class SeededRandomTest {
   }
 
   @Test
-  void chance_isNearItsProbability() {
+  void chance_frequencyMatchesProbability() {
     SeededRandom random = SeededRandom.of(1);
     long hits = LongStream.range(0, 100_000).filter(i -> random.chance(0.3)).count();
     assertThat(hits).isBetween(29_000L, 31_000L);
   }
 
   @Test
-  void between_reachesBothEnds() {
+  void between_includesBothBounds() {
     SeededRandom random = SeededRandom.of(1);
     assertThat(LongStream.range(0, 1_000).map(i -> random.between(-1, 1)).boxed())
         .containsOnly(-1L, 0L, 1L)

@@ -49,7 +49,7 @@ class SimulatedDiskTest {
   }
 
   @Test
-  void open_isForOneAtATime() {
+  void open_storeAlreadyOpen_throws() {
     Store first = disk.open();
     assertThatThrownBy(disk::open).isInstanceOf(StoreException.class);
     first.close();
@@ -57,7 +57,7 @@ class SimulatedDiskTest {
   }
 
   @Test
-  void copy_goesItsOwnWay() {
+  void copy_isIndependentOfOriginal() {
     disk.open().commit(put("a"));
     disk.losePower();
     SimulatedDisk copy = disk.copy();

@@ -22,19 +22,19 @@ class SimulatedNetworkTest {
   private final Timeline timeline = new Timeline();
   private final SimulatedNetwork network =
       new SimulatedNetwork(timeline, SeededRandom.of(5), NetworkConditions.ideal(RTT));
-  private final Ear alice = new Ear(1);
-  private final Ear bob = new Ear(2);
+  private final RecordingPeer alice = new RecordingPeer(1);
+  private final RecordingPeer bob = new RecordingPeer(2);
 
   /** A peer that records the events that it receives. */
-  private final class Ear implements ConnectionListener {
+  private final class RecordingPeer implements ConnectionListener {
     private final PeerId id;
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
     private SimulatedTransport transport;
     private Connection connection;
     private int connected;
     private boolean consumes = true;
 
-    Ear(int seed) {
+    RecordingPeer(int seed) {
       id = SimulatedKeys.draw(SeededRandom.of(seed)).peer();
     }
 
@@ -44,22 +44,22 @@ class SimulatedNetworkTest {
           opened -> {
             connection = opened;
             connected++;
-            note("up");
+            recordEvent("up");
             return this;
           });
     }
 
-    private void note(String what) {
-      heard.add(what + "@" + timeline.elapsed().toMillis());
+    private void recordEvent(String event) {
+      events.add(event + "@" + timeline.elapsed().toMillis());
     }
 
-    CompletableFuture<PeerId> dial(Ear other) {
+    CompletableFuture<PeerId> dial(RecordingPeer other) {
       return transport.dial(SimulatedNetwork.addressOf(other.id)).toCompletableFuture();
     }
 
     @Override
     public void frame(byte[] frame) {
-      note(Integer.toString(frame[0]));
+      recordEvent(Integer.toString(frame[0]));
       if (consumes) {
         connection.consumed(frame.length);
       }
@@ -67,12 +67,12 @@ class SimulatedNetworkTest {
 
     @Override
     public void writable() {
-      note("writable");
+      recordEvent("writable");
     }
 
     @Override
     public void closed(String reason) {
-      note("closed");
+      recordEvent("closed");
     }
   }
 
@@ -82,25 +82,25 @@ class SimulatedNetworkTest {
     CompletableFuture<PeerId> dial = alice.dial(bob);
     timeline.runFor(Duration.ofMillis(150));
     assertThat(dial).isCompletedWithValue(bob.id);
-    alice.heard.clear();
-    bob.heard.clear();
+    alice.events.clear();
+    bob.events.clear();
   }
 
-  private void send(Ear from, int... numbers) {
+  private void send(RecordingPeer from, int... numbers) {
     for (int number : numbers) {
       from.connection.send(new byte[] {(byte) number});
     }
   }
 
   @Test
-  void dial_takesOneRoundTripHereAndHalfOneMoreThere() {
+  void dial_takesOneRoundTripForDiallerAndOneAndAHalfForAcceptor() {
     alice.start();
     bob.start();
     CompletableFuture<PeerId> dial = alice.dial(bob);
     timeline.runFor(Duration.ofSeconds(1));
     assertThat(dial).isCompleted();
-    assertThat(alice.heard).containsExactly("up@100");
-    assertThat(bob.heard).containsExactly("up@150");
+    assertThat(alice.events).containsExactly("up@100");
+    assertThat(bob.events).containsExactly("up@150");
     assertThat(alice.connection.isDialler()).isTrue();
     assertThat(bob.connection.isDialler()).isFalse();
   }
@@ -110,7 +110,7 @@ class SimulatedNetworkTest {
     connect();
     send(alice, 1, 2, 3);
     timeline.runFor(RTT);
-    assertThat(bob.heard).containsExactly("1@200", "2@200", "3@200");
+    assertThat(bob.events).containsExactly("1@200", "2@200", "3@200");
     assertThat(network.traffic(alice.id, bob.id)).isEqualTo(new Traffic(3, 6));
   }
 
@@ -120,39 +120,39 @@ class SimulatedNetworkTest {
    */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void bothDial_oneConnectionStays(boolean isAliceFirst) {
+  void bothDial_oneConnectionRemains(boolean isAliceFirst) {
     alice.start();
     bob.start();
-    Ear first = isAliceFirst ? alice : bob;
-    Ear second = isAliceFirst ? bob : alice;
+    RecordingPeer first = isAliceFirst ? alice : bob;
+    RecordingPeer second = isAliceFirst ? bob : alice;
     CompletableFuture<PeerId> one = first.dial(second);
     CompletableFuture<PeerId> other = second.dial(first);
     timeline.runFor(Duration.ofSeconds(30));
     assertThat(one).isCompletedWithValue(second.id);
     assertThat(other).isCompletedWithValue(first.id);
-    for (Ear ear : List.of(alice, bob)) {
-      long ended = ear.heard.stream().filter(what -> what.startsWith("closed")).count();
-      assertThat(ear.connected - ended).isEqualTo(1);
+    for (RecordingPeer peer : List.of(alice, bob)) {
+      long ended = peer.events.stream().filter(event -> event.startsWith("closed")).count();
+      assertThat(peer.connected - ended).isEqualTo(1);
     }
     assertThat(network.isConnected(alice.id, bob.id)).isTrue();
     assertThat(alice.connection.isDialler()).isNotEqualTo(bob.connection.isDialler());
   }
 
   @Test
-  void cutThatOneSideHearsOfLater_leavesItTheOldConnectionUntilThen() {
+  void cut_withDelay_otherEndStaysOpenUntilNotified() {
     connect();
     network.cut(bob.id, alice.id, Duration.ofSeconds(2));
-    CompletableFuture<PeerId> found = alice.dial(bob);
+    CompletableFuture<PeerId> redial = alice.dial(bob);
     timeline.runFor(Duration.ofSeconds(1));
-    assertThat(found).isCompletedWithValue(bob.id);
-    assertThat(alice.heard).isEmpty();
+    assertThat(redial).isCompletedWithValue(bob.id);
+    assertThat(alice.events).isEmpty();
     timeline.runFor(Duration.ofSeconds(2));
-    assertThat(bob.heard).containsExactly("closed@150");
-    assertThat(alice.heard).containsExactly("closed@2150");
+    assertThat(bob.events).containsExactly("closed@150");
+    assertThat(alice.events).containsExactly("closed@2150");
   }
 
   @Test
-  void dial_failsWhereNobodyListens() {
+  void dial_noListener_fails() {
     alice.start();
     CompletableFuture<PeerId> dial = alice.dial(bob);
     timeline.runFor(Duration.ofSeconds(1));
@@ -165,11 +165,11 @@ class SimulatedNetworkTest {
     connect();
     send(alice, 1, 2);
     timeline.runFor(Duration.ofSeconds(1));
-    assertThat(bob.heard).containsExactly("1@300", "2@400"); // 2 bytes each, with the prefix
+    assertThat(bob.events).containsExactly("1@300", "2@400"); // 2 bytes each, with the prefix
   }
 
   @Test
-  void lossDuplicationReordering_strikeAboutAsOftenAsAsked() {
+  void lossDuplicationReordering_occurAtConfiguredRates() {
     connect();
     network.setConditions(
         network
@@ -185,17 +185,17 @@ class SimulatedNetworkTest {
     assertThat(faults.lost()).isBetween(150L, 250L);
     assertThat(faults.duplicated()).isBetween(50L, 120L);
     assertThat(faults.reordered()).isBetween(180L, 300L);
-    assertThat((long) bob.heard.size()).isEqualTo(1_000 - faults.lost() + faults.duplicated());
+    assertThat((long) bob.events.size()).isEqualTo(1_000 - faults.lost() + faults.duplicated());
   }
 
   @Test
-  void separation_losesFramesAndEndsTheConnectionAfterSilence() {
+  void partition_dropsFramesAndClosesConnectionAfterTimeout() {
     connect();
     network.separate(alice.id, bob.id);
     send(alice, 1);
     timeline.runFor(SimulatedNetwork.SILENCE_MAX.plusMillis(1));
-    assertThat(bob.heard).containsExactly("closed@15150");
-    assertThat(alice.heard).containsExactly("closed@15150");
+    assertThat(bob.events).containsExactly("closed@15150");
+    assertThat(alice.events).containsExactly("closed@15150");
     network.heal();
     CompletableFuture<PeerId> again = bob.dial(alice);
     timeline.runFor(Duration.ofSeconds(1));
@@ -203,43 +203,43 @@ class SimulatedNetworkTest {
   }
 
   @Test
-  void shortSeparation_leavesTheConnection() {
+  void shortPartition_connectionStaysOpen() {
     connect();
     network.separate(alice.id, bob.id);
     timeline.runFor(Duration.ofSeconds(5));
     network.heal();
     send(alice, 1);
     timeline.runFor(Duration.ofSeconds(60));
-    assertThat(bob.heard).containsExactly("1@5200");
+    assertThat(bob.events).containsExactly("1@5200");
   }
 
   @Test
-  void cut_endsBothSidesWithAllUnderWay() {
+  void cut_closesBothEndsAndDropsFramesInFlight() {
     connect();
     send(alice, 1);
     network.cut(alice.id, bob.id);
     timeline.runFor(Duration.ofSeconds(1));
-    assertThat(bob.heard).containsExactly("closed@150");
-    assertThat(alice.heard).containsExactly("closed@150");
+    assertThat(bob.events).containsExactly("closed@150");
+    assertThat(alice.events).containsExactly("closed@150");
   }
 
   @Test
-  void close_letsWhatWasSentArrive() {
+  void close_deliversFramesAlreadySent() {
     connect();
     send(alice, 1);
     alice.connection.close("enough");
     timeline.runFor(Duration.ofSeconds(1));
-    assertThat(bob.heard).containsExactly("1@200", "closed@200");
-    assertThat(alice.heard).containsExactly("closed@150");
+    assertThat(bob.events).containsExactly("1@200", "closed@200");
+    assertThat(alice.events).containsExactly("closed@150");
   }
 
   @Test
-  void crash_isSilentHereAndHeardThere() {
+  void crash_notifiesOnlyTheRemoteEnd() {
     connect();
     alice.transport.crash();
     timeline.runFor(Duration.ofSeconds(1));
-    assertThat(alice.heard).isEmpty();
-    assertThat(bob.heard).containsExactly("closed@200");
+    assertThat(alice.events).isEmpty();
+    assertThat(bob.events).containsExactly("closed@200");
     alice.start();
     CompletableFuture<PeerId> again = alice.dial(bob);
     timeline.runFor(Duration.ofSeconds(1));
@@ -254,15 +254,15 @@ class SimulatedNetworkTest {
     assertThat(alice.connection.send(new byte[] {1})).isTrue();
     assertThat(alice.connection.send(new byte[] {2})).isFalse();
     timeline.runFor(Duration.ofSeconds(1));
-    assertThat(bob.heard).containsExactly("1@200");
+    assertThat(bob.events).containsExactly("1@200");
     bob.connection.consumed(1);
     timeline.runFor(Duration.ofSeconds(1));
-    assertThat(alice.heard).containsExactly("writable@1200");
-    assertThat(bob.heard).containsExactly("1@200", "2@1250");
+    assertThat(alice.events).containsExactly("writable@1200");
+    assertThat(bob.events).containsExactly("1@200", "2@1250");
   }
 
   @Test
-  void window_isNotEatenUpByLoss() {
+  void window_lostFramesReleaseTheirBytes() {
     connect();
     network.setConditions(network.conditions().withWindowBytes(10).withLoss(0.5));
     for (int i = 0; i < 1_000; i++) {
@@ -273,13 +273,13 @@ class SimulatedNetworkTest {
   }
 
   @Test
-  void senderWhoDoesNotWait_isCutOff() {
+  void send_ignoringBackPressure_closesConnection() {
     network.setConditions(network.conditions().withWindowBytes(1));
     connect();
     for (int i = 0; i < 100; i++) {
-      alice.connection.send(new byte[LinkEnd.FRAME_BYTES_MAX]);
+      alice.connection.send(new byte[SimulatedConnection.FRAME_BYTES_MAX]);
     }
     timeline.runFor(Duration.ofSeconds(1));
-    assertThat(alice.heard).contains("closed@150");
+    assertThat(alice.events).contains("closed@150");
   }
 }

@@ -15,13 +15,13 @@ class TimelineTest {
   private final Timeline timeline = new Timeline();
   private final List<String> seen = new ArrayList<>();
 
-  private Scheduler.Cancellation after(int millis, String what) {
+  private Scheduler.Cancellation after(int millis, String label) {
     return timeline.after(
-        Duration.ofMillis(millis), () -> seen.add(what + "@" + timeline.elapsed().toMillis()));
+        Duration.ofMillis(millis), () -> seen.add(label + "@" + timeline.elapsed().toMillis()));
   }
 
   @Test
-  void events_runInTheOrderOfTimeThenOfHandingIn() {
+  void events_runInOrderOfTimeThenSubmission() {
     after(20, "c");
     after(10, "a");
     after(10, "b");
@@ -41,7 +41,7 @@ class TimelineTest {
   }
 
   @Test
-  void runUntil_stopsAtTheConditionOrTheBound() {
+  void runUntil_stopsAtConditionOrTimeout() {
     after(10, "a");
     after(20, "b");
     assertThat(timeline.runUntil(() -> !seen.isEmpty(), Duration.ofMillis(50))).isTrue();
@@ -50,13 +50,13 @@ class TimelineTest {
   }
 
   @Test
-  void otherThread_isTurnedAway() {
-    CompletableFuture<Void> intruder = CompletableFuture.runAsync(() -> after(1, "x"));
-    assertThatThrownBy(intruder::join).hasMessageContaining("a simulation has one thread");
+  void after_calledFromOtherThread_throws() {
+    CompletableFuture<Void> otherThreadCall = CompletableFuture.runAsync(() -> after(1, "x"));
+    assertThatThrownBy(otherThreadCall::join).hasMessageContaining("a simulation has one thread");
   }
 
   @Test
-  void circle_isFound() {
+  void runFor_livelock_throws() {
     Runnable[] again = new Runnable[1];
     again[0] = () -> timeline.after(Duration.ZERO, again[0]);
     again[0].run();

@@ -25,12 +25,12 @@ import java.util.function.UnaryOperator;
  * checkers must detect.
  */
 final class ToyEngine implements SimulatedEngine {
-  enum Mistake {
+  enum InjectedBug {
     NONE,
     ACKNOWLEDGES_BEFORE_DURABLE,
     SENDS_ONCE_ONLY,
     THROWS_ON_DUPLICATE,
-    SHOWS_THE_ORDER_OF_ARRIVAL
+    EXPOSES_ARRIVAL_ORDER
   }
 
   private static final String RECORD = "word/";
@@ -38,10 +38,10 @@ final class ToyEngine implements SimulatedEngine {
   private static final byte HASH = 0;
   private static final byte WORD = 1;
 
-  private final Mistake mistake;
+  private final InjectedBug bug;
 
-  ToyEngine(Mistake mistake) {
-    this.mistake = mistake;
+  ToyEngine(InjectedBug bug) {
+    this.bug = bug;
   }
 
   @Override
@@ -54,9 +54,9 @@ final class ToyEngine implements SimulatedEngine {
     private final Set<String> words = new LinkedHashSet<>();
     private final Set<String> unsaved = new LinkedHashSet<>();
     private final Map<PeerId, Connection> connections = new LinkedHashMap<>();
-    private final Set<PeerAddress> follows = new LinkedHashSet<>();
+    private final Set<PeerAddress> followedAddresses = new LinkedHashSet<>();
     private String hash = "";
-    private int hashed = -1;
+    private int hashedCount = -1;
     private long received;
     private long duplicates;
 
@@ -69,8 +69,9 @@ final class ToyEngine implements SimulatedEngine {
 
     private void round() {
       save();
-      follows.forEach(address -> ports.transport().dial(address).exceptionally(e -> self()));
-      if (mistake != Mistake.SENDS_ONCE_ONLY) {
+      followedAddresses.forEach(
+          address -> ports.transport().dial(address).exceptionally(e -> self()));
+      if (bug != InjectedBug.SENDS_ONCE_ONLY) {
         connections.values().forEach(this::sendHash);
       }
       ports.scheduler().runAfter(ROUND, this::round);
@@ -87,7 +88,7 @@ final class ToyEngine implements SimulatedEngine {
         @Override
         public void frame(byte[] frame) {
           connection.consumed(frame.length);
-          heard(connection, frame);
+          receiveFrame(connection, frame);
         }
 
         @Override
@@ -100,21 +101,21 @@ final class ToyEngine implements SimulatedEngine {
       };
     }
 
-    private void heard(Connection connection, byte[] frame) {
+    private void receiveFrame(Connection connection, byte[] frame) {
       if (frame[0] == WORD) {
-        take(text(frame, 1));
+        receiveWord(text(frame, 1));
       } else if (!text(frame, 1).equals(hash())) {
         words.forEach(word -> connection.send(frame(WORD, word)));
       }
     }
 
-    private void take(String word) {
+    private void receiveWord(String word) {
       received++;
       if (words.add(word)) {
         save(word);
       } else {
         duplicates++;
-        if (mistake == Mistake.THROWS_ON_DUPLICATE) {
+        if (bug == InjectedBug.THROWS_ON_DUPLICATE) {
           throw new IllegalStateException("again: " + word);
         }
       }
@@ -139,23 +140,23 @@ final class ToyEngine implements SimulatedEngine {
      * the cached hash is current.
      */
     private String hash() {
-      if (hashed != words.size()) {
+      if (hashedCount != words.size()) {
         hash = ToyEngine.hash(new TreeSet<>(words));
-        hashed = words.size();
+        hashedCount = words.size();
       }
       return hash;
     }
 
     @Override
     public void follow(PeerAddress address) {
-      follows.add(address);
+      followedAddresses.add(address);
     }
 
     @Override
-    public CompletionStage<List<String>> write(SeededRandom chance) {
-      String word = Long.toHexString(chance.nextLong());
+    public CompletionStage<List<String>> write(SeededRandom random) {
+      String word = Long.toHexString(random.nextLong());
       words.add(word);
-      if (mistake == Mistake.ACKNOWLEDGES_BEFORE_DURABLE) {
+      if (bug == InjectedBug.ACKNOWLEDGES_BEFORE_DURABLE) {
         unsaved.add(word);
       } else {
         save(word);
@@ -166,7 +167,7 @@ final class ToyEngine implements SimulatedEngine {
 
     @Override
     public CompletionStage<PeerRoots> roots() {
-      boolean ordered = mistake == Mistake.SHOWS_THE_ORDER_OF_ARRIVAL;
+      boolean ordered = bug == InjectedBug.EXPOSES_ARRIVAL_ORDER;
       UnaryOperator<Set<String>> view = ordered ? UnaryOperator.identity() : TreeSet::new;
       return CompletableFuture.completedFuture(
           new PeerRoots(hash(), ToyEngine.hash(view.apply(words))));

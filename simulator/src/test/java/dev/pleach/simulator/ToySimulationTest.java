@@ -16,16 +16,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ToySimulationTest {
   private static final int SEEDS = 200;
 
-  private static SimulationResult run(ToyEngine.Mistake mistake, long seed) {
+  private static SimulationResult run(ToyEngine.InjectedBug bug, long seed) {
     return Simulation.run(
-        new ToyEngine(mistake), SimulationOptions.draw(seed, 5), "ToySimulationTest, seed " + seed);
+        new ToyEngine(bug), SimulationOptions.draw(seed, 5), "ToySimulationTest, seed " + seed);
   }
 
   @Test
-  void strangersEngine_convergesUnderAllFaults() {
+  void thirdPartyEngine_convergesUnderAllFaults() {
     Faults faults = Faults.NONE;
     for (long seed = 0; seed < SEEDS; seed++) {
-      faults = faults.plus(run(ToyEngine.Mistake.NONE, seed).faults());
+      faults = faults.plus(run(ToyEngine.InjectedBug.NONE, seed).faults());
     }
     assertThat(faults.lost()).isPositive();
     assertThat(faults.duplicated()).isPositive();
@@ -38,9 +38,9 @@ class ToySimulationTest {
 
   @Test
   void sameSeed_givesTheSameTraceOnEveryRuntime() {
-    SimulationResult first = run(ToyEngine.Mistake.NONE, 11);
-    assertThat(run(ToyEngine.Mistake.NONE, 11)).isEqualTo(first);
-    assertThat(run(ToyEngine.Mistake.NONE, 12).traceHash()).isNotEqualTo(first.traceHash());
+    SimulationResult first = run(ToyEngine.InjectedBug.NONE, 11);
+    assertThat(run(ToyEngine.InjectedBug.NONE, 11)).isEqualTo(first);
+    assertThat(run(ToyEngine.InjectedBug.NONE, 12).traceHash()).isNotEqualTo(first.traceHash());
     // A golden value: every JDK must produce the same trace, byte for byte.
     assertThat(first.traceHash().hex())
         .isEqualTo("15328ab6f8c2349ddb3b7b61ae169bef97546afba5756075b76913186f223c2d");
@@ -48,11 +48,11 @@ class ToySimulationTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  void mistake_isFoundAndCanBeReplayed(ToyEngine.Mistake mistake) {
+  void injectedBug_isDetectedAndCanBeReplayed(ToyEngine.InjectedBug bug) {
     assertThatThrownBy(
             () -> {
               for (long seed = 0; seed < SEEDS; seed++) {
-                run(mistake, seed);
+                run(bug, seed);
               }
             })
         .isInstanceOf(SimulationFailedException.class)
