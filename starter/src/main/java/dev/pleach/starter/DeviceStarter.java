@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * dev.pleach.docdb.Pleach#open(Path)} instead of using it directly.
  */
 public final class DeviceStarter implements Starter {
-  private static final String LISTEN = "pleach.listen";
+  private static final String LISTEN_PROPERTY = "pleach.listen";
 
   /**
    * The start of the port range. The range lies below the ephemeral ports, which start at 32768 on
@@ -37,7 +37,7 @@ public final class DeviceStarter implements Starter {
    */
   private static final int PORT_MIN = 20_000;
 
-  private static final int PORTS = 12_000;
+  private static final int PORT_COUNT = 12_000;
 
   /** Creates a starter. Called by {@link java.util.ServiceLoader}. */
   public DeviceStarter() {}
@@ -54,10 +54,10 @@ public final class DeviceStarter implements Starter {
               + " is a file: specify a folder; to open a copy of a store, put it into the"
               + " folder as pleach.db");
     }
-    boolean isOfNode =
+    boolean isNodeFolder =
         Files.exists(folder.resolve("store").resolve("CURRENT"))
             && !Files.exists(folder.resolve("pleach.db"));
-    return (isOfNode ? rocksDb(folder) : new SqliteStoreProvider())
+    return (isNodeFolder ? rocksDb(folder) : new SqliteStoreProvider())
         .open(Settings.NONE.with(StoreProvider.DIRECTORY, folder.toString()));
   }
 
@@ -86,22 +86,22 @@ public final class DeviceStarter implements Starter {
    */
   @Override
   public List<PeerAddress> listen(SigningKey peerKey) {
-    String told = System.getProperty(LISTEN);
-    if (told != null) {
-      return Stream.of(told.split(","))
+    String configured = System.getProperty(LISTEN_PROPERTY);
+    if (configured != null) {
+      return Stream.of(configured.split(","))
           .map(String::trim)
           .filter(address -> !address.isEmpty())
           .map(PeerAddress::new)
           .collect(Collectors.toList());
     }
-    return List.of(new PeerAddress("/ip4/0.0.0.0/tcp/" + ifFree(port(peerKey))));
+    return List.of(new PeerAddress("/ip4/0.0.0.0/tcp/" + portIfFree(port(peerKey))));
   }
 
   static int port(SigningKey peerKey) {
-    return PORT_MIN + ByteBuffer.wrap(peerKey.publicKey().bytes()).getChar() % PORTS;
+    return PORT_MIN + ByteBuffer.wrap(peerKey.publicKey().bytes()).getChar() % PORT_COUNT;
   }
 
-  private static int ifFree(int port) {
+  private static int portIfFree(int port) {
     try (ServerSocket probe = new ServerSocket(port)) {
       return probe.getLocalPort();
     } catch (IOException e) {

@@ -44,7 +44,8 @@ class DefaultNetworkTest {
       """;
 
   @Test
-  void devicesOfOneRoom_findEachOther_andKeepTheirPorts(@TempDir Path devices) throws Exception {
+  void devices_sameRoomSecret_discoverEachOtherAndKeepTheirPorts(@TempDir Path devices)
+      throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     List<String> command = new ArrayList<>(List.of("unshare", "--net", "bash", "-c", NETWORK, "-"));
     command.addAll(List.of(java, "-XX:TieredStopAtLevel=1", "-cp"));
@@ -52,11 +53,12 @@ class DefaultNetworkTest {
     command.addAll(List.of(DefaultNetworkTest.class.getName(), devices.toString()));
 
     Process process = start(command);
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
     assumeTrue(
-        said.contains("network is up"), "the test needs root and ip (Debian: iproute2): " + said);
-    assertThat(process.waitFor()).as(said).isZero();
+        output.contains("network is up"),
+        "the test needs root and ip (Debian: iproute2): " + output);
+    assertThat(process.waitFor()).as(output).isZero();
   }
 
   private static Process start(List<String> command) {
@@ -81,8 +83,8 @@ class DefaultNetworkTest {
       assertThat(alice.room(secret).invite().isForThisMachineOnly()).isFalse();
       addresses = alice.replica().listenAddresses();
     }
-    try (Pleach again = Pleach.open(Path.of(args[0], "alice"))) {
-      assertThat(again.replica().listenAddresses()).isEqualTo(addresses);
+    try (Pleach reopened = Pleach.open(Path.of(args[0], "alice"))) {
+      assertThat(reopened.replica().listenAddresses()).isEqualTo(addresses);
     }
   }
 }

@@ -63,7 +63,7 @@ class OpenFolderTest {
   }
 
   @Test
-  void eachRun_findsTheDocumentsAndIsTheSamePeer() {
+  void open_sameFolderAgain_hasSameDocumentsAndPeerId() {
     Set<PeerId> peers = new HashSet<>();
     for (int run = 1; run <= 3; run++) {
       try (Pleach pleach = open("Gärten #1?/50%")) {
@@ -77,7 +77,7 @@ class OpenFolderTest {
   }
 
   @Test
-  void folderThatIsOpen_isRefusedAndGoesOn() {
+  void open_folderInUse_throwsAndFirstInstanceContinues() {
     try (Pleach first = open("a")) {
       assertThatThrownBy(() -> open("a")).isInstanceOf(StoreInUseException.class);
       todos(first).insertOne(Document.of("_id", 1));
@@ -85,7 +85,7 @@ class OpenFolderTest {
   }
 
   @Test
-  void openingThatFails_leavesTheFolderFree() throws IOException {
+  void open_fails_releasesFolder() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       String address = "/ip4/127.0.0.1/tcp/" + taken.getLocalPort();
       assertThatThrownBy(() -> Pleach.open(devices, options -> options.listen(address)))
@@ -97,7 +97,7 @@ class OpenFolderTest {
   }
 
   @Test
-  void theFileAlone_isAnotherDeviceWhoseEditsMerge() throws IOException {
+  void open_copyOfStoreFile_isNewDeviceWhoseEditsMerge() throws IOException {
     try (Pleach alice = open("alice")) {
       todos(alice).insertOne(Document.of("_id", 1).with("times", 0));
     }
@@ -116,7 +116,7 @@ class OpenFolderTest {
   }
 
   @Test
-  void room_isSharedThroughAPeerThatBothKnow() {
+  void room_sameSecretAndConnectedPeers_syncs() {
     String secret = UUID.randomUUID().toString();
     try (Pleach alice = open("alice");
         Pleach bob = open("bob")) {
@@ -128,7 +128,7 @@ class OpenFolderTest {
   }
 
   @Test
-  void portsThatAreGiven_takeThePlaceOfTheUsualOnesAndStayOpen() {
+  void open_customAdapters_replaceDefaultsAndStayOpen() {
     KeyStore keys = InMemKeyStore.create();
     Transport transport = InMemNetwork.create().transport(keys.peerKey());
     try (Store store = InMemStore.create()) {
@@ -137,8 +137,8 @@ class OpenFolderTest {
         todos(pleach).insertOne(Document.of("_id", 1));
         assertThat(pleach.replica().canDial(new PeerAddress("/ip4/127.0.0.1/tcp/1"))).isFalse();
       }
-      try (Pleach again = Pleach.open(PleachOptions.builder(store, keys).build())) {
-        assertThat(todos(again).countDocuments(Filter.all())).isOne();
+      try (Pleach reopened = Pleach.open(PleachOptions.builder(store, keys).build())) {
+        assertThat(todos(reopened).countDocuments(Filter.all())).isOne();
       }
     }
     assertThat(devices).isEmptyDirectory();
@@ -161,7 +161,7 @@ class OpenFolderTest {
   }
 
   @Test
-  void folderOfANode_isNotTakenForAnEmptyOne() throws IOException {
+  void open_nodeFolderWithoutRocksDbAdapter_throws() throws IOException {
     Files.createFile(Files.createDirectory(devices.resolve("store")).resolve("CURRENT"));
 
     assertThatThrownBy(() -> Pleach.open(devices)).hasMessageContaining("pleach-adapters-rocksdb");
@@ -169,14 +169,14 @@ class OpenFolderTest {
   }
 
   @Test
-  void file_isRefusedWithWhereItGoes() throws IOException {
+  void open_fileInsteadOfFolder_throwsWithRemedy() throws IOException {
     Path file = Files.createFile(devices.resolve("mailed.db"));
 
     assertThatThrownBy(() -> Pleach.open(file)).hasMessageContainingAll("mailed.db", "pleach.db");
   }
 
   @Property(tries = 50)
-  void port_isBelowThoseThatSystemsHandOut(@ForAll @Size(32) byte[] seed) {
+  void port_anyKey_isBelowEphemeralRange(@ForAll @Size(32) byte[] seed) {
     assertThat(DeviceStarter.port(SigningKey.ofSeed(seed))).isBetween(20_000, 32_767);
   }
 }

@@ -30,7 +30,7 @@ class ReadmeTest {
   @TempDir private Path devices;
 
   @Test
-  void examples_meet() throws Exception {
+  void examples_runTogether_sync() throws Exception {
     Path folder = devices.resolve("alice");
     // Example: alice
     try (Pleach pleach = Pleach.open(folder)) {
