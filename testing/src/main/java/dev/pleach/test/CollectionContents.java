@@ -54,8 +54,8 @@ final class CollectionContents {
       Value mine = conflicts.get(field);
       Value theirs = other.conflicts.get(field);
       if (!Objects.equals(mine, theirs)) {
-        String what = ", the conflict of field '" + field.path() + "'";
-        return Optional.of(describe(other, field.id(), what, mine, theirs));
+        String location = ", the conflict of field '" + field.path() + "'";
+        return Optional.of(describe(other, field.id(), location, mine, theirs));
       }
     }
     return Optional.empty();
@@ -80,19 +80,19 @@ final class CollectionContents {
         }
       }
     }
-    String what = path.isEmpty() ? "" : ", field '" + path + "'";
-    return Optional.of(describe(other, id, what, mine, theirs));
+    String location = path.isEmpty() ? "" : ", field '" + path + "'";
+    return Optional.of(describe(other, id, location, mine, theirs));
   }
 
   private String describe(
       CollectionContents other,
       Value id,
-      String what,
+      String location,
       @Nullable Value mine,
       @Nullable Value theirs) {
     return String.format(
         "collection '%s', document %s%s is %s on %s and %s on %s",
-        collection, format(id), what, format(mine), device, format(theirs), other.device);
+        collection, format(id), location, format(mine), device, format(theirs), other.device);
   }
 
   private static String format(@Nullable Value value) {

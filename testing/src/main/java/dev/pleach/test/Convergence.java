@@ -30,9 +30,11 @@ final class Convergence {
   }
 
   Optional<String> firstDifference(List<TestDevice> devices) {
-    Optional<TestDevice> off = devices.stream().filter(device -> !device.isRunning()).findFirst();
-    if (off.isPresent()) {
-      return Optional.of(off.orElseThrow() + " is not running; call start() or recover() first");
+    Optional<TestDevice> stoppedDevice =
+        devices.stream().filter(device -> !device.isRunning()).findFirst();
+    if (stoppedDevice.isPresent()) {
+      return Optional.of(
+          stoppedDevice.orElseThrow() + " is not running; call start() or recover() first");
     }
     Map<DatabaseId, List<Copy>> copies = new LinkedHashMap<>();
     for (TestDevice device : devices) {

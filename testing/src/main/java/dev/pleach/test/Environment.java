@@ -128,8 +128,8 @@ final class Environment {
     steps.add(step, action);
   }
 
-  void note(String event) {
-    steps.note(event);
+  void logEvent(String event) {
+    steps.addEvent(event);
   }
 
   /**
@@ -182,7 +182,7 @@ final class Environment {
     }
   }
 
-  void pass(Duration duration) {
+  void advanceBy(Duration duration) {
     Duration end = timeline.elapsed().plus(duration);
     advance(duration, () -> runTo(end, () -> false));
   }
@@ -281,7 +281,7 @@ final class Environment {
   /** Runs the listeners that are due now, unless the test has already failed. */
   void runPendingListeners() {
     if (!hasFailed) {
-      pass(Duration.ZERO);
+      advanceBy(Duration.ZERO);
     }
     throwUncaught();
   }

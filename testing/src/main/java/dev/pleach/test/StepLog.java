@@ -30,7 +30,7 @@ final class StepLog {
   }
 
   /** Adds an unnumbered line about an event during the current step. */
-  void note(String event) {
+  void addEvent(String event) {
     lines.add("      (" + event + ")");
   }
 

@@ -232,10 +232,10 @@ public final class TestDevice {
   /** Simulates a power failure. The disk retains its committed writes, and the device stays off. */
   public void crash() {
     environment.log(name + " crashes");
-    losePower();
+    simulatePowerFailure();
   }
 
-  private void losePower() {
+  private void simulatePowerFailure() {
     kill();
     hasCrashed = true;
     environment.recordCrash();
@@ -258,8 +258,8 @@ public final class TestDevice {
         writesFromNow,
         point,
         () -> {
-          environment.note(name + " crashed");
-          losePower();
+          environment.logEvent(name + " crashed");
+          simulatePowerFailure();
         });
     environment.log(name + " " + describeCrash(writesFromNow, point));
   }

@@ -183,7 +183,7 @@ public final class TestNetwork implements AutoCloseable {
           "time cannot go back by " + duration + "; use TestDevice.setClockOffset");
     }
     environment.log("let " + StepLog.format(duration) + " pass");
-    environment.pass(duration);
+    environment.advanceBy(duration);
   }
 
   /**
@@ -289,9 +289,9 @@ public final class TestNetwork implements AutoCloseable {
       throw e;
     } catch (Exception | AssertionError e) {
       if (Environment.hasCause(e, DiskFullException.class)) {
-        environment.note("the step was not completed: the disk is full");
+        environment.logEvent("the step was not completed: the disk is full");
       } else if (environment.crashes() > crashesBefore && Environment.isCausedByCrash(e)) {
-        environment.note("the step was not completed: the device crashed");
+        environment.logEvent("the step was not completed: the device crashed");
       } else {
         throw environment.failure(e);
       }

@@ -34,9 +34,10 @@ final class WaitReasons {
     addCount(
         environment.await(replica.erasures().awaitedEditions()).size(),
         "document(s) wait for the replacement that forgetHistory has written");
-    List<DocumentId> held = environment.await(replica.documentsAwaitingTransactions());
+    List<DocumentId> awaitingTransactions =
+        environment.await(replica.documentsAwaitingTransactions());
     for (Database database : device.pleach().databases()) {
-      describeDatabase(database, held);
+      describeDatabase(database, awaitingTransactions);
       database.release();
     }
     for (TestDevice other : environment.links().devices()) {
@@ -76,7 +77,7 @@ final class WaitReasons {
         .map(one -> "is not in sync with " + other);
   }
 
-  private void describeDatabase(Database database, List<DocumentId> held) {
+  private void describeDatabase(Database database, List<DocumentId> awaitingTransactions) {
     if (database.isClosed()) {
       if (database.members().self().isEmpty()) {
         reasons.add(
@@ -94,11 +95,11 @@ final class WaitReasons {
       if (database.collectionState(name) == CollectionState.ARRIVING) {
         reasons.add("waits for the collection '" + name + "' to arrive");
       }
-      if (!held.isEmpty()) {
+      if (!awaitingTransactions.isEmpty()) {
         ScopeId scope = database.scope(name).scopeId();
         addCount(
             Convergence.documentsOf(environment, replica, scope).stream()
-                .filter(held::contains)
+                .filter(awaitingTransactions::contains)
                 .count(),
             "document(s) of '" + name + "' wait for the rest of a transaction");
       }

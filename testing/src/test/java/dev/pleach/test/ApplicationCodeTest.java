@@ -1,10 +1,10 @@
 package dev.pleach.test;
 
-import static dev.pleach.test.Apps.SPADE;
-import static dev.pleach.test.Apps.add;
-import static dev.pleach.test.Apps.count;
-import static dev.pleach.test.Apps.shop;
-import static dev.pleach.test.Apps.stock;
+import static dev.pleach.test.ShopApp.SPADE;
+import static dev.pleach.test.ShopApp.add;
+import static dev.pleach.test.ShopApp.count;
+import static dev.pleach.test.ShopApp.shop;
+import static dev.pleach.test.ShopApp.stock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -102,7 +102,7 @@ class ApplicationCodeTest {
   }
 
   @Test
-  void watchAndLiveQuery_overADocumentThatIsTooLargeForItsRow_showTheDocument() {
+  void watchAndLiveQuery_documentIsTooLargeForItsRow_returnTheDocument() {
     Document large = Document.of("_id", "scan", "bytes", new byte[200_000]);
     stock(ann).insertOne(large);
     List<Document> seen = new ArrayList<>();
@@ -140,22 +140,22 @@ class ApplicationCodeTest {
 
   @Test
   void members_joinByInvite_andARemovedMemberIsNotCompared() {
-    Database hers = ann.pleach().createClosedDatabase("ann");
-    hers.createCollection("jobs").insertOne(Document.of("_id", 1));
+    Database annDatabase = ann.pleach().createClosedDatabase("ann");
+    annDatabase.createCollection("jobs").insertOne(Document.of("_id", 1));
     network.disconnectAll();
-    Database his =
-        bob.pleach().join(hers.members().invite(InviteTerms.of(Role.WRITE).withName("bob")));
+    Database bobDatabase =
+        bob.pleach().join(annDatabase.members().invite(InviteTerms.of(Role.WRITE).withName("bob")));
 
-    assertThatThrownBy(() -> his.awaitCollection("jobs", Duration.ofHours(1)))
+    assertThatThrownBy(() -> bobDatabase.awaitCollection("jobs", Duration.ofHours(1)))
         .isInstanceOf(UnknownCollectionException.class);
     assertThatThrownBy(network::assertConverged).hasMessageContaining("'jobs' is on ann but not");
     network.heal();
-    his.awaitCollection("jobs", Duration.ofSeconds(30)).insertOne(Document.of("_id", 2));
+    bobDatabase.awaitCollection("jobs", Duration.ofSeconds(30)).insertOne(Document.of("_id", 2));
     network.assertConverged();
-    hers.members().revoke("bob");
-    hers.collection("jobs").insertOne(Document.of("_id", 3));
+    annDatabase.members().revoke("bob");
+    annDatabase.collection("jobs").insertOne(Document.of("_id", 3));
     network.assertConverged();
-    assertThat(his.collection("jobs").countDocuments()).isEqualTo(2);
+    assertThat(bobDatabase.collection("jobs").countDocuments()).isEqualTo(2);
   }
 
   @Test
@@ -179,7 +179,7 @@ class ApplicationCodeTest {
   }
 
   @Test
-  void syncFolder_carriesEditsBetweenDevicesThatNeverRunTogether() {
+  void syncFolder_devicesNeverRunTogether_transfersEdits() {
     network.disconnectAll();
     ann.onStart(pleach -> pleach.via("folder:/home/ann/Dropbox"));
     add(ann, 3);

@@ -1,9 +1,9 @@
 package dev.pleach.test;
 
-import static dev.pleach.test.Apps.SPADE;
-import static dev.pleach.test.Apps.add;
-import static dev.pleach.test.Apps.shop;
-import static dev.pleach.test.Apps.stock;
+import static dev.pleach.test.ShopApp.SPADE;
+import static dev.pleach.test.ShopApp.add;
+import static dev.pleach.test.ShopApp.shop;
+import static dev.pleach.test.ShopApp.stock;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.member.Role;
@@ -169,9 +169,9 @@ class FailureReportTest {
     assertFails(
         "cat: is not a member of a private database: another device has used this invite",
         network -> {
-          Database hers = network.device("ann").pleach().createClosedDatabase("ann");
-          hers.createCollection("jobs");
-          Invite invite = hers.members().invite(InviteTerms.of(Role.WRITE));
+          Database annDatabase = network.device("ann").pleach().createClosedDatabase("ann");
+          annDatabase.createCollection("jobs");
+          Invite invite = annDatabase.members().invite(InviteTerms.of(Role.WRITE));
           network.device("bob").pleach().join(invite);
           network.settle();
           network.device("cat").pleach().join(invite);
@@ -180,7 +180,7 @@ class FailureReportTest {
   }
 
   @Test
-  void failedAssumption_isNoFailure() {
+  void run_failedAssumption_abortsInsteadOfFailing() {
     assertThatThrownBy(() -> TestNetwork.run(7, network -> Assume.that(false)))
         .isInstanceOf(TestAbortedException.class);
   }

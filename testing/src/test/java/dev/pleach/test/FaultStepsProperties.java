@@ -27,7 +27,7 @@ class FaultStepsProperties {
     try (TestNetwork network = TestNetwork.of(seed)) {
       for (String name : NAMES) {
         TestDevice device = network.device(name);
-        device.onStart(pleach -> Apps.add(device, 1));
+        device.onStart(pleach -> ShopApp.add(device, 1));
       }
       network.perform(steps);
       network.recover();
@@ -40,7 +40,7 @@ class FaultStepsProperties {
   Arbitrary<List<Step>> steps() {
     Arbitrary<Step> writes =
         Arbitraries.of(NAMES)
-            .map(name -> Step.of(name + " adds", on -> Apps.add(on.device(name), 1)));
+            .map(name -> Step.of(name + " adds", on -> ShopApp.add(on.device(name), 1)));
     return Arbitraries.oneOf(writes, FaultSteps.all(NAMES)).list().ofMinSize(20).ofMaxSize(50);
   }
 }

@@ -1,8 +1,8 @@
 package dev.pleach.test;
 
-import static dev.pleach.test.Apps.add;
-import static dev.pleach.test.Apps.count;
-import static dev.pleach.test.Apps.shop;
+import static dev.pleach.test.ShopApp.add;
+import static dev.pleach.test.ShopApp.count;
+import static dev.pleach.test.ShopApp.shop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -70,7 +70,7 @@ class FaultsTest {
   }
 
   @Test
-  void meet_cutOff_deliversAnEditOnlyWithEnoughFrames() {
+  void meet_interrupted_deliversAnEditOnlyWithEnoughFrames() {
     network.disconnectAll();
     add(ann, 1);
     List<Long> counts = new ArrayList<>();
@@ -136,7 +136,7 @@ class FaultsTest {
     shop(device)
         .commit(
             tx -> {
-              tx.collection("stock").updateOne(Apps.SPADE, Update.inc("count", -1));
+              tx.collection("stock").updateOne(ShopApp.SPADE, Update.inc("count", -1));
               tx.collection("orders").insertOne(Document.EMPTY);
             });
   }
@@ -145,7 +145,7 @@ class FaultsTest {
   void crash_invalidatesEarlierObjects_andRunsTheStartupCodeAgain() {
     List<Long> countsAtStart = new ArrayList<>();
     ann.onStart(pleach -> countsAtStart.add(count(ann)));
-    Collection stale = Apps.stock(ann);
+    Collection stale = ShopApp.stock(ann);
     add(ann, 1);
 
     ann.crash();
@@ -188,32 +188,33 @@ class FaultsTest {
 
   @Test
   void restore_ofARemovedMember_keepsItsDocumentsReadableAfterARestart() {
-    Database hers = ann.pleach().createClosedDatabase("ann");
-    hers.createCollection("jobs");
+    Database annDatabase = ann.pleach().createClosedDatabase("ann");
+    annDatabase.createCollection("jobs");
     TestDevice cat = network.device("cat");
-    bob.pleach().join(hers.members().invite(InviteTerms.of(Role.WRITE).withName("bob")));
-    cat.pleach().join(hers.members().invite(InviteTerms.of(Role.WRITE).withName("cat")));
+    bob.pleach().join(annDatabase.members().invite(InviteTerms.of(Role.WRITE).withName("bob")));
+    cat.pleach().join(annDatabase.members().invite(InviteTerms.of(Role.WRITE).withName("cat")));
     network.settle();
     network.disconnectAll();
     DeviceSnapshot backup = cat.snapshot();
-    cat.pleach().database(hers.id()).collection("jobs").insertOne(Document.of("_id", 1));
+    cat.pleach().database(annDatabase.id()).collection("jobs").insertOne(Document.of("_id", 1));
     network.meet(cat, bob);
-    hers.members().revoke("cat");
+    annDatabase.members().revoke("cat");
 
     cat.restore(backup);
     network.meet(cat, ann);
     network.meet(cat, bob); // Cat receives its own edit, and renews its author key.
     cat.restart();
 
-    assertThat(cat.pleach().database(hers.id()).collection("jobs").countDocuments()).isEqualTo(1);
+    assertThat(cat.pleach().database(annDatabase.id()).collection("jobs").countDocuments())
+        .isEqualTo(1);
   }
 
   @Test
   void copiedStore_isANewDevice_whoseEditsMerge() {
     network.disconnectAll();
-    TestDevice twin = network.copy(ann, "twin");
+    TestDevice duplicate = network.copy(ann, "twin");
     add(ann, 1);
-    add(twin, 2);
+    add(duplicate, 2);
     network.heal();
 
     network.assertConverged();
@@ -239,13 +240,13 @@ class FaultsTest {
   void wrongClock_decidesAConflict() {
     network.disconnectAll();
     ann.setClockOffset(Duration.ofDays(1));
-    Apps.stock(ann).updateOne(Apps.SPADE, Update.set("by", "ann"));
+    ShopApp.stock(ann).updateOne(ShopApp.SPADE, Update.set("by", "ann"));
     network.pass(Duration.ofHours(1));
-    Apps.stock(bob).updateOne(Apps.SPADE, Update.set("by", "bob"));
+    ShopApp.stock(bob).updateOne(ShopApp.SPADE, Update.set("by", "bob"));
     network.heal();
 
     network.assertConverged();
-    assertThat(Apps.stock(bob).findById("spade").orElseThrow().text("by")).contains("ann");
+    assertThat(ShopApp.stock(bob).findById("spade").orElseThrow().text("by")).contains("ann");
     assertThat(Duration.between(bob.now(), ann.now())).isEqualTo(Duration.ofDays(1));
   }
 

@@ -1,9 +1,9 @@
 package dev.pleach.test;
 
-import static dev.pleach.test.Apps.SPADE;
-import static dev.pleach.test.Apps.add;
-import static dev.pleach.test.Apps.shop;
-import static dev.pleach.test.Apps.stock;
+import static dev.pleach.test.ShopApp.SPADE;
+import static dev.pleach.test.ShopApp.add;
+import static dev.pleach.test.ShopApp.shop;
+import static dev.pleach.test.ShopApp.stock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.crdt.ContainerType;
@@ -44,7 +44,7 @@ class ReadPathsTest {
   }
 
   @Test
-  void read_ofADocumentThatWaitsForATransaction_showsTheEarlierState() {
+  void read_documentHasIncompleteTransaction_returnsEarlierState() {
     shop(ann)
         .commit(
             tx -> {
@@ -64,7 +64,7 @@ class ReadPathsTest {
   }
 
   @Test
-  void read_ofAnErasedDocument_showsNothingUntilTheIdIsUsedAgain() {
+  void read_erasedDocument_returnsNothingUntilIdIsReused() {
     stock(bob).eraseById("spade");
     assertAllReadsGive(Optional.empty());
 

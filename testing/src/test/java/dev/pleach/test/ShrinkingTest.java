@@ -47,13 +47,13 @@ class ShrinkingTest {
       TestNetwork.run(
           1,
           network -> {
-            Apps.add(network.device("ann"), 1);
-            Apps.stock(network.device("bob"));
+            ShopApp.add(network.device("ann"), 1);
+            ShopApp.stock(network.device("bob"));
             network.settle();
             network.perform(steps);
             network.recover();
             network.assertConverged();
-            assertThat(Apps.count(network.device("ann"))).isNotNegative();
+            assertThat(ShopApp.count(network.device("ann"))).isNotNegative();
           });
     }
 
@@ -69,8 +69,8 @@ class ShrinkingTest {
     }
 
     private static void sell(TestDevice device) {
-      if (Apps.count(device) > 0) {
-        Apps.add(device, -1);
+      if (ShopApp.count(device) > 0) {
+        ShopApp.add(device, -1);
       }
     }
   }

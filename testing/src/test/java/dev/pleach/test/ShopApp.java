@@ -8,11 +8,11 @@ import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.docdb.UpdateResult;
 
 /** Provides the small shop application that the tests of this library run. */
-final class Apps {
+final class ShopApp {
   static final String SECRET = "a secret of at least twenty characters";
   static final Filter SPADE = Filter.eq("_id", "spade");
 
-  private Apps() {}
+  private ShopApp() {}
 
   static Database shop(TestDevice device) {
     return device.pleach().room(SECRET);
