@@ -10,12 +10,13 @@ final class Checks {
   private Checks() {}
 
   /** Returns true if a device has changes that are not visible yet. */
-  static boolean isWithholding(Run run, Peer peer) {
+  static boolean hasHiddenChanges(Run run, Peer peer) {
     Replica replica = peer.device.pleach().replica();
-    var held = replica.documentsAwaitingTransactions();
+    var awaitingTransactions = replica.documentsAwaitingTransactions();
     var awaited = replica.erasures().awaitedEditions();
     peer.database().kept(); // The blocking call ends with an exception if the device crashes.
-    return !run.network.await(held).isEmpty() || !run.network.await(awaited).isEmpty();
+    return !run.network.await(awaitingTransactions).isEmpty()
+        || !run.network.await(awaited).isEmpty();
   }
 
   /** Returns true if the device may write according to its own copy of the member log. */
@@ -25,13 +26,13 @@ final class Checks {
         || database.members().self().flatMap(Member::role).filter(Role::mayWrite).isPresent();
   }
 
-  static boolean showsOnlyAcceptedWrites(Peer peer) {
+  static boolean hasOnlyAcceptedWrites(Peer peer) {
     Database database = peer.database();
     return !database.isClosed() || database.members().ownUncounted().isEmpty();
   }
 
   /** Formats a value without the long byte strings of its padding. */
-  static String brief(Object value) {
+  static String abbreviate(Object value) {
     return value.toString().replaceAll("[A-Za-z0-9+/=_-]{60,}", "...");
   }
 }

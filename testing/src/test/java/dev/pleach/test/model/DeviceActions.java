@@ -28,7 +28,12 @@ final class DeviceActions {
     run.check(
         before.equals(after) || run.has(Feature.FULL_DISK) || run.has(Feature.FOLDER),
         Invariant.RESTART_CHANGES_NOTHING,
-        () -> peer + " returned " + Checks.brief(before) + ", and now " + Checks.brief(after));
+        () ->
+            peer
+                + " returned "
+                + Checks.abbreviate(before)
+                + ", and now "
+                + Checks.abbreviate(after));
     run.checkSettled();
   }
 
@@ -47,7 +52,7 @@ final class DeviceActions {
       peer.snapshot = Optional.of(peer.device.snapshot());
     } else {
       run.log(peer + " is restored from its snapshot");
-      run.model.heldBy(peer.name()).clear();
+      run.model.writesOn(peer.name()).clear();
       run.model.restored.add(peer.name());
       peer.device.restore(peer.snapshot.orElseThrow());
     }

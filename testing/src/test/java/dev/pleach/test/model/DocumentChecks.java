@@ -11,19 +11,19 @@ final class DocumentChecks {
   private final Model model;
 
   /** False while a member lacks the right to write, so that some of its writes have no effect. */
-  private final boolean doAllWritesCount;
+  private final boolean areAllWritesAuthorized;
 
-  DocumentChecks(Run run, boolean doAllWritesCount) {
+  DocumentChecks(Run run, boolean areAllWritesAuthorized) {
     this.run = run;
     this.model = run.model;
-    this.doAllWritesCount = doAllWritesCount;
+    this.areAllWritesAuthorized = areAllWritesAuthorized;
   }
 
   void checkDurability(List<Write> required) {
     for (Write write : required) {
       Set<Write> seenAtDemotion = model.demoted.get(write.author());
-      if (doAllWritesCount || seenAtDemotion == null || seenAtDemotion.contains(write)) {
-        Document document = run.owner().read(write.place()).orElse(Document.EMPTY);
+      if (areAllWritesAuthorized || seenAtDemotion == null || seenAtDemotion.contains(write)) {
+        Document document = run.owner().read(write.location()).orElse(Document.EMPTY);
         run.check(
             model.writesIn(document).contains(write),
             Invariant.DURABILITY,
@@ -32,20 +32,20 @@ final class DocumentChecks {
     }
   }
 
-  void checkDocument(Place place) {
-    Document document = run.owner().read(place).orElse(Document.EMPTY);
+  void checkDocument(DocumentLocation location) {
+    Document document = run.owner().read(location).orElse(Document.EMPTY);
     List<Write> writes = model.writesIn(document);
     run.check(
         writes.stream().noneMatch(model.refused::contains),
         Invariant.EXACTLY_ONCE,
         () -> "a refused write has taken effect in " + document);
-    if (document.isEmpty() || model.recreatedByUndo.contains(place)) {
+    if (document.isEmpty() || model.recreatedByUndo.contains(location)) {
       return;
     }
     run.check(
-        document.get("inserted").isPresent() || !doAllWritesCount,
+        document.get("inserted").isPresent() || !areAllWritesAuthorized,
         Invariant.WHOLE_DOCUMENTS,
-        () -> place + " has lost the fields of its insert: " + document);
+        () -> location + " has lost the fields of its insert: " + document);
     run.check(
         new HashSet<>(writes).size() == writes.size(),
         Invariant.EXACTLY_ONCE,
@@ -53,16 +53,16 @@ final class DocumentChecks {
     long sum = writes.stream().mapToLong(Write::amount).sum();
     // A document that was inserted again lacks the counter too.
     boolean needsOtherFeature =
-        model.undone.contains(place)
-            && model.recreated.contains(place)
+        model.undone.contains(location)
+            && model.recreated.contains(location)
             && !run.has(Feature.MISSING_COUNTER);
     run.check(
         document.int64("sum").orElse(0) == sum || needsOtherFeature,
         Invariant.EXACTLY_ONCE,
         () -> "the increments of the logged writes add up to " + sum + " in " + document);
-    if (!model.undone.contains(place) && !model.recreated.contains(place)) {
+    if (!model.undone.contains(location) && !model.recreated.contains(location)) {
       checkCausality(document, writes);
-      writes.forEach(write -> checkAddition(place, document, writes, write));
+      writes.forEach(write -> checkAddition(location, document, writes, write));
     }
   }
 
@@ -76,19 +76,20 @@ final class DocumentChecks {
   }
 
   /** Checks that a character or a tree node occurs exactly once, unless a write has deleted it. */
-  private void checkAddition(Place place, Document document, List<Write> writes, Write write) {
+  private void checkAddition(
+      DocumentLocation location, Document document, List<Write> writes, Write write) {
     String added = model.added.get(write);
     if (added == null) {
       return;
     }
-    boolean isLetter = model.deletedLetters.containsKey(write);
-    boolean mayBePruned = !isLetter && model.prunedTrees.contains(place);
+    boolean isCharacter = model.deletedCharacters.containsKey(write);
+    boolean mayBePruned = !isCharacter && model.prunedTrees.contains(location);
     boolean isDeleted =
-        writes.stream().anyMatch(one -> added.equals(model.deletedLetters.get(one)));
-    String shown = isLetter ? document.text("text").orElse("") : document.toString();
-    int first = shown.indexOf(added);
+        writes.stream().anyMatch(one -> added.equals(model.deletedCharacters.get(one)));
+    String content = isCharacter ? document.text("text").orElse("") : document.toString();
+    int first = content.indexOf(added);
     run.check(
-        first == shown.lastIndexOf(added) && (first >= 0 || isDeleted || mayBePruned),
+        first == content.lastIndexOf(added) && (first >= 0 || isDeleted || mayBePruned),
         Invariant.EXACTLY_ONCE,
         () -> added + " of " + write + " is not there exactly once: " + document);
     run.check(

@@ -73,22 +73,22 @@ final class FinalChecks {
     run.network.settle();
   }
 
-  private void checkState(Predicate<Peer> isCompared, boolean doAllWritesCount) {
+  private void checkState(Predicate<Peer> isCompared, boolean areAllWritesAuthorized) {
     List<Peer> compared = run.peers.stream().filter(isCompared).toList();
     for (Peer peer : compared) {
-      Place.COLLECTIONS.forEach(peer.database()::createCollection);
+      DocumentLocation.COLLECTIONS.forEach(peer.database()::createCollection);
     }
     checkConvergence(compared);
     run.checkSettled();
     Set<String> names = new HashSet<>();
     compared.forEach(peer -> names.add(peer.name()));
-    DocumentChecks documents = new DocumentChecks(run, doAllWritesCount);
+    DocumentChecks documents = new DocumentChecks(run, areAllWritesAuthorized);
     documents.checkDurability(model.mustSurvive(names::contains));
-    Place.ALL.forEach(documents::checkDocument);
+    DocumentLocation.ALL.forEach(documents::checkDocument);
     checkAccounts();
     for (Peer peer : compared) {
       checkErased(peer);
-      if (doAllWritesCount) {
+      if (areAllWritesAuthorized) {
         checkAttachments(peer);
       }
     }
@@ -106,7 +106,7 @@ final class FinalChecks {
       if (!e.reason().startsWith("the devices have not converged")) {
         throw e;
       }
-      run.check(false, Invariant.CONVERGENCE, () -> Checks.brief(e.reason()));
+      run.check(false, Invariant.CONVERGENCE, () -> Checks.abbreviate(e.reason()));
     }
   }
 
@@ -116,20 +116,20 @@ final class FinalChecks {
       return;
     }
     List<Long> balances =
-        Place.COLLECTIONS.stream()
-            .map(name -> run.owner().read(new Place(name, Place.ACCOUNT)))
+        DocumentLocation.COLLECTIONS.stream()
+            .map(name -> run.owner().read(new DocumentLocation(name, DocumentLocation.ACCOUNT)))
             .flatMap(Optional::stream)
             .map(account -> account.int64("balance").orElse(0))
             .toList();
-    boolean areAllHere = balances.size() == Place.COLLECTIONS.size();
+    boolean areAllPresent = balances.size() == DocumentLocation.COLLECTIONS.size();
     // All devices may have dropped their copies of a collection.
     run.check(
-        areAllHere || run.has(Feature.DROP_COLLECTION),
+        areAllPresent || run.has(Feature.DROP_COLLECTION),
         Invariant.DURABILITY,
         () -> "an account that nobody has deleted is lost");
-    long expected = (long) balances.size() * Place.OPENING_BALANCE;
+    long expected = (long) balances.size() * DocumentLocation.OPENING_BALANCE;
     run.check(
-        !areAllHere
+        !areAllPresent
             || !model.restored.isEmpty()
             || balances.stream().mapToLong(Long::longValue).sum() == expected,
         Invariant.ATOMICITY,
@@ -137,7 +137,7 @@ final class FinalChecks {
   }
 
   private void checkErased(Peer peer) {
-    for (Write write : model.mustBeGone()) {
+    for (Write write : model.mustBeErased()) {
       run.check(
           !peer.device.diskContains(write.token()),
           Invariant.ERASED_IS_GONE,
@@ -153,23 +153,25 @@ final class FinalChecks {
     if (!model.restored.isEmpty()) {
       return;
     }
-    for (Place place : Place.ALL) {
-      Optional<Document> document = peer.read(place);
-      document.flatMap(one -> one.attachment("photo")).ifPresent(photo -> read(peer, place, photo));
+    for (DocumentLocation location : DocumentLocation.ALL) {
+      Optional<Document> document = peer.read(location);
+      document
+          .flatMap(one -> one.attachment("photo"))
+          .ifPresent(photo -> read(peer, location, photo));
     }
   }
 
-  private void read(Peer peer, Place place, Attachment photo) {
+  private void read(Peer peer, DocumentLocation location, Attachment photo) {
     try (InputStream in = peer.device.pleach().attachments().open(photo)) {
       run.check(
           Arrays.equals(in.readAllBytes(), model.attachments.get(photo)),
           Invariant.ATTACHMENTS_READABLE,
-          () -> peer + " reads other bytes from the attachment of " + place);
+          () -> peer + " reads other bytes from the attachment of " + location);
     } catch (IOException e) {
       run.check(
           false,
           Invariant.ATTACHMENTS_READABLE,
-          () -> peer + " cannot read the attachment of " + place + ": " + e.getMessage());
+          () -> peer + " cannot read the attachment of " + location + ": " + e.getMessage());
     }
   }
 }

@@ -32,24 +32,24 @@ final class Model {
   final Set<Write> removed = new HashSet<>();
 
   /** Documents that were deleted or inserted again, which may replace their fields. */
-  final Set<Place> recreated = new HashSet<>();
+  final Set<DocumentLocation> recreated = new HashSet<>();
 
   /** Documents in which undo has changed something. */
-  final Set<Place> undone = new HashSet<>();
+  final Set<DocumentLocation> undone = new HashSet<>();
 
   /**
    * Documents that undo has deleted or restored; docs/HISTORY.md allows duplicates in that case.
    */
-  final Set<Place> recreatedByUndo = new HashSet<>();
+  final Set<DocumentLocation> recreatedByUndo = new HashSet<>();
 
   /** The character or tree node that each write has added. */
   final Map<Write, String> added = new LinkedHashMap<>();
 
   /** The characters that each write has deleted. */
-  final Map<Write, String> deletedLetters = new LinkedHashMap<>();
+  final Map<Write, String> deletedCharacters = new LinkedHashMap<>();
 
   /** Documents from which a tree node was deleted. */
-  final Set<Place> prunedTrees = new HashSet<>();
+  final Set<DocumentLocation> prunedTrees = new HashSet<>();
 
   final List<Erasure> erasures = new ArrayList<>();
   final Set<ScopeId> erasedScopes = new HashSet<>();
@@ -66,17 +66,21 @@ final class Model {
    * The writes that were acknowledged or visible on each device, and that the device has not
    * discarded since.
    */
-  private final Map<String, Set<Write>> held = new TreeMap<>();
+  private final Map<String, Set<Write>> writesByDevice = new TreeMap<>();
 
   /**
    * Describes a call that erases a document.
    *
-   * @param shown the writes that were visible in the document
+   * @param visibleWrites the writes that were visible in the document
    */
   record Erasure(
-      String author, Place place, DocumentId document, List<Write> shown, boolean isAcknowledged) {
+      String author,
+      DocumentLocation location,
+      DocumentId document,
+      List<Write> visibleWrites,
+      boolean isAcknowledged) {
     boolean covers(Write write) {
-      return write.document().equals(document) || shown.contains(write);
+      return write.document().equals(document) || visibleWrites.contains(write);
     }
   }
 
@@ -87,13 +91,13 @@ final class Model {
         .toList();
   }
 
-  Set<Write> heldBy(String device) {
-    return held.computeIfAbsent(device, any -> new LinkedHashSet<>());
+  Set<Write> writesOn(String device) {
+    return writesByDevice.computeIfAbsent(device, any -> new LinkedHashSet<>());
   }
 
   /** Returns the writes that some device has and that were neither removed nor erased. */
   List<Write> mustSurvive(Predicate<String> isParticipating) {
-    return held.entrySet().stream()
+    return writesByDevice.entrySet().stream()
         .filter(entry -> isParticipating.test(entry.getKey()))
         .flatMap(entry -> entry.getValue().stream())
         .distinct()
@@ -103,14 +107,15 @@ final class Model {
 
   private boolean mayBeErased(Write write) {
     // A purge changes the document's id too, so the id no longer identifies which erasure applies.
-    boolean isPurged = purgedCollections.contains(write.place().collection());
+    boolean isPurged = purgedCollections.contains(write.location().collection());
     return erasedScopes.contains(write.scope())
         || erasures.stream()
-            .anyMatch(one -> one.covers(write) || (isPurged && one.place().equals(write.place())));
+            .anyMatch(
+                one -> one.covers(write) || (isPurged && one.location().equals(write.location())));
   }
 
   /** Returns the writes that an erasure must have removed from all devices. */
-  List<Write> mustBeGone() {
+  List<Write> mustBeErased() {
     List<Erasure> certain =
         erasures.stream()
             .filter(Erasure::isAcknowledged)
@@ -122,7 +127,9 @@ final class Model {
   }
 
   /** Assumes that a call with an unknown result has removed all writes of a document. */
-  void removeAll(Place place) {
-    writes.values().stream().filter(write -> write.place().equals(place)).forEach(removed::add);
+  void removeAll(DocumentLocation location) {
+    writes.values().stream()
+        .filter(write -> write.location().equals(location))
+        .forEach(removed::add);
   }
 }

@@ -29,7 +29,7 @@ class ModelSoakTest {
           features
               .map(names -> Scenario.draw(seed, Feature.parse(names)))
               .orElse(Scenario.draw(seed));
-      Tester.findUnknownFailure(scenario)
+      ModelTester.findUnknownFailure(scenario)
           .ifPresent(
               report -> {
                 failed.add(seed);

@@ -36,7 +36,7 @@ class ModelTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void scenario_hasNoUnknownFailure(long seed) {
-    Tester.findUnknownFailure(Scenario.draw(seed))
+    ModelTester.findUnknownFailure(Scenario.draw(seed))
         .ifPresent(
             report -> {
               throw new AssertionError(report);
@@ -74,10 +74,10 @@ class ModelTest {
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
 
-    String here = traceHashes();
+    String localHashes = traceHashes();
 
     assertThat(new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-        .isEqualTo(here);
+        .isEqualTo(localHashes);
     assertThat(other.waitFor()).isZero();
   }
 

@@ -15,7 +15,7 @@ final class NetworkActions {
     run.checkSettled();
   }
 
-  static void meetCutOff(Run run, SeededRandom random) {
+  static void meetInterrupted(Run run, SeededRandom random) {
     List<Peer> pair = drawPair(run, random);
     int frames = random.between(3, 16);
     run.log(pair.get(0) + " meets " + pair.get(1) + " for " + frames + " frames");

@@ -54,8 +54,8 @@ final class Peer {
         : Optional.empty();
   }
 
-  Optional<Document> read(Place place) {
-    return find(place.collection()).flatMap(collection -> collection.findById(place.id()));
+  Optional<Document> read(DocumentLocation location) {
+    return find(location.collection()).flatMap(collection -> collection.findById(location.id()));
   }
 
   /** Returns all documents on the device, by collection. */

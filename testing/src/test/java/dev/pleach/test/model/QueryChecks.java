@@ -28,7 +28,7 @@ final class QueryChecks {
 
   static void changeIndex(Run run, SeededRandom random) {
     Peer peer = run.drawPeer(random);
-    String name = Place.draw(random).collection();
+    String name = DocumentLocation.draw(random).collection();
     Index index = random.pick(INDEXES);
     boolean creates = random.chance(0.8);
     peer.find(name)
@@ -47,7 +47,7 @@ final class QueryChecks {
 
   static void setSchema(Run run, SeededRandom random) {
     Peer peer = run.drawPeer(random);
-    String name = Place.draw(random).collection();
+    String name = DocumentLocation.draw(random).collection();
     int maximum = random.between(2, 4);
     Document rank = Document.of("rank", Document.of("maximum", maximum));
     peer.find(name)
@@ -66,7 +66,7 @@ final class QueryChecks {
         compareIndexesWithScan(run, peer, collection);
       }
       if (run.has(Feature.SCHEMAS)) {
-        compareMisfitsWithScan(run, peer, collection);
+        compareSchemaViolationsWithScan(run, peer, collection);
       }
     }
     LiveQueries.checkAll(peer);
@@ -85,11 +85,11 @@ final class QueryChecks {
     }
   }
 
-  private static void compareMisfitsWithScan(Run run, Peer peer, Collection collection) {
+  private static void compareSchemaViolationsWithScan(Run run, Peer peer, Collection collection) {
     long maximum = collection.schema().int64("properties.rank.maximum").orElse(Long.MAX_VALUE);
     Set<Value> found;
-    try (Stream<Misfit> misfits = collection.misfits()) {
-      found = misfits.map(Misfit::id).collect(Collectors.toSet());
+    try (Stream<Misfit> violations = collection.misfits()) {
+      found = violations.map(Misfit::id).collect(Collectors.toSet());
     }
     Set<Value> expected =
         collection.find().toList().stream()
@@ -107,12 +107,12 @@ final class QueryChecks {
    * only while the device is connected, because only then can the device be in sync.
    */
   static void checkStatus(Run run, Peer peer) {
-    if (Checks.isWithholding(run, peer)) {
+    if (Checks.hasHiddenChanges(run, peer)) {
       CompletableFuture<Void> inSync =
           peer.device.pleach().replica().awaitInSync().toCompletableFuture();
       run.network.pass(Duration.ZERO);
       run.check(
-          !inSync.isDone() || !Checks.isWithholding(run, peer),
+          !inSync.isDone() || !Checks.hasHiddenChanges(run, peer),
           Invariant.TRUTHFUL_STATUS,
           () -> peer + " reports being in sync, but " + peer.device.waitingFor());
     }

@@ -19,7 +19,7 @@ class ReplayTest {
 
     assertThat(
             Run.execute(scenario).violations().keySet().stream()
-                .map(one -> Tester.report(scenario, one)))
+                .map(one -> ModelTester.report(scenario, one)))
         .isEmpty();
   }
 }

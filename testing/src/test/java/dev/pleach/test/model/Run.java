@@ -75,20 +75,22 @@ final class Run {
             ? first.pleach().createClosedDatabase(OWNER)
             : first.pleach().createDatabase();
     peers.add(new Peer(first, database.id()));
-    for (String name : Place.COLLECTIONS) {
+    for (String name : DocumentLocation.COLLECTIONS) {
       database
           .createCollection(name)
-          .insertOne(Document.of("_id", Place.ACCOUNT, "balance", Place.OPENING_BALANCE));
+          .insertOne(
+              Document.of(
+                  "_id", DocumentLocation.ACCOUNT, "balance", DocumentLocation.OPENING_BALANCE));
     }
-    for (Place place : Place.ALL) {
+    for (DocumentLocation location : DocumentLocation.ALL) {
       Document document =
-          Edits.newDocument(place).with("text", "Dear ").with("list", List.of(1, 2));
+          EditActions.newDocument(location).with("text", "Dear ").with("list", List.of(1, 2));
       database
-          .collection(place.collection())
+          .collection(location.collection())
           .insertOne(has(Feature.MISSING_COUNTER) ? document : document.with("sum", 0));
     }
     join("bob", Role.ADMIN, "*");
-    join("cat", Role.WRITE, has(Feature.PARTIAL_DEVICE) ? Place.JOBS : "*");
+    join("cat", Role.WRITE, has(Feature.PARTIAL_DEVICE) ? DocumentLocation.JOBS : "*");
     if (has(Feature.HOSTING)) {
       HostTerms terms =
           new HostTerms(
@@ -106,7 +108,7 @@ final class Run {
    * Adds a device with an invite from the owner. The device receives data when it connects to a
    * member.
    */
-  Peer join(String name, Role role, String keptCollections) {
+  Peer join(String name, Role role, String syncedCollections) {
     Database database = owner().database();
     Invite invite =
         database.isClosed()
@@ -114,7 +116,7 @@ final class Run {
             : database.invite();
     boolean fetches = has(Feature.ATTACHMENTS) && name.equals("bob");
     TestDevice device = network.device(name, options -> options.keepsAttachments(fetches));
-    device.pleach().join(invite, name, List.of(keptCollections));
+    device.pleach().join(invite, name, List.of(syncedCollections));
     return add(device, database.id());
   }
 
@@ -174,14 +176,15 @@ final class Run {
   }
 
   private void reportException(Throwable thrown) {
-    String what = thrown instanceof ScenarioFailure known ? known.reason() : thrown.toString();
+    String description =
+        thrown instanceof ScenarioFailure known ? known.reason() : thrown.toString();
     Throwable root = causes(thrown).reduce((outer, inner) -> inner).orElseThrow();
     List<StackTraceElement> frames = Stream.of(root.getStackTrace()).limit(8).toList();
-    boolean isEndless = what.startsWith("the network does not settle");
+    boolean isEndless = description.startsWith("the network does not settle");
     check(
         false,
         isEndless ? Invariant.SETTLES : Invariant.DOCUMENTED_EXCEPTIONS,
-        () -> what + " at " + frames);
+        () -> description + " at " + frames);
   }
 
   private static Stream<Throwable> causes(Throwable thrown) {
@@ -227,7 +230,7 @@ final class Run {
    */
   void observe(Peer peer) {
     for (List<Document> documents : peer.readAll().values()) {
-      documents.forEach(document -> model.heldBy(peer.name()).addAll(model.writesIn(document)));
+      documents.forEach(document -> model.writesOn(peer.name()).addAll(model.writesIn(document)));
     }
     if (has(Feature.UNDO) && peer.undo.isEmpty() && !peer.database().collectionsHere().isEmpty()) {
       peer.undo = Optional.of(peer.database().undoManager());

@@ -29,8 +29,8 @@ final class SharingActions {
 
   static void fetchCollection(Run run, SeededRandom random) {
     Peer partial = run.peers.get(2);
-    run.log(partial + " requests " + Place.NOTES);
-    partial.database().collection(Place.NOTES);
+    run.log(partial + " requests " + DocumentLocation.NOTES);
+    partial.database().collection(DocumentLocation.NOTES);
   }
 
   /** Lets the owner remove a member, make the member a reader, or give the rights back. */
@@ -51,7 +51,7 @@ final class SharingActions {
     }
     run.log(Run.OWNER + role.map(one -> " grants " + one + " to ").orElse(" removes ") + member);
     if (role.filter(Role::mayWrite).isEmpty()) {
-      Set<Write> seen = new HashSet<>(run.model.heldBy(Run.OWNER));
+      Set<Write> seen = new HashSet<>(run.model.writesOn(Run.OWNER));
       run.model.demoted.computeIfAbsent(member.name(), any -> seen).retainAll(seen);
     }
     role.ifPresentOrElse(
@@ -60,14 +60,15 @@ final class SharingActions {
 
   static void attach(Run run, SeededRandom random) throws IOException {
     Peer peer = run.drawPeer(random);
-    Place place = Place.draw(random);
+    DocumentLocation location = DocumentLocation.draw(random);
     byte[] bytes = new byte[random.pick(List.of(10, 5_000, 300_000))];
     random.fill(bytes);
     run.log(peer + " stores an attachment of " + bytes.length + " bytes");
     Attachment photo =
         peer.device.pleach().attachments().put(new ByteArrayInputStream(bytes), "image/png");
     run.model.attachments.put(photo, bytes);
-    Edits.update(run, peer, place, "attaches it", (write, seen) -> Update.set("photo", photo));
+    EditActions.update(
+        run, peer, location, "attaches it", (write, seen) -> Update.set("photo", photo));
   }
 
   /** Makes a backup and restores the backup on a new device, or merges an older backup. */
@@ -86,7 +87,7 @@ final class SharingActions {
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     peer.database().backup(archive);
     peer.backup = Optional.of(archive.toByteArray());
-    if (!Checks.isWithholding(run, peer) && Checks.showsOnlyAcceptedWrites(peer)) {
+    if (!Checks.hasHiddenChanges(run, peer) && Checks.hasOnlyAcceptedWrites(peer)) {
       checkBackup(run, peer, archive.toByteArray());
     }
   }
@@ -102,18 +103,24 @@ final class SharingActions {
       run.check(
           restored.entrySet().containsAll(expected.entrySet()),
           Invariant.BACKUP_RESTORES,
-          () -> peer + " has " + Checks.brief(expected) + ", its backup " + Checks.brief(restored));
+          () ->
+              peer
+                  + " has "
+                  + Checks.abbreviate(expected)
+                  + ", its backup "
+                  + Checks.abbreviate(restored));
     }
   }
 
   /** Syncs through a folder once, as with a USB stick, or until the device's next restart. */
   static void syncFolder(Run run, SeededRandom random) {
     Peer peer = run.drawPeer(random);
-    boolean stays = random.chance(0.15);
-    run.log(peer + (stays ? " begins to sync with the folder" : " syncs with the folder once"));
+    boolean keepsSyncing = random.chance(0.15);
+    run.log(
+        peer + (keepsSyncing ? " begins to sync with the folder" : " syncs with the folder once"));
     StorageSync sync = peer.device.pleach().via("folder:shared");
     run.network.settle();
-    if (!stays) {
+    if (!keepsSyncing) {
       sync.close();
     }
     run.checkSettled();

@@ -16,7 +16,7 @@ import java.util.Optional;
 record Write(
     int number,
     String author,
-    Place place,
+    DocumentLocation location,
     ScopeId scope,
     DocumentId document,
     Optional<String> replaced) {
@@ -40,6 +40,6 @@ record Write(
 
   @Override
   public String toString() {
-    return token() + " of " + author + " in " + place;
+    return token() + " of " + author + " in " + location;
   }
 }

@@ -5,8 +5,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Runs scenarios, and describes the violations that are not on the list of known failures. */
-final class Tester {
-  private Tester() {}
+final class ModelTester {
+  private ModelTester() {}
 
   /** Returns a report of the first unknown violation, with a shrunk list of steps. */
   static Optional<String> findUnknownFailure(Scenario scenario) {
@@ -24,7 +24,7 @@ final class Tester {
             + " -am test -Dtest=ReplayTest -Dpleach.model.seed=%d -Dpleach.model.features=%s",
         invariant,
         shrunk.features(),
-        Checks.brief(outcome.violations().get(invariant)),
+        Checks.abbreviate(outcome.violations().get(invariant)),
         String.join(System.lineSeparator() + "  ", outcome.steps()),
         scenario.seed(),
         format(scenario.features()));

@@ -5,7 +5,7 @@ import dev.pleach.simulator.SeededRandom;
 import java.util.List;
 
 /** The collection and id of one of the few documents that all scenarios edit. */
-record Place(String collection, String id) {
+record DocumentLocation(String collection, String id) {
   static final String JOBS = "jobs";
   static final String NOTES = "notes";
   static final List<String> COLLECTIONS = List.of(JOBS, NOTES);
@@ -15,11 +15,14 @@ record Place(String collection, String id) {
 
   static final int OPENING_BALANCE = 100;
 
-  static final List<Place> ALL =
-      List.of(new Place(JOBS, "x"), new Place(JOBS, "y"), new Place(NOTES, "x"));
+  static final List<DocumentLocation> ALL =
+      List.of(
+          new DocumentLocation(JOBS, "x"),
+          new DocumentLocation(JOBS, "y"),
+          new DocumentLocation(NOTES, "x"));
 
   /** Chooses a random document, which is the first document in two of three cases. */
-  static Place draw(SeededRandom random) {
+  static DocumentLocation draw(SeededRandom random) {
     return random.chance(0.5) ? ALL.get(0) : random.pick(ALL);
   }
 

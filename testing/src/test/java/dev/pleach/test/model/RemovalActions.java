@@ -11,36 +11,38 @@ import java.util.List;
 import java.util.Optional;
 
 /** Performs the actions that erase, purge and drop data. */
-final class Removals {
-  private Removals() {}
+final class RemovalActions {
+  private RemovalActions() {}
 
   static void erase(Run run, SeededRandom random) {
     Peer peer = run.drawPeer(random);
-    Place place = Place.draw(random);
-    if (peer.read(place).isPresent()) {
-      erase(run, peer, place);
+    DocumentLocation location = DocumentLocation.draw(random);
+    if (peer.read(location).isPresent()) {
+      erase(run, peer, location);
     }
   }
 
   /** Erases an id whether or not the device has the document. */
   static void eraseBlindly(Run run, SeededRandom random) {
-    erase(run, run.drawPeer(random), Place.draw(random));
+    erase(run, run.drawPeer(random), DocumentLocation.draw(random));
   }
 
-  private static void erase(Run run, Peer peer, Place place) {
-    Optional<Collection> collection = peer.find(place.collection());
+  private static void erase(Run run, Peer peer, DocumentLocation location) {
+    Optional<Collection> collection = peer.find(location.collection());
     if (collection.isEmpty()) {
       return;
     }
-    run.log(peer + " erases " + place);
-    DocumentId document = collection.orElseThrow().documentId(place.id());
-    List<Write> shown = peer.read(place).map(run.model::writesIn).orElse(List.of());
+    run.log(peer + " erases " + location);
+    DocumentId document = collection.orElseThrow().documentId(location.id());
+    List<Write> visibleWrites = peer.read(location).map(run.model::writesIn).orElse(List.of());
     try {
-      collection.orElseThrow().eraseById(place.id());
-      run.model.erasures.add(new Model.Erasure(peer.name(), place, document, shown, true));
+      collection.orElseThrow().eraseById(location.id());
+      run.model.erasures.add(
+          new Model.Erasure(peer.name(), location, document, visibleWrites, true));
     } catch (RuntimeException e) {
       if (!Run.isRefusal(e)) {
-        run.model.erasures.add(new Model.Erasure(peer.name(), place, document, shown, false));
+        run.model.erasures.add(
+            new Model.Erasure(peer.name(), location, document, visibleWrites, false));
       }
       throw e;
     }
@@ -48,7 +50,7 @@ final class Removals {
 
   static void purge(Run run, SeededRandom random) {
     Peer peer = run.drawPeer(random);
-    String name = Place.draw(random).collection();
+    String name = DocumentLocation.draw(random).collection();
     peer.find(name)
         .ifPresent(
             collection -> {
@@ -61,7 +63,7 @@ final class Removals {
   /** Drops a collection from one device, and usually creates the collection again at once. */
   static void dropCollection(Run run, SeededRandom random) {
     Peer peer = run.drawPeer(random);
-    String name = random.pick(Place.COLLECTIONS);
+    String name = random.pick(DocumentLocation.COLLECTIONS);
     boolean createsAgain = random.chance(0.7);
     if (peer.find(name).isEmpty()) {
       return;
@@ -69,7 +71,7 @@ final class Removals {
     run.log(peer + " drops " + name + (createsAgain ? " and creates it again" : ""));
     Database database = peer.database();
     // The Javadoc of dropCollection states that changes which no peer has received are lost.
-    run.model.heldBy(peer.name()).removeIf(write -> write.place().collection().equals(name));
+    run.model.writesOn(peer.name()).removeIf(write -> write.location().collection().equals(name));
     peer.liveQueries.remove(name);
     database.dropCollection(name);
     if (createsAgain) {
@@ -83,7 +85,7 @@ final class Removals {
 
   static void dropEverywhere(Run run, SeededRandom random) {
     Peer peer = run.drawPeer(random);
-    String name = random.pick(Place.COLLECTIONS);
+    String name = random.pick(DocumentLocation.COLLECTIONS);
     if (peer.find(name).isPresent()) {
       run.log(peer + " drops " + name + " everywhere");
       peer.database().dropCollectionEverywhere(name);
@@ -92,7 +94,7 @@ final class Removals {
 
   static void eraseCollection(Run run, SeededRandom random) {
     Peer peer = run.drawPeer(random);
-    String name = random.pick(Place.COLLECTIONS);
+    String name = random.pick(DocumentLocation.COLLECTIONS);
     if (peer.find(name).isPresent()) {
       run.log(peer + " erases the collection " + name);
       ScopeId scope = peer.database().scope(name).scopeId();

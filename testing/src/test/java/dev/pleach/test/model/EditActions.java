@@ -17,12 +17,12 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
 /** Performs the actions that edit documents. */
-final class Edits {
+final class EditActions {
   /**
    * The first of the CJK characters that writes insert. Each write inserts a different character,
    * so that a text reveals which writes have taken effect.
    */
-  private static final int FIRST_LETTER = 0x4e00;
+  private static final int FIRST_CHARACTER = 0x4e00;
 
   /**
    * The size of the padding. It exceeds one frame, so that an interrupted sync can deliver a part
@@ -58,10 +58,10 @@ final class Edits {
           "{'$pop': {'list': 1}}",
           "{'$move': {'list': {'$from': 0, '$to': 1}}}");
 
-  private Edits() {}
+  private EditActions() {}
 
-  static Document newDocument(Place place) {
-    return Document.of("_id", place.id(), "inserted", true, "rank", 0);
+  static Document newDocument(DocumentLocation location) {
+    return Document.of("_id", location.id(), "inserted", true, "rank", 0);
   }
 
   /** Sets the field that the indexes, schemas and live queries use. */
@@ -86,10 +86,10 @@ final class Edits {
           String text = seen.text("text").orElse("");
           int at = (int) (position * (text.length() + 1));
           int deleted = replaces && at < text.length() ? 1 : 0;
-          String letter = Character.toString(FIRST_LETTER + write.number());
-          run.model.added.put(write, letter);
-          run.model.deletedLetters.put(write, text.substring(at, at + deleted));
-          return Update.editText("text", at, deleted, letter);
+          String character = Character.toString(FIRST_CHARACTER + write.number());
+          run.model.added.put(write, character);
+          run.model.deletedCharacters.put(write, text.substring(at, at + deleted));
+          return Update.editText("text", at, deleted, character);
         });
   }
 
@@ -114,7 +114,7 @@ final class Edits {
           if (kind < 5) {
             return Update.moveNode("tree", choice.pick(nodes), target);
           }
-          run.model.prunedTrees.add(write.place());
+          run.model.prunedTrees.add(write.location());
           return Update.unset("tree." + choice.pick(nodes));
         });
   }
@@ -131,32 +131,39 @@ final class Edits {
 
   /** Makes a tracked update of a random document on a random device, or inserts the document. */
   static void update(
-      Run run, SeededRandom random, String what, BiFunction<Write, Document, Update> change) {
-    update(run, run.drawPeer(random), Place.draw(random), what, change);
+      Run run,
+      SeededRandom random,
+      String description,
+      BiFunction<Write, Document, Update> change) {
+    update(run, run.drawPeer(random), DocumentLocation.draw(random), description, change);
   }
 
   static void update(
-      Run run, Peer peer, Place place, String what, BiFunction<Write, Document, Update> change) {
-    Optional<Document> seen = peer.read(place);
+      Run run,
+      Peer peer,
+      DocumentLocation location,
+      String description,
+      BiFunction<Write, Document, Update> change) {
+    Optional<Document> seen = peer.read(location);
     if (seen.isEmpty()) {
-      insert(run, peer, place);
+      insert(run, peer, location);
       return;
     }
-    Write write = track(run, peer, place, seen.orElseThrow());
-    run.log(peer + " " + what + " in " + place + " as " + write.token());
+    Write write = track(run, peer, location, seen.orElseThrow());
+    run.log(peer + " " + description + " in " + location + " as " + write.token());
     Update update = write.with(change.apply(write, seen.orElseThrow()));
-    Collection collection = peer.find(place.collection()).orElseThrow();
-    commit(run, write, () -> collection.updateOne(place.filter(), update).matchedCount() == 1);
+    Collection collection = peer.find(location.collection()).orElseThrow();
+    commit(run, write, () -> collection.updateOne(location.filter(), update).matchedCount() == 1);
   }
 
-  private static Write track(Run run, Peer peer, Place place, Document seen) {
+  private static Write track(Run run, Peer peer, DocumentLocation location, Document seen) {
     Write write =
         new Write(
             run.model.writes.size() + 1,
             peer.name(),
-            place,
-            peer.database().scope(place.collection()).scopeId(),
-            peer.find(place.collection()).orElseThrow().documentId(place.id()),
+            location,
+            peer.database().scope(location.collection()).scopeId(),
+            peer.find(location.collection()).orElseThrow().documentId(location.id()),
             seen.text("last"));
     run.model.writes.put(write.token(), write);
     return write;
@@ -164,7 +171,7 @@ final class Edits {
 
   private static void commit(Run run, Write write, BooleanSupplier call) {
     try {
-      (call.getAsBoolean() ? run.model.heldBy(write.author()) : run.model.refused).add(write);
+      (call.getAsBoolean() ? run.model.writesOn(write.author()) : run.model.refused).add(write);
     } catch (RuntimeException e) {
       if (Run.isRefusal(e)) {
         run.model.refused.add(write);
@@ -177,15 +184,15 @@ final class Edits {
    * Inserts a missing document, and creates its collection again if the device has lost the
    * collection.
    */
-  private static void insert(Run run, Peer peer, Place place) {
-    boolean isHere = peer.find(place.collection()).isPresent();
-    if (!isHere && peer.database().collectionNames().contains(place.collection())) {
+  private static void insert(Run run, Peer peer, DocumentLocation location) {
+    boolean isLocal = peer.find(location.collection()).isPresent();
+    if (!isLocal && peer.database().collectionNames().contains(location.collection())) {
       return; // The device does not sync the collection.
     }
-    run.log(peer + (isHere ? " inserts " : " creates the collection and inserts ") + place);
-    run.model.recreated.add(place);
+    run.log(peer + (isLocal ? " inserts " : " creates the collection and inserts ") + location);
+    run.model.recreated.add(location);
     try {
-      peer.database().createCollection(place.collection()).insertOne(newDocument(place));
+      peer.database().createCollection(location.collection()).insertOne(newDocument(location));
     } catch (DuplicateIdException e) {
       run.logResult("the document exists");
     }
@@ -193,21 +200,21 @@ final class Edits {
 
   static void deleteOrInsert(Run run, SeededRandom random) {
     Peer peer = run.drawPeer(random);
-    Place place = Place.draw(random);
-    if (peer.read(place).isEmpty()) {
-      insert(run, peer, place);
+    DocumentLocation location = DocumentLocation.draw(random);
+    if (peer.read(location).isEmpty()) {
+      insert(run, peer, location);
       return;
     }
-    run.log(peer + " deletes " + place);
-    run.model.recreated.add(place);
+    run.log(peer + " deletes " + location);
+    run.model.recreated.add(location);
     try {
-      peer.find(place.collection())
+      peer.find(location.collection())
           .orElseThrow()
-          .findOneAndDelete(place.filter(), Sort.ascending("_id"))
+          .findOneAndDelete(location.filter(), Sort.ascending("_id"))
           .ifPresent(document -> run.model.removed.addAll(run.model.writesIn(document)));
     } catch (RuntimeException e) {
       if (!Run.isRefusal(e)) {
-        run.model.removeAll(place);
+        run.model.removeAll(location);
       }
       throw e;
     }
@@ -219,22 +226,30 @@ final class Edits {
    */
   static void transfer(Run run, SeededRandom random) {
     Peer peer = run.drawPeer(random);
-    Place place = Place.draw(random);
+    DocumentLocation location = DocumentLocation.draw(random);
     int rank = random.nextInt(6);
     // A full host is sent the same bytes every few seconds, which would only cost time.
     boolean isPadded = random.chance(0.4) && !run.has(Feature.HOSTING);
     byte[] padding = new byte[isPadded ? PADDING_BYTES : 0];
     random.fill(padding);
-    Optional<Document> seen = peer.read(place);
+    Optional<Document> seen = peer.read(location);
     if (seen.isEmpty()
-        || Place.COLLECTIONS.stream()
-            .anyMatch(name -> peer.read(new Place(name, Place.ACCOUNT)).isEmpty())) {
+        || DocumentLocation.COLLECTIONS.stream()
+            .anyMatch(
+                name ->
+                    peer.read(new DocumentLocation(name, DocumentLocation.ACCOUNT)).isEmpty())) {
       return;
     }
-    Write write = track(run, peer, place, seen.orElseThrow());
+    Write write = track(run, peer, location, seen.orElseThrow());
     run.log(
-        peer + " transfers money and sets rank " + rank + " in " + place + " as " + write.token());
-    Filter account = Filter.eq("_id", Place.ACCOUNT);
+        peer
+            + " transfers money and sets rank "
+            + rank
+            + " in "
+            + location
+            + " as "
+            + write.token());
+    Filter account = Filter.eq("_id", DocumentLocation.ACCOUNT);
     Update credit =
         Update.combine(Update.inc("balance", write.amount()), Update.set("padding", padding));
     boolean[] matched = {false};
@@ -245,12 +260,13 @@ final class Edits {
           peer.database()
               .commit(
                   tx -> {
-                    tx.collection(Place.JOBS)
+                    tx.collection(DocumentLocation.JOBS)
                         .updateOne(account, Update.inc("balance", -write.amount()));
-                    tx.collection(Place.NOTES).updateOne(account, credit);
+                    tx.collection(DocumentLocation.NOTES).updateOne(account, credit);
                     Update update = write.with(Update.set("rank", rank));
-                    Collection collection = tx.collection(place.collection());
-                    matched[0] = collection.updateOne(place.filter(), update).matchedCount() == 1;
+                    Collection collection = tx.collection(location.collection());
+                    matched[0] =
+                        collection.updateOne(location.filter(), update).matchedCount() == 1;
                   });
           return matched[0];
         });
@@ -264,34 +280,38 @@ final class Edits {
     }
     UndoManager manager = peer.undo.orElseThrow();
     run.log(peer + (isUndo ? " undoes" : " redoes"));
-    List<Optional<Document>> before = Place.ALL.stream().map(peer::read).toList();
+    List<Optional<Document>> before = DocumentLocation.ALL.stream().map(peer::read).toList();
     try {
       run.logResult(String.valueOf(isUndo ? manager.undo() : manager.redo()));
       for (int i = 0; i < before.size(); i++) {
-        recordUndo(run.model, Place.ALL.get(i), before.get(i), peer.read(Place.ALL.get(i)));
+        recordUndo(
+            run.model,
+            DocumentLocation.ALL.get(i),
+            before.get(i),
+            peer.read(DocumentLocation.ALL.get(i)));
       }
     } catch (RuntimeException e) {
       if (!Run.isRefusal(e)) {
-        Place.ALL.forEach(run.model::removeAll);
-        run.model.undone.addAll(Place.ALL);
-        run.model.recreatedByUndo.addAll(Place.ALL);
+        DocumentLocation.ALL.forEach(run.model::removeAll);
+        run.model.undone.addAll(DocumentLocation.ALL);
+        run.model.recreatedByUndo.addAll(DocumentLocation.ALL);
       }
       throw e;
     }
   }
 
   private static void recordUndo(
-      Model model, Place place, Optional<Document> before, Optional<Document> after) {
+      Model model, DocumentLocation location, Optional<Document> before, Optional<Document> after) {
     if (before.equals(after)) {
       return;
     }
-    model.undone.add(place);
+    model.undone.add(location);
     if (before.isPresent() != after.isPresent()) {
-      model.recreatedByUndo.add(place);
+      model.recreatedByUndo.add(location);
     }
-    List<Write> kept = after.map(model::writesIn).orElse(List.of());
+    List<Write> retained = after.map(model::writesIn).orElse(List.of());
     before.map(model::writesIn).orElse(List.of()).stream()
-        .filter(write -> !kept.contains(write))
+        .filter(write -> !retained.contains(write))
         .forEach(model.removed::add);
   }
 }
