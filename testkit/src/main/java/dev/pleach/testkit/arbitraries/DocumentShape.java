@@ -29,28 +29,28 @@ import java.util.function.Consumer;
  */
 public enum DocumentShape {
   /** A map with a linear history: each block depends on all earlier blocks. */
-  MAP_IN_TURN(false, Meeting.ALWAYS),
+  MAP_IN_TURN(false, SyncFrequency.ALWAYS),
   /**
    * A map with one concurrent branch for each author. All branches start from the same first block.
    */
-  MAP_APART(false, Meeting.NEVER),
+  MAP_APART(false, SyncFrequency.NEVER),
   /**
    * A map with branches and merges: before one block in four, the author pulls the blocks of
    * another author.
    */
-  MAP_WOVEN(false, Meeting.SOMETIMES),
+  MAP_WOVEN(false, SyncFrequency.SOMETIMES),
   /** A text with a linear history: each block depends on all earlier blocks. */
-  TEXT_IN_TURN(true, Meeting.ALWAYS),
+  TEXT_IN_TURN(true, SyncFrequency.ALWAYS),
   /**
    * A text with one concurrent branch for each author. All branches start from the same first
    * block.
    */
-  TEXT_APART(true, Meeting.NEVER),
+  TEXT_APART(true, SyncFrequency.NEVER),
   /**
    * A text with branches and merges: before one block in four, the author pulls the blocks of
    * another author.
    */
-  TEXT_WOVEN(true, Meeting.SOMETIMES);
+  TEXT_WOVEN(true, SyncFrequency.SOMETIMES);
 
   /** The maximum number of authors of one document. */
   public static final int AUTHORS_MAX = 100;
@@ -59,18 +59,18 @@ public enum DocumentShape {
   private static final int KEYS = 200;
   private static final int OPS_MAX = 4;
 
-  private enum Meeting {
+  private enum SyncFrequency {
     ALWAYS,
     SOMETIMES,
     NEVER
   }
 
   private final boolean isText;
-  private final Meeting meeting;
+  private final SyncFrequency syncFrequency;
 
-  DocumentShape(boolean isText, Meeting meeting) {
+  DocumentShape(boolean isText, SyncFrequency syncFrequency) {
     this.isText = isText;
-    this.meeting = meeting;
+    this.syncFrequency = syncFrequency;
   }
 
   /**
@@ -89,25 +89,28 @@ public enum DocumentShape {
     }
     Random random = new Random(seed);
     History<Payload> history = new History<>();
-    List<Copy> copies = new ArrayList<>();
+    List<DocumentReplica> replicas = new ArrayList<>();
     for (int author = 0; author < authors; author++) {
-      copies.add(meeting == Meeting.ALWAYS && author > 0 ? copies.get(0) : new Copy(history));
+      replicas.add(
+          syncFrequency == SyncFrequency.ALWAYS && author > 0
+              ? replicas.get(0)
+              : new DocumentReplica(history));
     }
-    Copy first = copies.get(0);
-    first.write(0, this::begin);
-    copies.forEach(copy -> copy.pull(first));
+    DocumentReplica first = replicas.get(0);
+    first.write(0, this::initialize);
+    replicas.forEach(replica -> replica.pull(first));
     for (int number = 1; number < blocks; number++) {
       int author = number % authors;
-      Copy copy = copies.get(author);
-      if (meeting == Meeting.SOMETIMES && random.nextInt(4) == 0) {
-        copy.pull(copies.get(random.nextInt(authors)));
+      DocumentReplica replica = replicas.get(author);
+      if (syncFrequency == SyncFrequency.SOMETIMES && random.nextInt(4) == 0) {
+        replica.pull(replicas.get(random.nextInt(authors)));
       }
-      copy.write(author, editor -> edit(editor, copy.state, random));
+      replica.write(author, editor -> edit(editor, replica.state, random));
     }
     return history;
   }
 
-  private void begin(DocumentEditor editor) {
+  private void initialize(DocumentEditor editor) {
     if (isText) {
       editor.make(BODY, ContainerType.TEXT);
     } else {
@@ -132,16 +135,16 @@ public enum DocumentShape {
   }
 
   /** A replica of the document, shared by all authors who see the same blocks. */
-  private static final class Copy {
+  private static final class DocumentReplica {
     private final History<Payload> history;
     private final EventGraph<Payload> graph = new EventGraph<>();
     private final List<Block> blocks = new ArrayList<>();
     private final Map<Cid, Block> heads = new LinkedHashMap<>();
-    private final Map<Integer, Block> newest = new HashMap<>();
-    private final Map<Copy, Integer> pulled = new HashMap<>();
+    private final Map<Integer, Block> latestByAuthor = new HashMap<>();
+    private final Map<DocumentReplica, Integer> pulled = new HashMap<>();
     private DocumentState state = DocumentCrdt.MAP.empty();
 
-    Copy(History<Payload> history) {
+    DocumentReplica(History<Payload> history) {
       this.history = history;
     }
 
@@ -152,24 +155,24 @@ public enum DocumentShape {
       Block block =
           history.write(
               author,
-              Optional.ofNullable(newest.get(author)),
+              Optional.ofNullable(latestByAuthor.get(author)),
               List.copyOf(heads.values()),
               payload,
               payload.opCount(),
               payload.bytes());
-      newest.put(author, block);
+      latestByAuthor.put(author, block);
       add(List.of(block));
     }
 
-    void pull(Copy other) {
+    void pull(DocumentReplica other) {
       int known = pulled.getOrDefault(other, 0);
       pulled.put(other, other.blocks.size());
       add(List.copyOf(other.blocks.subList(known, other.blocks.size())));
     }
 
-    private void add(List<Block> more) {
+    private void add(List<Block> newBlocks) {
       int from = graph.size();
-      for (Block block : more) {
+      for (Block block : newBlocks) {
         if (graph.find(block.cid()).isEmpty()) {
           graph.append(block, history.op(block));
           blocks.add(block);

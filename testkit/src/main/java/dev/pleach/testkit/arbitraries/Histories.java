@@ -52,23 +52,23 @@ public final class Histories {
       List<Step<S, O>> script,
       ToIntFunction<O> opCount,
       Function<O, byte[]> bytes) {
-    List<Player<S, O>> players = new ArrayList<>();
+    List<ScriptedReplica<S, O>> scriptedReplicas = new ArrayList<>();
     for (int number = 0; number < REPLICAS_MAX; number++) {
-      players.add(new Player<>(number, crdt, opCount, bytes));
+      scriptedReplicas.add(new ScriptedReplica<>(number, crdt, opCount, bytes));
     }
     for (Step<S, O> step : script) {
-      Player<S, O> player = players.get(step.replica());
+      ScriptedReplica<S, O> replica = scriptedReplicas.get(step.replica());
       switch (step.kind()) {
-        case WRITE -> player.write(step.change());
-        case PULL -> player.pull(players.get(step.other()));
-        case FORK -> player.fork(step.change());
+        case WRITE -> replica.write(step.change());
+        case PULL -> replica.pull(scriptedReplicas.get(step.other()));
+        case FORK -> replica.fork(step.change());
       }
     }
-    return players.stream().map(player -> player.history).toList();
+    return scriptedReplicas.stream().map(replica -> replica.history).toList();
   }
 
   /** One replica that runs its steps of a script. */
-  private static final class Player<S, O> {
+  private static final class ScriptedReplica<S, O> {
     private final int number;
     private final Crdt<S, O> crdt;
     private final ToIntFunction<O> opCount;
@@ -76,9 +76,10 @@ public final class Histories {
     private final History<O> history = new History<>();
     private final EventGraph<O> graph = new EventGraph<>();
     private S state;
-    private final List<Block> own = new ArrayList<>();
+    private final List<Block> ownChain = new ArrayList<>();
 
-    Player(int number, Crdt<S, O> crdt, ToIntFunction<O> opCount, Function<O, byte[]> bytes) {
+    ScriptedReplica(
+        int number, Crdt<S, O> crdt, ToIntFunction<O> opCount, Function<O, byte[]> bytes) {
       this.number = number;
       this.crdt = crdt;
       this.opCount = opCount;
@@ -89,8 +90,8 @@ public final class Histories {
     void write(Change<S, O> change) {
       O op = change.on(state);
       Optional<Block> back =
-          own.isEmpty() ? Optional.empty() : Optional.of(own.get(own.size() - 1));
-      own.add(
+          ownChain.isEmpty() ? Optional.empty() : Optional.of(ownChain.get(ownChain.size() - 1));
+      ownChain.add(
           history.write(
               number, back, history.blocks(), op, opCount.applyAsInt(op), bytes.apply(op)));
       catchUp();
@@ -103,17 +104,17 @@ public final class Histories {
     void fork(Change<S, O> change) {
       O op = change.on(state);
       Optional<Block> back =
-          own.size() < 2 ? Optional.empty() : Optional.of(own.get(own.size() - 2));
+          ownChain.size() < 2 ? Optional.empty() : Optional.of(ownChain.get(ownChain.size() - 2));
       Block block =
           history.write(number, back, List.of(), op, opCount.applyAsInt(op), bytes.apply(op));
-      if (!own.isEmpty()) {
-        own.remove(own.size() - 1);
+      if (!ownChain.isEmpty()) {
+        ownChain.remove(ownChain.size() - 1);
       }
-      own.add(block);
+      ownChain.add(block);
       catchUp();
     }
 
-    void pull(Player<S, O> other) {
+    void pull(ScriptedReplica<S, O> other) {
       history.pull(other.history);
       catchUp();
     }

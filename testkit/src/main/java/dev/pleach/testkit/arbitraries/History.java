@@ -73,11 +73,11 @@ public final class History<O> {
    * Returns the given blocks that no other given block links to, up to the maximum number of links
    * in a block.
    */
-  private static List<Block> heads(Collection<Block> among) {
-    Set<Cid> below = new LinkedHashSet<>();
-    among.forEach(block -> below.addAll(block.links()));
-    return among.stream()
-        .filter(block -> !below.contains(block.cid()))
+  private static List<Block> heads(Collection<Block> candidates) {
+    Set<Cid> linked = new LinkedHashSet<>();
+    candidates.forEach(block -> linked.addAll(block.links()));
+    return candidates.stream()
+        .filter(block -> !linked.contains(block.cid()))
         .limit(Block.LINKS_MAX)
         .toList();
   }
@@ -112,13 +112,13 @@ public final class History<O> {
    */
   public List<Block> shuffled(Random random) {
     List<Block> waiting = new ArrayList<>(blocks.values());
-    Set<Cid> taken = new LinkedHashSet<>();
+    Set<Cid> emitted = new LinkedHashSet<>();
     List<Block> order = new ArrayList<>();
     while (!waiting.isEmpty()) {
       Block next = waiting.get(random.nextInt(waiting.size()));
-      if (taken.containsAll(next.links())) {
+      if (emitted.containsAll(next.links())) {
         waiting.remove(next);
-        taken.add(next.cid());
+        emitted.add(next.cid());
         order.add(next);
         if (random.nextInt(4) == 0) {
           order.add(order.get(random.nextInt(order.size())));

@@ -73,14 +73,14 @@ public final class SmallHistories<O> {
 
   private void extend() {
     visited++;
-    visitor.accept(built());
+    visitor.accept(buildHistory());
     if (ops.size() == OPS_MAX) {
       return;
     }
     // Replicas that have not written yet are interchangeable, so only the lowest number is tried.
-    int known = new HashSet<>(authors).size();
-    for (int author = 0; author < Math.min(REPLICAS_MAX, known + 1); author++) {
-      for (int past : pastsOf(author)) {
+    int activeAuthors = new HashSet<>(authors).size();
+    for (int author = 0; author < Math.min(REPLICAS_MAX, activeAuthors + 1); author++) {
+      for (int past : possiblePasts(author)) {
         for (O op : alphabet) {
           push(author, past, op);
           extend();
@@ -103,21 +103,21 @@ public final class SmallHistories<O> {
     ops.remove(last);
   }
 
-  private Set<Integer> pastsOf(int author) {
-    int own = 0;
+  private Set<Integer> possiblePasts(int author) {
+    int ownOps = 0;
     for (int i = 0; i < ops.size(); i++) {
       if (authors.get(i) == author) {
-        own |= 1 << i;
+        ownOps |= 1 << i;
       }
     }
     Set<Integer> pasts = new HashSet<>();
     for (int seen = 0; seen < 1 << ops.size(); seen++) {
-      pasts.add(closed(seen | own));
+      pasts.add(causalClosure(seen | ownOps));
     }
     return pasts;
   }
 
-  private int closed(int seen) {
+  private int causalClosure(int seen) {
     int all = seen;
     for (int i = ops.size() - 1; i >= 0; i--) {
       if ((all & 1 << i) != 0) {
@@ -127,7 +127,7 @@ public final class SmallHistories<O> {
     return all;
   }
 
-  private Small<O> built() {
+  private Small<O> buildHistory() {
     History<O> history = new History<>();
     List<Block> blocks = new ArrayList<>();
     for (int i = 0; i < ops.size(); i++) {

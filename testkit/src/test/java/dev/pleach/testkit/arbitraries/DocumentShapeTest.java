@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Test;
  */
 class DocumentShapeTest {
   private static long heads(List<Block> blocks) {
-    Set<Cid> below = new HashSet<>();
-    blocks.forEach(block -> below.addAll(block.links()));
-    return blocks.stream().filter(block -> !below.contains(block.cid())).count();
+    Set<Cid> linked = new HashSet<>();
+    blocks.forEach(block -> linked.addAll(block.links()));
+    return blocks.stream().filter(block -> !linked.contains(block.cid())).count();
   }
 
   @Property(tries = 100)
-  void history_hasTheSize_andIsAFunctionOfItsArguments(
+  void history_hasRequestedSizeAndIsDeterministic(
       @ForAll DocumentShape shape,
       @ForAll @IntRange(min = 1, max = 60) int size,
       @ForAll @IntRange(min = 1, max = 5) int authors,
@@ -40,7 +40,7 @@ class DocumentShapeTest {
   }
 
   @Test
-  void shapes_differInWhatIsApart() {
+  void shapes_differInConcurrency() {
     assertThat(heads(DocumentShape.MAP_IN_TURN.history(100, 4, 1).blocks())).isEqualTo(1);
     assertThat(heads(DocumentShape.MAP_APART.history(100, 4, 1).blocks())).isEqualTo(4);
     assertThat(DocumentShape.TEXT_WOVEN.history(100, 4, 1).blocks())
@@ -55,7 +55,7 @@ class DocumentShapeTest {
   }
 
   @Test
-  void impossibleSizes_areNamed() {
+  void history_invalidSize_throwsWithTheValues() {
     assertThatThrownBy(() -> DocumentShape.MAP_APART.history(10, 101, 1))
         .hasMessageContainingAll("101 authors", "100");
     assertThatThrownBy(() -> DocumentShape.MAP_APART.history(0, 1, 1))
