@@ -45,11 +45,12 @@ final class AssertingConnection implements Connection {
   @Override
   public boolean send(byte[] frame) {
     if (frame.length == 0 || frame.length > frameBytesMax()) {
-      throw transport.breach("a frame of " + frame.length + " bytes is sent to " + remote());
+      throw transport.recordViolation(
+          "a frame of " + frame.length + " bytes is sent to " + remote());
     }
     synchronized (this) {
       if (isOpen && isBlocked && ++framesWhileBlocked > AssertingTransport.CONTROL_FRAMES_MAX) {
-        throw transport.breach(
+        throw transport.recordViolation(
             "too many frames are sent to " + remote() + " while the connection is blocked");
       }
       boolean isWritable = connection.send(frame);
@@ -64,7 +65,7 @@ final class AssertingConnection implements Connection {
   public void consumed(int frameBytes) {
     synchronized (this) {
       if (isOpen && (frameBytes < 0 || frameBytes > unconsumedBytes)) {
-        throw transport.breach(
+        throw transport.recordViolation(
             "consumed " + frameBytes + " of " + unconsumedBytes + " bytes from " + remote());
       }
       unconsumedBytes -= frameBytes;
@@ -78,7 +79,7 @@ final class AssertingConnection implements Connection {
   }
 
   /** Wraps a listener for use with the underlying connection. */
-  ConnectionListener listenWith(ConnectionListener listener) {
+  ConnectionListener wrapListener(ConnectionListener listener) {
     return new ConnectionListener() {
       @Override
       public void frame(byte[] frame) {

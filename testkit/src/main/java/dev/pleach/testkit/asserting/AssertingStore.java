@@ -54,9 +54,9 @@ public final class AssertingStore implements ForwardingStore {
   @Override
   public CommitResult commit(Batch batch) {
     Store open = inner();
-    Check check = new Check(batch);
-    check.run();
-    dropped.putAll(check.dropped());
+    BatchValidator validator = new BatchValidator(batch);
+    validator.run();
+    dropped.putAll(validator.dropped());
     return open.commit(batch);
   }
 
@@ -76,12 +76,12 @@ public final class AssertingStore implements ForwardingStore {
   }
 
   /** Checks the rules for one batch. */
-  private final class Check {
+  private final class BatchValidator {
     private final Batch batch;
     private final Map<Cid, Block> added = new HashMap<>();
     private final Set<Cid> linked = new HashSet<>();
 
-    Check(Batch batch) {
+    BatchValidator(Batch batch) {
       this.batch = batch;
       for (SignedBlock block : batch.blocks()) {
         added.put(block.block().cid(), block.block());
@@ -104,23 +104,24 @@ public final class AssertingStore implements ForwardingStore {
     }
 
     Map<Cid, Block> dropped() {
-      Map<Cid, Block> gone = new HashMap<>();
+      Map<Cid, Block> droppedBlocks = new HashMap<>();
       for (Cid cid : batch.dropped()) {
-        gone.put(cid, find(cid, "block " + cid + " is dropped but was never stored"));
+        droppedBlocks.put(cid, find(cid, "block " + cid + " is dropped but was never stored"));
       }
       require(
-          gone.isEmpty()
+          droppedBlocks.isEmpty()
               || !batch.indexRows().isEmpty()
               || batch.headMoves().stream().anyMatch(move -> move.next().isEmpty()),
           "blocks are dropped, but the batch writes no replacement");
-      return gone;
+      return droppedBlocks;
     }
 
     private void checkLinks(Block block) {
       for (Cid link : block.links()) {
-        Block below = find(link, "block " + block.cid() + " is stored before its link " + link);
+        Block linkedBlock =
+            find(link, "block " + block.cid() + " is stored before its link " + link);
         require(
-            below.document().equals(block.document()),
+            linkedBlock.document().equals(block.document()),
             "block " + block.cid() + " links to a block of another document");
       }
     }
@@ -133,17 +134,17 @@ public final class AssertingStore implements ForwardingStore {
       require(!linked.contains(head), "head " + head + " is a link of a block of the same batch");
     }
 
-    private Block find(Cid cid, String breach) {
+    private Block find(Cid cid, String message) {
       return Optional.ofNullable(added.get(cid))
           .or(() -> store.blocks().get(cid).map(SignedBlock::block))
           .or(() -> Optional.ofNullable(AssertingStore.this.dropped.get(cid)))
-          .orElseThrow(() -> new AssertionError(breach));
+          .orElseThrow(() -> new AssertionError(message));
     }
   }
 
-  private static void require(boolean holds, String breach) {
-    if (!holds) {
-      throw new AssertionError(breach);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new AssertionError(message);
     }
   }
 }

@@ -55,11 +55,11 @@ public final class AssertingTransport implements Transport {
     }
   }
 
-  AssertionError breach(String what) {
+  AssertionError recordViolation(String message) {
     synchronized (breaches) {
-      breaches.add(what);
+      breaches.add(message);
     }
-    return new AssertionError(what);
+    return new AssertionError(message);
   }
 
   @Override
@@ -71,7 +71,7 @@ public final class AssertingTransport implements Transport {
   public void start(TransportListener listener) {
     synchronized (this) {
       if (started || closed) {
-        throw breach("the transport is started twice or after it was closed");
+        throw recordViolation("the transport is started twice or after it was closed");
       }
       started = true;
     }
@@ -79,9 +79,9 @@ public final class AssertingTransport implements Transport {
         new TransportListener() {
           @Override
           public ConnectionListener connected(Connection connection) {
-            AssertingConnection watched =
+            AssertingConnection wrapped =
                 new AssertingConnection(AssertingTransport.this, connection);
-            return watched.listenWith(listener.connected(watched));
+            return wrapped.wrapListener(listener.connected(wrapped));
           }
 
           @Override
@@ -110,7 +110,7 @@ public final class AssertingTransport implements Transport {
   public CompletionStage<PeerId> dial(PeerAddress address) {
     synchronized (this) {
       if (!started) {
-        throw breach("dial of " + address + " before start");
+        throw recordViolation("dial of " + address + " before start");
       }
     }
     return transport.dial(address);

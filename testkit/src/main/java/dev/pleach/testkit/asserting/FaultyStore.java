@@ -34,13 +34,13 @@ public final class FaultyStore implements ForwardingStore {
   }
 
   private final Store store;
-  private final long failing;
+  private final long failingCommit;
   private final Moment moment;
-  private final AtomicLong begun = new AtomicLong();
+  private final AtomicLong attemptedCommits = new AtomicLong();
 
-  private FaultyStore(Store store, long failing, Moment moment) {
+  private FaultyStore(Store store, long failingCommit, Moment moment) {
     this.store = store;
-    this.failing = failing;
+    this.failingCommit = failingCommit;
     this.moment = moment;
   }
 
@@ -59,12 +59,12 @@ public final class FaultyStore implements ForwardingStore {
 
   /** Returns the number of commits that have been attempted. */
   public long commits() {
-    return begun.get();
+    return attemptedCommits.get();
   }
 
   /** Returns true once a commit has failed. */
   public boolean hasFailed() {
-    return begun.get() >= failing;
+    return attemptedCommits.get() >= failingCommit;
   }
 
   @Override
@@ -74,14 +74,14 @@ public final class FaultyStore implements ForwardingStore {
 
   @Override
   public CommitResult commit(Batch batch) {
-    long number = begun.incrementAndGet();
-    if (number < failing) {
+    long number = attemptedCommits.incrementAndGet();
+    if (number < failingCommit) {
       return store.commit(batch);
     }
-    if (number == failing && moment == Moment.AFTER_WRITING) {
+    if (number == failingCommit && moment == Moment.AFTER_WRITING) {
       store.commit(batch);
     }
-    throw new StoreException("injected failure at commit " + failing + ", " + moment);
+    throw new StoreException("injected failure at commit " + failingCommit + ", " + moment);
   }
 
   @Override
