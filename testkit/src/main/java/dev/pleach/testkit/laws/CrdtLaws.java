@@ -50,7 +50,7 @@ public abstract class CrdtLaws<S, O> {
   protected abstract Crdt<S, O> crdt();
 
   /** Returns the instance that the laws call, which a subclass may wrap with additional checks. */
-  Crdt<S, O> tested() {
+  Crdt<S, O> typeUnderTest() {
     return crdt();
   }
 
@@ -75,7 +75,7 @@ public abstract class CrdtLaws<S, O> {
 
   /** Runs a script and returns the history of each replica. */
   protected final List<History<O>> play(List<Step<S, O>> script) {
-    return Histories.play(tested(), script, this::opCount, this::bytes);
+    return Histories.play(typeUnderTest(), script, this::opCount, this::bytes);
   }
 
   /** Returns the union of the histories, merged in the given order. */
@@ -90,7 +90,7 @@ public abstract class CrdtLaws<S, O> {
 
   /** Replays the graph and returns the canonical bytes of the resulting state. */
   protected final byte[] replayed(EventGraph<O> graph) {
-    return tested().canonicalBytes(tested().replay(graph));
+    return typeUnderTest().canonicalBytes(typeUnderTest().replay(graph));
   }
 
   /** Law 1: any order of delivery, including duplicate deliveries, gives the same state. */
@@ -138,25 +138,25 @@ public abstract class CrdtLaws<S, O> {
     History<O> union = new History<>();
     play(script).forEach(union::pull);
     EventGraph<O> graph = new EventGraph<>();
-    S state = tested().empty();
+    S state = typeUnderTest().empty();
     List<Block> received = new ArrayList<>();
     int from = 0;
     for (Block block : union.shuffled(random)) {
       graph.append(block, union.op(block));
       received.add(block);
       if (random.nextInt(3) > 0) {
-        state = tested().advance(state, graph, from);
+        state = typeUnderTest().advance(state, graph, from);
         from = graph.size();
         expectReplayed(state, union.graph(received), union);
       }
     }
-    expectReplayed(tested().advance(state, graph, from), union.graph(), union);
+    expectReplayed(typeUnderTest().advance(state, graph, from), union.graph(), union);
   }
 
   private void expectReplayed(S state, EventGraph<O> graph, History<O> history) {
     expectSame(
         replayed(graph),
-        tested().canonicalBytes(state),
+        typeUnderTest().canonicalBytes(state),
         "Merging incrementally gives a different state than merging all events at once,"
             + " after "
             + graph.size()
@@ -168,16 +168,16 @@ public abstract class CrdtLaws<S, O> {
 
   private static void expectSame(
       byte[] expected, byte[] actual, String law, String remedy, History<?> history) {
-    Broken.unless(
+    LawAssertions.assertLaw(
         Arrays.equals(expected, actual),
         law,
         remedy,
-        () -> "canonical bytes: " + shown(expected),
-        () -> "and: " + shown(actual),
+        () -> "canonical bytes: " + formatBytes(expected),
+        () -> "and: " + formatBytes(actual),
         history::toString);
   }
 
-  private static String shown(byte[] bytes) {
+  private static String formatBytes(byte[] bytes) {
     String text = new String(bytes, StandardCharsets.UTF_8);
     boolean isText = text.codePoints().allMatch(point -> point >= ' ' && point != '\ufffd');
     return isText ? text : HexFormat.of().formatHex(bytes);

@@ -41,7 +41,7 @@ public abstract class PayloadLaws {
 
   /** Law 15: an encoded payload decodes to equal ops. */
   @Property
-  void law15_writtenReadsBack(@ForAll("payloads") Payload payload) {
+  void law15_encodedPayload_decodesToEqualOps(@ForAll("payloads") Payload payload) {
     Payload read = decode(payload.bytes(), payload.opCount()).orThrow();
     assertThat(read.ops()).isEqualTo(payload.ops());
     assertThat(encode(read)).isEqualTo(payload.bytes());
@@ -49,8 +49,9 @@ public abstract class PayloadLaws {
 
   /** Law 15: arbitrary bytes decode to ops or are rejected. */
   @Property
-  void law15_anyBytes(@ForAll byte[] bytes, @ForAll @IntRange(max = 65_535) int opCount) {
-    checkOneForm(bytes, opCount);
+  void law15_arbitraryBytes_areCanonicalOrRejected(
+      @ForAll byte[] bytes, @ForAll @IntRange(max = 65_535) int opCount) {
+    assertCanonicalIfValid(bytes, opCount);
   }
 
   /**
@@ -58,18 +59,20 @@ public abstract class PayloadLaws {
    * to ops or are rejected.
    */
   @Property
-  void law15_damagedBytes(@ForAll("payloads") Payload payload, @ForAll long seed) {
+  void law15_corruptedBytes_areCanonicalOrRejected(
+      @ForAll("payloads") Payload payload, @ForAll long seed) {
     Random random = new Random(seed);
     byte[] bytes = payload.bytes();
     for (int i = 0; i < 8 && bytes.length > 0; i++) {
-      byte[] damaged = bytes.clone();
-      damaged[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
-      checkOneForm(damaged, payload.opCount());
-      checkOneForm(Arrays.copyOf(bytes, random.nextInt(bytes.length + 2)), payload.opCount());
+      byte[] corrupted = bytes.clone();
+      corrupted[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
+      assertCanonicalIfValid(corrupted, payload.opCount());
+      assertCanonicalIfValid(
+          Arrays.copyOf(bytes, random.nextInt(bytes.length + 2)), payload.opCount());
     }
   }
 
-  private void checkOneForm(byte[] bytes, int opCount) {
+  private void assertCanonicalIfValid(byte[] bytes, int opCount) {
     decode(bytes, opCount)
         .value()
         .ifPresent(

@@ -25,21 +25,21 @@ final class SeedReplay implements AroundPropertyHook {
       PropertyLifecycleContext context, PropertyExecutor property) {
     Optional.ofNullable(System.getProperty(SEED)).ifPresent(context.attributes()::setSeed);
     PropertyExecutionResult result = property.execute();
-    boolean isBroken = result.status() == PropertyExecutionResult.Status.FAILED;
-    return isBroken && result.throwable().isPresent() && result.seed().isPresent()
+    boolean hasFailed = result.status() == PropertyExecutionResult.Status.FAILED;
+    return hasFailed && result.throwable().isPresent() && result.seed().isPresent()
         ? result.mapToFailed(
-            withRemedy(
+            withReplayCommand(
                 result.throwable().get(), context.containerClass(), result.seed().orElseThrow()))
         : result;
   }
 
-  private static Throwable withRemedy(Throwable broken, Class<?> laws, String seed) {
+  private static Throwable withReplayCommand(Throwable failure, Class<?> laws, String seed) {
     String message =
         ("%s%n%nTo reproduce the failure: mvn test -Dtest=%s -D%s=%s (without Maven, set"
                 + " the system property %s)")
-            .formatted(broken.getMessage(), laws.getSimpleName(), SEED, seed, SEED);
-    AssertionError told = new AssertionError(message, broken.getCause());
-    told.setStackTrace(broken.getStackTrace());
-    return told;
+            .formatted(failure.getMessage(), laws.getSimpleName(), SEED, seed, SEED);
+    AssertionError error = new AssertionError(message, failure.getCause());
+    error.setStackTrace(failure.getStackTrace());
+    return error;
   }
 }

@@ -63,16 +63,19 @@ public abstract class SequenceLaws<S, O> {
    * One action of a replica. Depending on {@code verb}, the replica pulls from the replica that
    * {@code at} selects, or deletes or inserts at the position {@code at}.
    */
-  record Act(int replica, int verb, int at, int count) {}
+  record Action(int replica, int verb, int at, int count) {}
 
   /** Returns the generator of action scripts. */
   @Provide
-  Arbitrary<List<Act>> acts() {
+  Arbitrary<List<Action>> acts() {
     Arbitrary<Integer> replicas = Arbitraries.integers().between(0, REPLICAS - 1);
     Arbitrary<Integer> verbs = Arbitraries.integers().between(0, 9);
     Arbitrary<Integer> places = Arbitraries.integers().between(0, 20);
     Arbitrary<Integer> counts = Arbitraries.integers().between(1, 4);
-    return Combinators.combine(replicas, verbs, places, counts).as(Act::new).list().ofMaxSize(50);
+    return Combinators.combine(replicas, verbs, places, counts)
+        .as(Action::new)
+        .list()
+        .ofMaxSize(50);
   }
 
   /**
@@ -81,7 +84,7 @@ public abstract class SequenceLaws<S, O> {
    * the order of two elements.
    */
   @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
-  void law4_strongListSpecification(@ForAll("acts") List<Act> acts) {
+  void law4_strongListSpecification(@ForAll("acts") List<Action> acts) {
     Session session = new Session();
     acts.forEach(session::perform);
     session.writers.forEach(writer -> writer.pullAll(session.writers));
@@ -124,7 +127,7 @@ public abstract class SequenceLaws<S, O> {
   private final class Session {
     private final List<String> inserted = new ArrayList<>();
     private final Set<String> deleted = new HashSet<>();
-    private final Map<String, Set<String>> behind = new HashMap<>();
+    private final Map<String, Set<String>> successors = new HashMap<>();
     private final List<Writer> writers = new ArrayList<>();
 
     Session() {
@@ -133,16 +136,16 @@ public abstract class SequenceLaws<S, O> {
       }
     }
 
-    void perform(Act act) {
-      Writer writer = writers.get(act.replica());
+    void perform(Action action) {
+      Writer writer = writers.get(action.replica());
       int size = writer.view().size();
-      int at = size == 0 ? 0 : act.at() % (size + 1);
-      if (act.verb() < 3) {
-        writer.pull(writers.get(act.at() % REPLICAS));
-      } else if (act.verb() < 5 && at < size) {
-        writer.delete(at, Math.min(act.count(), size - at));
+      int at = size == 0 ? 0 : action.at() % (size + 1);
+      if (action.verb() < 3) {
+        writer.pull(writers.get(action.at() % REPLICAS));
+      } else if (action.verb() < 5 && at < size) {
+        writer.delete(at, Math.min(action.count(), size - at));
       } else {
-        writer.insert(at, act.count());
+        writer.insert(at, action.count());
       }
       observe(writer.view());
     }
@@ -158,7 +161,7 @@ public abstract class SequenceLaws<S, O> {
 
     void observe(List<String> view) {
       for (int i = 1; i < view.size(); i++) {
-        behind.computeIfAbsent(view.get(i - 1), t -> new HashSet<>()).add(view.get(i));
+        successors.computeIfAbsent(view.get(i - 1), t -> new HashSet<>()).add(view.get(i));
       }
     }
 
@@ -168,16 +171,16 @@ public abstract class SequenceLaws<S, O> {
      */
     void checkOrder() {
       Map<String, Integer> incoming = new HashMap<>();
-      behind.values().forEach(all -> all.forEach(t -> incoming.merge(t, 1, Integer::sum)));
-      List<String> free = new ArrayList<>(inserted);
-      free.removeAll(incoming.keySet());
+      successors.values().forEach(all -> all.forEach(t -> incoming.merge(t, 1, Integer::sum)));
+      List<String> ready = new ArrayList<>(inserted);
+      ready.removeAll(incoming.keySet());
       int ordered = 0;
-      while (!free.isEmpty()) {
-        String token = free.remove(free.size() - 1);
+      while (!ready.isEmpty()) {
+        String token = ready.remove(ready.size() - 1);
         ordered++;
-        for (String next : behind.getOrDefault(token, Set.of())) {
+        for (String next : successors.getOrDefault(token, Set.of())) {
           if (incoming.merge(next, -1, Integer::sum) == 0) {
-            free.add(next);
+            ready.add(next);
           }
         }
       }
@@ -207,20 +210,20 @@ public abstract class SequenceLaws<S, O> {
 
     List<String> insert(int index, int count) {
       List<String> tokens = session.tokens(count);
-      List<String> meant = new ArrayList<>(view());
-      meant.addAll(index, tokens);
+      List<String> intended = new ArrayList<>(view());
+      intended.addAll(index, tokens);
       write(SequenceLaws.this.insert(index, tokens));
-      assertThat(view()).isEqualTo(meant);
+      assertThat(view()).isEqualTo(intended);
       return tokens;
     }
 
     void delete(int index, int count) {
-      List<String> meant = new ArrayList<>(view());
-      List<String> gone = meant.subList(index, index + count);
-      session.deleted.addAll(gone);
-      gone.clear();
+      List<String> intended = new ArrayList<>(view());
+      List<String> removed = intended.subList(index, index + count);
+      session.deleted.addAll(removed);
+      removed.clear();
       write(SequenceLaws.this.delete(index, count));
-      assertThat(view()).isEqualTo(meant);
+      assertThat(view()).isEqualTo(intended);
     }
 
     /**

@@ -28,13 +28,13 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * Tests that {@link JoinLaws} detects common mistakes in join functions, and that each failure
  * message states the violation and a remedy.
  */
-class BrokenTypesTest {
+class JoinLawsTest {
   private static <T> byte[] text(T state) {
     return state.toString().getBytes(StandardCharsets.UTF_8);
   }
 
   /** Runs the laws and returns the failure message of each violated law, by the name of the law. */
-  private static Map<String, String> broken(Class<?> laws) {
+  private static Map<String, String> violatedLaws(Class<?> laws) {
     Map<String, String> messages = new TreeMap<>();
     LauncherDiscoveryRequest request =
         LauncherDiscoveryRequestBuilder.request()
@@ -65,7 +65,7 @@ class BrokenTypesTest {
 
     @Override
     protected Crdt<Joined<Integer>, Integer> crdt() {
-      return Crdt.ofJoin(0, (before, op, all, event) -> before + op, join, BrokenTypesTest::text);
+      return Crdt.ofJoin(0, (before, op, all, event) -> before + op, join, JoinLawsTest::text);
     }
 
     @Override
@@ -96,7 +96,7 @@ class BrokenTypesTest {
   private abstract static class Carts extends JoinLaws<Set<String>, String> {
     @Override
     protected Crdt<Joined<Set<String>>, String> crdt() {
-      return Crdt.ofJoin(new TreeSet<>(), this::after, this::join, BrokenTypesTest::text);
+      return Crdt.ofJoin(new TreeSet<>(), this::after, this::join, JoinLawsTest::text);
     }
 
     Set<String> join(Set<String> left, Set<String> right) {
@@ -133,7 +133,7 @@ class BrokenTypesTest {
 
     @Override
     protected Crdt<Joined<Set<String>>, String> crdt() {
-      return Crdt.ofJoin(empty, this::after, this::join, BrokenTypesTest::text);
+      return Crdt.ofJoin(empty, this::after, this::join, JoinLawsTest::text);
     }
 
     @Override
@@ -143,12 +143,12 @@ class BrokenTypesTest {
     }
   }
 
-  static class Sound extends Carts {}
+  static class ValidCart extends Carts {}
 
   static class StartsWithMilk extends Carts {
     @Override
     protected Crdt<Joined<Set<String>>, String> crdt() {
-      return Crdt.ofJoin(Set.of("milk"), this::after, this::join, BrokenTypesTest::text);
+      return Crdt.ofJoin(Set.of("milk"), this::after, this::join, JoinLawsTest::text);
     }
 
     @Override
@@ -158,13 +158,13 @@ class BrokenTypesTest {
   }
 
   @Test
-  void soundType_keepsAllLaws() {
-    assertThat(broken(Sound.class)).isEmpty();
+  void validType_satisfiesAllLaws() {
+    assertThat(violatedLaws(ValidCart.class)).isEmpty();
   }
 
   @Test
-  void joinThatAddsUp_isFoundWithTheSmallestExample() {
-    assertThat(broken(AddsUp.class))
+  void joinThatAdds_failsWithSmallestCounterexample() {
+    assertThat(violatedLaws(AddsUp.class))
         .hasEntrySatisfying(
             "joinIsIdempotent",
             message ->
@@ -179,8 +179,8 @@ class BrokenTypesTest {
   }
 
   @Test
-  void cartThatLosesRemovals_isFoundWithTheSmallestExample() {
-    assertThat(broken(LosesRemovals.class))
+  void cartThatLosesRemovals_failsWithSmallestCounterexample() {
+    assertThat(violatedLaws(LosesRemovals.class))
         .hasEntrySatisfying(
             "joinLosesNoOp",
             message ->
@@ -196,23 +196,23 @@ class BrokenTypesTest {
   }
 
   @Test
-  void otherFaults_areFoundByTheirLaw() {
-    assertThat(broken(PrefersTheLeft.class)).containsKey("joinIsCommutative");
-    assertThat(broken(TakesTheMean.class)).containsKey("joinIsAssociative");
-    assertThat(broken(StartsWithMilk.class)).containsKey("emptyStateIsNeutral");
-    assertThat(broken(ChangesItsArgument.class).values())
+  void otherMistakes_violateTheMatchingLaw() {
+    assertThat(violatedLaws(PrefersTheLeft.class)).containsKey("joinIsCommutative");
+    assertThat(violatedLaws(TakesTheMean.class)).containsKey("joinIsAssociative");
+    assertThat(violatedLaws(StartsWithMilk.class)).containsKey("emptyStateIsNeutral");
+    assertThat(violatedLaws(ChangesItsArgument.class).values())
         .isNotEmpty()
         .allMatch(message -> message.startsWith("The function apply modifies a state"));
   }
 
   @Test
-  void brokenLaw_isRepeatedByItsSeed() {
-    String first = broken(TakesTheMean.class).get("joinIsAssociative");
+  void violatedLaw_isReproducedBySeed() {
+    String first = violatedLaws(TakesTheMean.class).get("joinIsAssociative");
     Matcher seed = Pattern.compile("-D(pleach.laws.seed)=(\\S+)").matcher(first);
     assertThat(seed.find()).isTrue();
     System.setProperty(seed.group(1), seed.group(2));
     try {
-      assertThat(broken(TakesTheMean.class)).containsEntry("joinIsAssociative", first);
+      assertThat(violatedLaws(TakesTheMean.class)).containsEntry("joinIsAssociative", first);
     } finally {
       System.clearProperty(seed.group(1));
     }
