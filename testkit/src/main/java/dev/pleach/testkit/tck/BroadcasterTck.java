@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 public abstract class BroadcasterTck extends PeerSuite {
   private static final Topic TOPIC = new Topic("hedges");
 
-  private int numbered;
+  private int lastMessageNumber;
 
   /** Constructor for the subclass of an implementor. */
   protected BroadcasterTck() {}
@@ -34,8 +34,8 @@ public abstract class BroadcasterTck extends PeerSuite {
   @Override
   protected abstract Transport create(SigningKey key);
 
-  private Hearer hearer(TestPeer peer, Topic topic) {
-    return new Hearer(peer, topic, witness, () -> {});
+  private RecordingSubscriber subscribe(TestPeer peer, Topic topic) {
+    return new RecordingSubscriber(peer, topic, monitor, () -> {});
   }
 
   /**
@@ -47,12 +47,13 @@ public abstract class BroadcasterTck extends PeerSuite {
   }
 
   /** Publishes messages repeatedly until each of the subscribers has received one. */
-  private void carry(TestPeer from, Topic topic, int length, Hearer... to) {
+  private void publishUntilReceived(
+      TestPeer from, Topic topic, int length, RecordingSubscriber... to) {
     int first = nextNumber(from);
-    witness.await(
+    monitor.await(
         "call of message for the messages that " + from + " publishes",
         () -> {
-          if (Arrays.stream(to).allMatch(hearer -> hearer.hasHeard(first))) {
+          if (Arrays.stream(to).allMatch(subscriber -> subscriber.hasReceivedSince(first))) {
             return true;
           }
           publish(from, topic, length);
@@ -62,133 +63,134 @@ public abstract class BroadcasterTck extends PeerSuite {
 
   private int nextNumber(TestPeer from) {
     do {
-      numbered++;
-    } while (!sender(numbered).equals(from.id()));
-    return numbered;
+      lastMessageNumber++;
+    } while (!sender(lastMessageNumber).equals(from.id()));
+    return lastMessageNumber;
   }
 
   private void publish(TestPeer from, Topic topic, int length) {
-    byte[] message = Hearer.message(topic, nextNumber(from), length);
-    Hearer.broadcaster(from).publish(topic, message);
+    byte[] message = RecordingSubscriber.message(topic, nextNumber(from), length);
+    RecordingSubscriber.broadcaster(from).publish(topic, message);
   }
 
   @Test
   @DisplayName("B1: The subscribers of a topic receive its messages")
-  void required_b1_1_threeListen_twoUnderTheTopic_othersHearNothing() {
+  void required_b1_1_publish_reachesOnlySubscribersOfTheTopic() {
     alice().dial(bob());
     alice().dial(carol());
     Topic other = new Topic("hedge");
-    Hearer here = hearer(bob(), TOPIC);
-    Hearer elsewhere = hearer(carol(), other);
-    carry(alice(), TOPIC, 100, here); // Alice is not subscribed
-    carry(alice(), other, 100, elsewhere);
-    Hearer both = hearer(carol(), TOPIC);
-    carry(alice(), TOPIC, 100, here, both);
+    RecordingSubscriber subscriber1 = subscribe(bob(), TOPIC);
+    RecordingSubscriber otherTopicSubscriber = subscribe(carol(), other);
+    publishUntilReceived(alice(), TOPIC, 100, subscriber1); // Alice is not subscribed
+    publishUntilReceived(alice(), other, 100, otherTopicSubscriber);
+    RecordingSubscriber both = subscribe(carol(), TOPIC);
+    publishUntilReceived(alice(), TOPIC, 100, subscriber1, both);
   }
 
   @Test
   @DisplayName("B1: A message arrives intact")
-  void required_b1_2_messagesOfAnyLength_arriveWhole() {
+  void required_b1_2_messagesOfAnyLength_arriveIntact() {
     alice().dial(bob());
-    Hearer there = hearer(bob(), TOPIC);
-    for (int length : new int[] {Hearer.MESSAGE_BYTES_MIN, 1_000, Broadcaster.MESSAGE_BYTES_MAX}) {
-      carry(alice(), TOPIC, length, there);
+    RecordingSubscriber subscriber2 = subscribe(bob(), TOPIC);
+    for (int length :
+        new int[] {RecordingSubscriber.MESSAGE_BYTES_MIN, 1_000, Broadcaster.MESSAGE_BYTES_MAX}) {
+      publishUntilReceived(alice(), TOPIC, length, subscriber2);
     }
   }
 
   @Test
   @DisplayName("B1: A message may be forwarded by other peers")
-  void required_b1_3_threeInALine_theEndsHearEachOther() {
+  void required_b1_3_threePeersInALine_messagesAreForwarded() {
     alice().dial(bob());
     carol().dial(bob());
-    Hearer first = hearer(alice(), TOPIC);
-    Hearer between = hearer(bob(), TOPIC);
-    Hearer last = hearer(carol(), TOPIC);
-    carry(alice(), TOPIC, 100, between, last);
-    carry(carol(), TOPIC, 100, between, first);
+    RecordingSubscriber first = subscribe(alice(), TOPIC);
+    RecordingSubscriber between = subscribe(bob(), TOPIC);
+    RecordingSubscriber last = subscribe(carol(), TOPIC);
+    publishUntilReceived(alice(), TOPIC, 100, between, last);
+    publishUntilReceived(carol(), TOPIC, 100, between, first);
   }
 
   @Test
   @DisplayName("B1: A message reaches each listener at most once")
-  void required_b1_4_threeInATriangle_nobodyHearsOneTwice() {
+  void required_b1_4_threePeersInATriangle_noMessageIsDuplicated() {
     alice().dial(bob());
     carol().dial(bob());
     alice().dial(carol());
-    List<Hearer> all = peers.stream().map(peer -> hearer(peer, TOPIC)).toList();
+    List<RecordingSubscriber> all = peers.stream().map(peer -> subscribe(peer, TOPIC)).toList();
     for (int i = 0; i < 10; i++) {
-      carry(alice(), TOPIC, 1_000, all.get(1), all.get(2));
-      carry(bob(), TOPIC, 1_000, all.get(0), all.get(2));
+      publishUntilReceived(alice(), TOPIC, 1_000, all.get(1), all.get(2));
+      publishUntilReceived(bob(), TOPIC, 1_000, all.get(0), all.get(2));
     }
   }
 
   @Test
   @DisplayName("B2: A peer does not receive its own messages")
-  void required_b2_1_bothListenAndPublish_eachHearsTheOtherOnly() {
+  void required_b2_1_publisherIsSubscribed_doesNotReceiveOwnMessages() {
     alice().dial(bob());
-    Hearer here = hearer(alice(), TOPIC);
-    Hearer there = hearer(bob(), TOPIC);
-    carry(alice(), TOPIC, 100, there);
-    carry(bob(), TOPIC, 100, here);
-    carry(alice(), TOPIC, 100, there);
+    RecordingSubscriber subscriber1 = subscribe(alice(), TOPIC);
+    RecordingSubscriber subscriber2 = subscribe(bob(), TOPIC);
+    publishUntilReceived(alice(), TOPIC, 100, subscriber2);
+    publishUntilReceived(bob(), TOPIC, 100, subscriber1);
+    publishUntilReceived(alice(), TOPIC, 100, subscriber2);
   }
 
   @Test
   @DisplayName("B3: A listener is not called after close of its subscription has returned")
-  void required_b3_1_oneOfTwoSubscriptionsIsClosed_itHearsNoMore() {
+  void required_b3_1_closedSubscription_receivesNoMessages() {
     alice().dial(bob());
-    Hearer closes = hearer(bob(), TOPIC);
-    Hearer stays = hearer(bob(), TOPIC);
-    carry(alice(), TOPIC, 100, closes, stays);
-    closes.close();
-    closes.closeAgain();
-    carry(alice(), TOPIC, 100, stays);
-    stays.close();
-    Hearer again = hearer(bob(), TOPIC);
-    carry(alice(), TOPIC, 100, again);
+    RecordingSubscriber closing = subscribe(bob(), TOPIC);
+    RecordingSubscriber remaining = subscribe(bob(), TOPIC);
+    publishUntilReceived(alice(), TOPIC, 100, closing, remaining);
+    closing.close();
+    closing.closeAgain();
+    publishUntilReceived(alice(), TOPIC, 100, remaining);
+    remaining.close();
+    RecordingSubscriber again = subscribe(bob(), TOPIC);
+    publishUntilReceived(alice(), TOPIC, 100, again);
   }
 
   @Test
   @DisplayName("B3: Calls to one listener are serial")
-  void required_b3_2_callIsStillRunning_whatComesWaitsForIt() {
+  void required_b3_2_listenerIsStillRunning_nextCallWaits() {
     alice().dial(bob());
     carol().dial(bob());
     CountDownLatch calls = new CountDownLatch(3);
-    Hearer slow =
-        new Hearer(
+    RecordingSubscriber slow =
+        new RecordingSubscriber(
             bob(),
             TOPIC,
-            witness,
+            monitor,
             () -> {
               calls.countDown();
-              InParallel.awaitBriefly(calls); // waits for an overlapping call
+              ParallelRunner.awaitBriefly(calls); // waits for an overlapping call
             });
     for (int i = 0; i < 3; i++) {
       publish(alice(), TOPIC, 100);
       publish(carol(), TOPIC, 100);
     }
-    carry(alice(), TOPIC, 100, slow);
-    carry(carol(), TOPIC, 100, slow);
+    publishUntilReceived(alice(), TOPIC, 100, slow);
+    publishUntilReceived(carol(), TOPIC, 100, slow);
   }
 
   @Test
   @DisplayName(
       "B4: Oversized messages are rejected with IllegalArgumentException and have no effect")
-  void required_b4_1_messageIsTooLong_isRefused() {
+  void required_b4_1_oversizedMessage_isRejected() {
     alice().dial(bob());
-    Hearer there = hearer(bob(), TOPIC);
-    Check.refuses(
+    RecordingSubscriber subscriber2 = subscribe(bob(), TOPIC);
+    ContractAssertions.assertThrows(
         "publish of " + (Broadcaster.MESSAGE_BYTES_MAX + 1) + " bytes",
         IllegalArgumentException.class,
         () -> publish(alice(), TOPIC, Broadcaster.MESSAGE_BYTES_MAX + 1));
-    carry(alice(), TOPIC, 100, there);
+    publishUntilReceived(alice(), TOPIC, 100, subscriber2);
   }
 
   @Test
   @DisplayName("B4: Publishing to a topic without subscribers does nothing")
-  void required_b4_2_nobodyListens_publishingReturns() {
+  void required_b4_2_publish_noSubscribers_returnsNormally() {
     publish(alice(), TOPIC, 100);
     alice().dial(bob());
     publish(alice(), TOPIC, 100);
-    carry(alice(), TOPIC, 100, hearer(bob(), TOPIC));
+    publishUntilReceived(alice(), TOPIC, 100, subscribe(bob(), TOPIC));
   }
 }

@@ -30,42 +30,42 @@ public abstract class DiscoveryTck extends PeerSuite {
   @Override
   protected abstract Transport create(SigningKey key);
 
-  private Finder join(TestPeer peer, Topic topic) {
-    return new Finder(peer, topic, witness, () -> {});
+  private RecordingDiscoveryListener join(TestPeer peer, Topic topic) {
+    return new RecordingDiscoveryListener(peer, topic, monitor, () -> {});
   }
 
   @Test
   @DisplayName("D1: A listener is not called after close of its Gathering has returned")
-  void required_d1_1_gatheringIsClosed_itHearsNoMore() {
-    Finder left = join(alice(), TOPIC);
-    Finder stays = join(alice(), TOPIC);
-    Finder first = join(bob(), TOPIC);
-    left.awaitFound(bob());
-    stays.awaitFound(bob());
-    left.leave();
-    left.closeAgain();
+  void required_d1_1_afterLeavingTopic_listenerIsNotCalled() {
+    RecordingDiscoveryListener leaving = join(alice(), TOPIC);
+    RecordingDiscoveryListener remaining = join(alice(), TOPIC);
+    RecordingDiscoveryListener first = join(bob(), TOPIC);
+    leaving.awaitFound(bob());
+    remaining.awaitFound(bob());
+    leaving.leave();
+    leaving.closeAgain();
     first.awaitFound(alice());
     first.leave();
-    stays.awaitLost(bob());
+    remaining.awaitLost(bob());
     join(bob(), TOPIC);
-    stays.awaitFound(bob());
+    remaining.awaitFound(bob());
   }
 
   @Test
   @DisplayName("D1: Calls to one listener are serial")
-  void required_d1_2_callIsStillRunning_whatComesWaitsForIt() {
-    Finder there = join(bob(), TOPIC);
+  void required_d1_2_listenerIsStillRunning_nextCallWaits() {
+    RecordingDiscoveryListener atBob = join(bob(), TOPIC);
     join(carol(), TOPIC);
-    there.awaitFound(carol());
+    atBob.awaitFound(carol());
     CountDownLatch calls = new CountDownLatch(3); // one call of reachable, two of found
-    Finder slow =
-        new Finder(
+    RecordingDiscoveryListener slow =
+        new RecordingDiscoveryListener(
             alice(),
             TOPIC,
-            witness,
+            monitor,
             () -> {
               calls.countDown();
-              InParallel.awaitBriefly(calls); // waits for an overlapping call
+              ParallelRunner.awaitBriefly(calls); // waits for an overlapping call
             });
     slow.awaitFound(bob());
     slow.awaitFound(carol());
@@ -73,53 +73,55 @@ public abstract class DiscoveryTck extends PeerSuite {
 
   @Test
   @DisplayName("D3: A peer that joins the same topic is found, at an address that can be dialled")
-  void required_d3_1_twoJoinOneTopic_theyFindEachOtherAndNobodyElse() {
-    Finder elsewhere = join(carol(), new Topic("hedge"));
-    Finder here = join(alice(), TOPIC);
-    Finder there = join(bob(), TOPIC);
-    there.awaitFound(alice());
-    PeerAddress address = here.awaitFound(bob());
-    Check.equal("canDial() for " + address, true, alice().transport().canDial(address));
+  void required_d3_1_twoPeersJoinOneTopic_findOnlyEachOther() {
+    RecordingDiscoveryListener otherTopic = join(carol(), new Topic("hedge"));
+    RecordingDiscoveryListener atAlice = join(alice(), TOPIC);
+    RecordingDiscoveryListener atBob = join(bob(), TOPIC);
+    atBob.awaitFound(alice());
+    PeerAddress address = atAlice.awaitFound(bob());
+    ContractAssertions.assertEqual(
+        "canDial() for " + address, true, alice().transport().canDial(address));
     var dial = alice().transport().dial(address).toCompletableFuture();
     alice().awaitDial(bob(), dial);
     join(carol(), TOPIC);
-    here.awaitFound(carol());
+    atAlice.awaitFound(carol());
     for (TestPeer peer : List.of(alice(), bob())) {
-      Check.that(!elsewhere.sees(peer), peer + " is found under a topic that it did not join");
+      ContractAssertions.assertTrue(
+          !otherTopic.hasFound(peer), peer + " is found under a topic that it did not join");
     }
   }
 
   @Test
   @DisplayName("D3: A peer that leaves the topic or closes its transport is reported as lost")
-  void required_d3_2_peersLeave_theyAreLost() {
-    Finder here = join(alice(), TOPIC);
-    Finder leaves = join(bob(), TOPIC);
+  void required_d3_2_peersLeave_areReportedAsLost() {
+    RecordingDiscoveryListener atAlice = join(alice(), TOPIC);
+    RecordingDiscoveryListener leavingBob = join(bob(), TOPIC);
     join(carol(), TOPIC);
-    here.awaitFound(bob());
-    here.awaitFound(carol());
-    leaves.awaitFound(carol());
-    leaves.awaitFound(alice());
-    leaves.leave();
-    here.awaitLost(bob());
+    atAlice.awaitFound(bob());
+    atAlice.awaitFound(carol());
+    leavingBob.awaitFound(carol());
+    leavingBob.awaitFound(alice());
+    leavingBob.leave();
+    atAlice.awaitLost(bob());
     carol().transport().close();
-    here.awaitLost(carol());
+    atAlice.awaitLost(carol());
   }
 
   @Test
   @DisplayName("D3: Joining twice returns two independent Gathering handles")
-  void required_d3_3_joinedTwice_oneMayLeave() {
-    Finder one = join(alice(), TOPIC);
-    Finder other = join(alice(), TOPIC);
-    Finder there = join(bob(), TOPIC);
+  void required_d3_3_joinedTwiceAndLeftOnce_peerRemainsInTopic() {
+    RecordingDiscoveryListener one = join(alice(), TOPIC);
+    RecordingDiscoveryListener other = join(alice(), TOPIC);
+    RecordingDiscoveryListener atBob = join(bob(), TOPIC);
     one.awaitFound(bob());
     other.awaitFound(bob());
-    there.awaitFound(alice());
+    atBob.awaitFound(alice());
     one.leave();
     join(carol(), TOPIC);
     other.awaitFound(carol());
-    there.awaitFound(carol());
-    Check.that(
-        there.sees(alice()),
+    atBob.awaitFound(carol());
+    ContractAssertions.assertTrue(
+        atBob.hasFound(alice()),
         "Alice is reported as lost, although she closed only one of her two handles");
   }
 }

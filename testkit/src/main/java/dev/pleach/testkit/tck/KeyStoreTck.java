@@ -15,9 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests an implementation of {@link KeyStore} against the rules in docs/spec/ports.md. */
 @Timeout(60)
-public abstract class KeyStoreTck extends Suite {
+public abstract class KeyStoreTck extends ContractSuite {
   /** The location of the keys for the current test. */
-  @TempDir Path place;
+  @TempDir Path location;
 
   /** Constructor for the subclass of an implementor. */
   protected KeyStoreTck() {}
@@ -25,10 +25,10 @@ public abstract class KeyStoreTck extends Suite {
   /**
    * Opens the key store at a location, with a real source of randomness.
    *
-   * @param place a path that does not exist on the first call. A durable key store returns the same
-   *     keys when the same path is opened again
+   * @param location a path that does not exist on the first call. A durable key store returns the
+   *     same keys when the same path is opened again
    */
-  protected abstract KeyStore open(Path place);
+  protected abstract KeyStore open(Path location);
 
   /**
    * Returns true if the keys persist when the key store is reopened. Override this method if the
@@ -38,18 +38,19 @@ public abstract class KeyStoreTck extends Suite {
     return true;
   }
 
-  private static void assertSame(String what, SigningKey first, SigningKey later) {
-    Check.equal(what, first.publicKey(), later.publicKey());
+  private static void assertSame(String subject, SigningKey first, SigningKey later) {
+    ContractAssertions.assertEqual(subject, first.publicKey(), later.publicKey());
   }
 
-  private static void assertDiffer(String what, SigningKey one, SigningKey other) {
-    Check.that(!one.publicKey().equals(other.publicKey()), what + " are equal: " + one.publicKey());
+  private static void assertDiffer(String subject, SigningKey one, SigningKey other) {
+    ContractAssertions.assertTrue(
+        !one.publicKey().equals(other.publicKey()), subject + " are equal: " + one.publicKey());
   }
 
   @Test
   @DisplayName("K1: Later calls return the same keys")
   void required_k1_1_laterCalls_returnTheSameKeys() {
-    KeyStore keys = open(place.resolve("a"));
+    KeyStore keys = open(location.resolve("a"));
     assertSame("the peer key of a later call", keys.peerKey(), keys.peerKey());
     assertSame("the author key of a later call", keys.authorKey(), keys.authorKey());
   }
@@ -57,31 +58,33 @@ public abstract class KeyStoreTck extends Suite {
   @Test
   @DisplayName("K1: Later calls return the same keys, even if several threads make the first call")
   void required_k1_2_severalThreadsCallFirst_allGetTheSameKeys() {
-    KeyStore keys = open(place.resolve("a"));
+    KeyStore keys = open(location.resolve("a"));
     Set<PublicKey> peers = ConcurrentHashMap.newKeySet();
     Set<PublicKey> authors = ConcurrentHashMap.newKeySet();
-    InParallel.run(
+    ParallelRunner.run(
         8,
         number -> {
           peers.add(keys.peerKey().publicKey());
           authors.add(keys.authorKey().publicKey());
         });
-    Check.equal("the number of peer keys that 8 threads were given", 1, peers.size());
-    Check.equal("the number of author keys that 8 threads were given", 1, authors.size());
+    ContractAssertions.assertEqual(
+        "the number of peer keys that 8 threads were given", 1, peers.size());
+    ContractAssertions.assertEqual(
+        "the number of author keys that 8 threads were given", 1, authors.size());
   }
 
   @Test
   @DisplayName("K2: The peer key and the author key differ")
   void required_k2_1_peerAndAuthor_haveDifferentKeys() {
-    KeyStore keys = open(place.resolve("a"));
+    KeyStore keys = open(location.resolve("a"));
     assertDiffer("the two keys", keys.peerKey(), keys.authorKey());
   }
 
   @Test
   @DisplayName("K2: The keys of two locations differ")
-  void required_k2_2_twoPlaces_haveDifferentKeys() {
-    KeyStore one = open(place.resolve("a"));
-    KeyStore other = open(place.resolve("b"));
+  void required_k2_2_twoLocations_haveDifferentKeys() {
+    KeyStore one = open(location.resolve("a"));
+    KeyStore other = open(location.resolve("b"));
     assertDiffer("the peer keys", one.peerKey(), other.peerKey());
     assertDiffer("the author keys", one.authorKey(), other.authorKey());
   }
@@ -89,38 +92,39 @@ public abstract class KeyStoreTck extends Suite {
   @Test
   @DisplayName("K4: renewAuthorKey returns the key that authorKey returns from then on")
   void required_k4_1_renewedAuthorKey_isReturnedFromThenOn() {
-    KeyStore keys = open(place.resolve("a"));
+    KeyStore keys = open(location.resolve("a"));
     SigningKey peer = keys.peerKey();
     SigningKey renewed = keys.renewAuthorKey();
     assertSame("the author key afterwards", renewed, keys.authorKey());
     assertSame("the peer key afterwards", peer, keys.peerKey());
     if (isDurable()) {
-      KeyStore again = open(place.resolve("a"));
-      assertSame("the author key, opened again,", renewed, again.authorKey());
+      KeyStore reopened = open(location.resolve("a"));
+      assertSame("the author key, opened again,", renewed, reopened.authorKey());
     }
   }
 
   @Test
   @DisplayName("K3: The keys persist when the key store is reopened")
-  void durable_k3_1_openedAgain_theKeysAreTheSame() {
+  void durable_k3_1_reopened_returnsTheSameKeys() {
     assumeTrue(isDurable(), "K3 is skipped: the key store is not durable");
-    KeyStore first = open(place.resolve("a"));
+    KeyStore first = open(location.resolve("a"));
     SigningKey peer = first.peerKey();
     SigningKey author = first.authorKey();
-    KeyStore second = open(place.resolve("a"));
+    KeyStore second = open(location.resolve("a"));
     assertSame("the author key, opened again,", author, second.authorKey());
     assertSame("the peer key, opened again,", peer, second.peerKey());
   }
 
   @Test
   @DisplayName("K3: Concurrent first starts create only one key")
-  void durable_k3_2_severalFirstStartsAtOnce_makeOneKey() {
+  void durable_k3_2_concurrentFirstStarts_createOneKey() {
     assumeTrue(isDurable(), "K3 is skipped: the key store is not durable");
     for (int round = 0; round < 10; round++) {
-      Path here = place.resolve("round" + round);
+      Path roundLocation = location.resolve("round" + round);
       Set<PublicKey> seen = ConcurrentHashMap.newKeySet();
-      InParallel.run(8, number -> seen.add(open(here).authorKey().publicKey()));
-      Check.equal("the number of author keys after 8 first starts", 1, seen.size());
+      ParallelRunner.run(8, number -> seen.add(open(roundLocation).authorKey().publicKey()));
+      ContractAssertions.assertEqual(
+          "the number of author keys after 8 first starts", 1, seen.size());
     }
   }
 }

@@ -22,12 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests an implementation of {@link NameSystem} against the rules in docs/spec/ports.md. */
 @Timeout(300)
-public abstract class NameSystemTck extends Suite {
+public abstract class NameSystemTck extends ContractSuite {
   private static final int THREADS = 4;
   private static final int WRITES = 5;
 
   /** The location of the storage for the current test. */
-  @TempDir Path place;
+  @TempDir Path location;
 
   /**
    * The storage as opened by one device. The field {@code other} is the same storage as opened by a
@@ -44,15 +44,15 @@ public abstract class NameSystemTck extends Suite {
    * Opens the storage at a location. Opening the same location twice simulates two devices that
    * share one storage.
    *
-   * @param place a directory that is empty on the first call. A storage that does not use files
+   * @param location a directory that is empty on the first call. A storage that does not use files
    *     should use the name of the directory as its identifier
    */
-  protected abstract NameSystem open(Path place);
+  protected abstract NameSystem open(Path location);
 
   @BeforeEach
   void openStorage() {
-    names = open(place);
-    other = open(place);
+    names = open(location);
+    other = open(location);
   }
 
   @AfterEach
@@ -64,22 +64,23 @@ public abstract class NameSystemTck extends Suite {
   /** Writes a record, asserts that the write succeeds, and returns the new version. */
   private static String write(NameSystem names, String name, byte[] bytes, Optional<String> last) {
     Optional<String> written = names.write(name, bytes, last);
-    Check.that(
+    ContractAssertions.assertTrue(
         written.isPresent(),
         "'" + name + "' was not written, although there is no concurrent write");
     return written.orElseThrow();
   }
 
   private static void assertReads(
-      String what, NameSystem names, String name, byte[] bytes, String version) {
+      String subject, NameSystem names, String name, byte[] bytes, String version) {
     Optional<Named> read = names.read(name);
-    Check.equal(what, Optional.of(bytes), read.map(Named::bytes));
-    Check.equal("the version of " + what, Optional.of(version), read.map(Named::version));
+    ContractAssertions.assertEqual(subject, Optional.of(bytes), read.map(Named::bytes));
+    ContractAssertions.assertEqual(
+        "the version of " + subject, Optional.of(version), read.map(Named::version));
   }
 
   @Test
   @DisplayName("N1: A record is returned unchanged, from 0 bytes to the maximum size")
-  void required_n1_1_record_comesBackAsItWas() {
+  void required_n1_1_recordOfAnySize_isReturnedUnchanged() {
     for (int length : new int[] {0, 1, 1_000, NameSystem.RECORD_BYTES_MAX}) {
       byte[] record = Samples.randomBytes(length, length);
       String name = "lengths/of-" + length;
@@ -90,21 +91,23 @@ public abstract class NameSystemTck extends Suite {
 
   @Test
   @DisplayName("N1: Reading an absent record returns an empty result and does not fail")
-  void required_n1_2_recordIsNotThere_isEmpty() {
-    Check.equal("read() for an absent record", Optional.empty(), names.read("no/such"));
-    Check.equal("the names in an absent folder", Map.of(), names.list("no"));
+  void required_n1_2_absentRecord_returnsEmpty() {
+    ContractAssertions.assertEqual(
+        "read() for an absent record", Optional.empty(), names.read("no/such"));
+    ContractAssertions.assertEqual("the names in an absent folder", Map.of(), names.list("no"));
   }
 
   @Test
   @DisplayName("N1: Another device that has the storage open finds the record")
-  void required_n1_3_otherDevice_findsWhatWasWritten() {
+  void required_n1_3_otherDevice_findsWrittenRecord() {
     String version = write(names, "a/b", ascii("one"), Optional.empty());
     assertReads("a record that another device has written", other, "a/b", ascii("one"), version);
-    Check.equal("the listing on another device", Map.of("a/b", version), other.list("a"));
+    ContractAssertions.assertEqual(
+        "the listing on another device", Map.of("a/b", version), other.list("a"));
     names.close();
     other.close();
-    names = open(place);
-    other = open(place);
+    names = open(location);
+    other = open(location);
     assertReads(
         "a record, after the storage was opened again,", names, "a/b", ascii("one"), version);
   }
@@ -113,7 +116,7 @@ public abstract class NameSystemTck extends Suite {
   @DisplayName(
       "N2: list returns the names in one folder, in order, with the versions that"
           + " read returns")
-  void required_n2_1_list_givesTheNamesOfOneFolder() {
+  void required_n2_1_list_returnsTheNamesOfOneFolder() {
     SortedMap<String, String> expected = new TreeMap<>();
     for (String rest : List.of("10", "2", "a", "a-b", "zz")) {
       expected.put("f/" + rest, write(names, "f/" + rest, ascii(rest), Optional.empty()));
@@ -122,35 +125,38 @@ public abstract class NameSystemTck extends Suite {
       write(names, elsewhere, ascii("x"), Optional.empty());
     }
     SortedMap<String, String> listed = names.list("f");
-    Check.equal("the names listed", List.copyOf(expected.keySet()), List.copyOf(listed.keySet()));
-    Check.equal("the versions listed", expected, listed);
+    ContractAssertions.assertEqual(
+        "the names listed", List.copyOf(expected.keySet()), List.copyOf(listed.keySet()));
+    ContractAssertions.assertEqual("the versions listed", expected, listed);
   }
 
   @Test
   @DisplayName("N3: A record is written only if the expected version is the current version")
-  void required_n3_1_versionIsNotThePresentOne_nothingIsWritten() {
+  void required_n3_1_staleVersion_nothingIsWritten() {
     Optional<String> none = Optional.empty();
     String first = write(names, "a/b", ascii("one"), none);
-    Check.equal("a write that expects no record", none, other.write("a/b", ascii("x"), none));
+    ContractAssertions.assertEqual(
+        "a write that expects no record", none, other.write("a/b", ascii("x"), none));
     String second = write(other, "a/b", ascii("two"), Optional.of(first));
-    Check.that(!first.equals(second), "two records have the version " + first);
-    Check.equal(
+    ContractAssertions.assertTrue(!first.equals(second), "two records have the version " + first);
+    ContractAssertions.assertEqual(
         "a write that expects the previous version",
         none,
         names.write("a/b", ascii("x"), Optional.of(first)));
     assertReads("the record, after rejected writes,", names, "a/b", ascii("two"), second);
-    Check.equal(
+    ContractAssertions.assertEqual(
         "a write that expects a version of an absent record",
         none,
         names.write("a/c", ascii("x"), Optional.of(first)));
-    Check.equal("a record that was not written", Optional.empty(), names.read("a/c"));
+    ContractAssertions.assertEqual(
+        "a record that was not written", Optional.empty(), names.read("a/c"));
   }
 
   @Test
   @DisplayName("N3: One of several concurrent writes succeeds, and the others are rejected")
-  void required_n3_2_severalWriteAtOnce_noneReplacesWhatItHasNotSeen() {
-    AtomicInteger refused = new AtomicInteger();
-    InParallel.run(
+  void required_n3_2_concurrentWrites_noUpdateIsLost() {
+    AtomicInteger rejected = new AtomicInteger();
+    ParallelRunner.run(
         THREADS,
         number -> {
           NameSystem device = number % 2 == 0 ? names : other;
@@ -160,14 +166,15 @@ public abstract class NameSystemTck extends Suite {
             if (device.write("a/count", ascii(next), last.map(Named::version)).isPresent()) {
               written++;
             } else {
-              Check.that(
-                  refused.incrementAndGet() < 10_000,
+              ContractAssertions.assertTrue(
+                  rejected.incrementAndGet() < 10_000,
                   "10,000 writes were rejected because of version conflicts");
             }
           }
         });
     int counted = names.read("a/count").map(record -> record.bytes().length).orElse(0);
-    Check.equal("the number of writes that built on the previous write", THREADS * WRITES, counted);
+    ContractAssertions.assertEqual(
+        "the number of writes that built on the previous write", THREADS * WRITES, counted);
   }
 
   private static String text(byte[] bytes) {
@@ -176,23 +183,23 @@ public abstract class NameSystemTck extends Suite {
 
   @Test
   @DisplayName("N4: Invalid names and records are rejected with IllegalArgumentException")
-  void required_n4_1_nameOrRecordIsNone_isRefused() {
+  void required_n4_1_invalidNameOrRecord_isRejected() {
     String longest = "f/" + "n".repeat(NameSystem.NAME_CHARS_MAX - 2);
     String version = write(names, longest, ascii("x"), Optional.empty());
     assertReads("a record under the longest name", names, longest, ascii("x"), version);
     for (String name :
         List.of(longest + "n", "f", "f/", "/n", "f/g/n", "f/N", "f/n.x", "../n", "f/..", "f/ n")) {
-      Check.refuses(
+      ContractAssertions.assertThrows(
           "write of '" + name + "'",
           IllegalArgumentException.class,
           () -> names.write(name, ascii("x"), Optional.empty()));
     }
     byte[] tooLong = new byte[NameSystem.RECORD_BYTES_MAX + 1];
-    Check.refuses(
+    ContractAssertions.assertThrows(
         "write of " + tooLong.length + " bytes",
         IllegalArgumentException.class,
         () -> names.write("f/n", tooLong, Optional.empty()));
-    Check.equal(
+    ContractAssertions.assertEqual(
         "the names after the rejected writes",
         List.of(longest),
         List.copyOf(names.list("f").keySet()));
@@ -200,13 +207,14 @@ public abstract class NameSystemTck extends Suite {
 
   @Test
   @DisplayName("N5: A deleted record is absent, and may be written again")
-  void required_n5_1_recordIsDeleted_isGone() {
+  void required_n5_1_deletedRecord_isAbsent() {
     names.delete("a/b"); // deleting an absent record is allowed
     write(names, "a/b", ascii("one"), Optional.empty());
-    String beside = write(names, "a/c", ascii("two"), Optional.empty());
+    String retainedVersion = write(names, "a/c", ascii("two"), Optional.empty());
     names.delete("a/b");
-    Check.equal("a deleted record", Optional.empty(), names.read("a/b"));
-    Check.equal("the names that are left", Map.of("a/c", beside), names.list("a"));
+    ContractAssertions.assertEqual("a deleted record", Optional.empty(), names.read("a/b"));
+    ContractAssertions.assertEqual(
+        "the names that are left", Map.of("a/c", retainedVersion), names.list("a"));
     String version = write(names, "a/b", ascii("three"), Optional.empty());
     assertReads("a record written again", names, "a/b", ascii("three"), version);
   }
@@ -218,11 +226,14 @@ public abstract class NameSystemTck extends Suite {
     names.close();
     names.close();
     Optional<String> last = Optional.of(version);
-    Check.refuses(
+    ContractAssertions.assertThrows(
         "write after close", StorageException.class, () -> names.write("a/b", ascii("x"), last));
-    Check.refuses("read after close", StorageException.class, () -> names.read("a/b"));
-    Check.refuses("list after close", StorageException.class, () -> names.list("a"));
-    Check.refuses("delete after close", StorageException.class, () -> names.delete("a/b"));
+    ContractAssertions.assertThrows(
+        "read after close", StorageException.class, () -> names.read("a/b"));
+    ContractAssertions.assertThrows(
+        "list after close", StorageException.class, () -> names.list("a"));
+    ContractAssertions.assertThrows(
+        "delete after close", StorageException.class, () -> names.delete("a/b"));
     assertReads(
         "a record, once another device has closed the storage,",
         other,

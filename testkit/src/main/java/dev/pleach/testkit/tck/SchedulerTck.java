@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests an implementation of {@link Scheduler} against the rules in docs/spec/ports.md. */
 @Timeout(300)
-public abstract class SchedulerTck extends Suite {
+public abstract class SchedulerTck extends ContractSuite {
   private static final int THREADS = 4;
   private static final int TASKS = 2_000;
 
-  private final Witness witness = new Witness(Patience::begin);
+  private final ContractMonitor monitor = new ContractMonitor(IdleTimeout::withDefaultDuration);
 
   /** Constructor for the subclass of an implementor. */
   protected SchedulerTck() {}
@@ -29,44 +29,46 @@ public abstract class SchedulerTck extends Suite {
    */
   protected abstract Scheduler create();
 
-  private void awaitTasks(AtomicInteger ran, int expected) {
-    witness.await(
-        () -> "further task: " + ran + " of " + expected + " had run", () -> ran.get() >= expected);
+  private void awaitTasks(AtomicInteger completed, int expected) {
+    monitor.await(
+        () -> "further task: " + completed + " of " + expected + " had run",
+        () -> completed.get() >= expected);
   }
 
-  private void ran(AtomicInteger count) {
+  private void recordCompletion(AtomicInteger count) {
     count.incrementAndGet();
-    witness.hear();
+    monitor.recordEvent();
   }
 
   @Test
   @DisplayName("C1: Tasks run one at a time")
   void required_c1_1_taskIsStillRunning_theNextWaits() {
     Scheduler scheduler = create();
-    CountDownLatch begun = new CountDownLatch(2);
+    CountDownLatch started = new CountDownLatch(2);
     AtomicInteger running = new AtomicInteger();
-    AtomicInteger ran = new AtomicInteger();
+    AtomicInteger completed = new AtomicInteger();
     for (int i = 0; i < 2; i++) {
       scheduler.run(
           () -> {
             if (running.incrementAndGet() > 1) {
-              witness.breach("C1: Tasks run one at a time: a second began while one was running");
+              monitor.recordViolation(
+                  "C1: Tasks run one at a time: a second began while one was running");
             }
-            begun.countDown();
-            InParallel.awaitBriefly(begun);
+            started.countDown();
+            ParallelRunner.awaitBriefly(started);
             running.decrementAndGet();
-            ran(ran);
+            recordCompletion(completed);
           });
     }
-    awaitTasks(ran, 2);
+    awaitTasks(completed, 2);
   }
 
   @Test
   @DisplayName("C1: Tasks run in the order of submission")
-  void required_c1_2_severalThreadsHandIn_eachOnesOrderIsKeptAndNoneIsLost() {
+  void required_c1_2_severalThreadsSubmit_allTasksRunInPerThreadOrder() {
     Scheduler scheduler = create();
-    AtomicInteger ran = new AtomicInteger();
-    InParallel.run(
+    AtomicInteger completed = new AtomicInteger();
+    ParallelRunner.run(
         THREADS,
         thread -> {
           AtomicInteger next = new AtomicInteger();
@@ -74,70 +76,70 @@ public abstract class SchedulerTck extends Suite {
             int number = i;
             scheduler.run(
                 () -> {
-                  int turn = next.getAndIncrement();
-                  if (turn != number) {
-                    witness.breach(
+                  int position = next.getAndIncrement();
+                  if (position != number) {
+                    monitor.recordViolation(
                         "C1: Tasks run in the order of submission: task "
                             + (number + 1)
                             + " of a thread ran where task "
-                            + (turn + 1)
+                            + (position + 1)
                             + " was expected");
                   }
-                  ran(ran);
+                  recordCompletion(completed);
                 });
           }
         });
-    awaitTasks(ran, THREADS * TASKS);
+    awaitTasks(completed, THREADS * TASKS);
   }
 
   @Test
   @DisplayName("C1: No task runs inside the call that submits it")
-  void required_c1_3_handedInByATask_itWaitsItsTurn() {
+  void required_c1_3_submittedByATask_runsAfterThatTask() {
     Scheduler scheduler = create();
     List<String> order = new ArrayList<>();
-    AtomicInteger ran = new AtomicInteger();
+    AtomicInteger completed = new AtomicInteger();
     scheduler.run(
         () -> {
           scheduler.run(
               () -> {
                 order.add("inner");
-                ran(ran);
+                recordCompletion(completed);
               });
           order.add("outer");
         });
-    awaitTasks(ran, 1);
-    Check.equal(
+    awaitTasks(completed, 1);
+    ContractAssertions.assertEqual(
         "the order of a task and the task that it submitted", List.of("outer", "inner"), order);
   }
 
   @Test
   @DisplayName("C2: A delayed task runs once its delay has passed")
-  void required_c2_1_delayedTask_runsAndNotSooner() {
+  void required_c2_1_delayedTask_runsOnlyAfterItsDelay() {
     Scheduler scheduler = create();
     Duration delay = Duration.ofMillis(200);
     AtomicLong waitedNanos = new AtomicLong();
-    AtomicInteger ran = new AtomicInteger();
+    AtomicInteger completed = new AtomicInteger();
     long before = System.nanoTime();
     scheduler.runAfter(
         delay,
         () -> {
           waitedNanos.set(System.nanoTime() - before);
-          ran(ran);
+          recordCompletion(completed);
         });
-    awaitTasks(ran, 1);
+    awaitTasks(completed, 1);
     long waitedMillis = waitedNanos.get() / 1_000_000 + 1;
-    Check.that(
+    ContractAssertions.assertTrue(
         waitedMillis >= delay.toMillis(),
         "a task with a delay of " + delay.toMillis() + " ms ran after " + waitedMillis + " ms");
   }
 
   @Test
   @DisplayName("C2: A cancelled task that has not begun does not run")
-  void required_c2_2_cancelled_itDoesNotRun() {
+  void required_c2_2_cancelledTask_doesNotRun() {
     Scheduler scheduler = create();
     CountDownLatch cancelled = new CountDownLatch(1);
     AtomicBoolean hasRun = new AtomicBoolean();
-    AtomicInteger ran = new AtomicInteger();
+    AtomicInteger completed = new AtomicInteger();
     scheduler.run(() -> await(cancelled));
     for (int millis : new int[] {0, 100}) {
       Scheduler.Cancellation task =
@@ -146,9 +148,10 @@ public abstract class SchedulerTck extends Suite {
       task.cancel();
     }
     cancelled.countDown();
-    scheduler.runAfter(Duration.ofMillis(200), () -> ran(ran));
-    awaitTasks(ran, 1);
-    Check.that(!hasRun.get(), "a task ran that had been cancelled before it could begin");
+    scheduler.runAfter(Duration.ofMillis(200), () -> recordCompletion(completed));
+    awaitTasks(completed, 1);
+    ContractAssertions.assertTrue(
+        !hasRun.get(), "a task ran that had been cancelled before it could begin");
   }
 
   private static void await(CountDownLatch latch) {

@@ -32,9 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests rules S7 to S10 of the store contract, which specify the results of reads. */
 @Timeout(300)
-abstract class StoreReadRules extends Suite {
+abstract class StoreReadRules extends ContractSuite {
   /** The location of the store for the current test. */
-  @TempDir Path place;
+  @TempDir Path location;
 
   /** The store under test, which is empty before each test. */
   Store store;
@@ -42,15 +42,15 @@ abstract class StoreReadRules extends Suite {
   /**
    * Opens the store at a location.
    *
-   * @param place a directory that is empty on the first call. A durable store has the same contents
-   *     when the same directory is opened again. A store that does not use files may use the name
-   *     of the directory as its identifier, or ignore the directory
+   * @param location a directory that is empty on the first call. A durable store has the same
+   *     contents when the same directory is opened again. A store that does not use files may use
+   *     the name of the directory as its identifier, or ignore the directory
    */
-  protected abstract Store open(Path place);
+  protected abstract Store open(Path location);
 
   @BeforeEach
   void openStore() {
-    store = open(place);
+    store = open(location);
   }
 
   @AfterEach
@@ -58,16 +58,18 @@ abstract class StoreReadRules extends Suite {
     store.close();
   }
 
-  final void committed(Batch batch) {
-    Check.equal("the result of commit", new CommitResult.Committed(), store.commit(batch));
+  final void commitSuccessfully(Batch batch) {
+    ContractAssertions.assertEqual(
+        "the result of commit", new CommitResult.Committed(), store.commit(batch));
   }
 
-  final void assertHolds(String what, SignedBlock block) {
+  final void assertStoresBlock(String subject, SignedBlock block) {
     Optional<SignedBlock> stored = store.blocks().get(block.block().cid());
-    Check.that(stored.isPresent(), what + " is missing");
-    Check.equal(
-        "the bytes of a " + what, block.block().bytes(), stored.orElseThrow().block().bytes());
-    Check.equal("signature of a " + what, block.signature(), stored.orElseThrow().signature());
+    ContractAssertions.assertTrue(stored.isPresent(), subject + " is missing");
+    ContractAssertions.assertEqual(
+        "the bytes of a " + subject, block.block().bytes(), stored.orElseThrow().block().bytes());
+    ContractAssertions.assertEqual(
+        "signature of a " + subject, block.signature(), stored.orElseThrow().signature());
   }
 
   final void forEachRow(String index, BiPredicate<byte[], byte[]> visitor) {
@@ -75,41 +77,47 @@ abstract class StoreReadRules extends Suite {
   }
 
   final void assertRow(String index, byte[] key, Optional<byte[]> value) {
-    Check.equal("a row of index '" + index + "'", value, store.indexes().get(index, key));
+    ContractAssertions.assertEqual(
+        "a row of index '" + index + "'", value, store.indexes().get(index, key));
   }
 
   final void assertState(String name, Optional<byte[]> value) {
-    Check.equal("the value of a state record", value, store.states().get(name));
+    ContractAssertions.assertEqual("the value of a state record", value, store.states().get(name));
   }
 
   final void assertNoDocument() {
-    store.heads().forEach((id, heads) -> Check.that(false, id + " is visited, with " + heads));
+    store
+        .heads()
+        .forEach(
+            (id, heads) -> ContractAssertions.assertTrue(false, id + " is visited, with " + heads));
   }
 
   @Test
   @DisplayName("S7: Looking up an absent CID returns an empty result")
-  void required_s7_1_blockThatIsNotHere_isEmptyAndNotContained() {
+  void required_s7_1_absentBlock_isEmptyAndNotContained() {
     Cid absent = Samples.block(1).block().cid();
-    Check.equal("get() for an absent block", Optional.empty(), store.blocks().get(absent));
-    Check.equal("contains() for an absent block", false, store.blocks().contains(absent));
+    ContractAssertions.assertEqual(
+        "get() for an absent block", Optional.empty(), store.blocks().get(absent));
+    ContractAssertions.assertEqual(
+        "contains() for an absent block", false, store.blocks().contains(absent));
   }
 
   @Test
   @DisplayName("S7: Looking up a CID that no block can have returns an empty result")
-  void required_s7_2_nameThatNoBlockCanHave_isEmpty() {
-    committed(Samples.blocks(Samples.block(1)));
+  void required_s7_2_cidThatNoBlockCanHave_returnsEmpty() {
+    commitSuccessfully(Samples.blocks(Samples.block(1)));
     Cid raw = Cid.ofRaw(Samples.block(1).block().bytes());
-    Check.equal("get() for " + raw, Optional.empty(), store.blocks().get(raw));
-    Check.equal("contains() for " + raw, false, store.blocks().contains(raw));
+    ContractAssertions.assertEqual("get() for " + raw, Optional.empty(), store.blocks().get(raw));
+    ContractAssertions.assertEqual("contains() for " + raw, false, store.blocks().contains(raw));
   }
 
   @Test
   @DisplayName("S7: Blocks are returned unchanged, with their stored signature")
-  void required_s7_3_blocksOfEverySize_comeBackByteForByte() {
+  void required_s7_3_blocksOfEverySize_areReturnedUnchanged() {
     for (int payloadBytes : new int[] {0, 1, 100, 65_536, Block.PAYLOAD_BYTES_MAX}) {
       SignedBlock block = Samples.chain(payloadBytes, Samples.document(1), 1, payloadBytes).get(0);
-      committed(Samples.blocks(block));
-      assertHolds("block with a payload of " + payloadBytes + " bytes", block);
+      commitSuccessfully(Samples.blocks(block));
+      assertStoresBlock("block with a payload of " + payloadBytes + " bytes", block);
     }
   }
 
@@ -118,16 +126,16 @@ abstract class StoreReadRules extends Suite {
   void required_s7_4_forEach_visitsEveryBlockOnce() {
     List<SignedBlock> chain = Samples.chain(1, Samples.document(1), 200, 50);
     SignedBlock unsigned = Samples.unsigned(Samples.block(2));
-    committed(new Batch(chain, List.of(), List.of(), List.of()));
-    committed(Samples.blocks(unsigned));
+    commitSuccessfully(new Batch(chain, List.of(), List.of(), List.of()));
+    commitSuccessfully(Samples.blocks(unsigned));
     Map<Cid, StoredBlock> seen = new HashMap<>();
     store
         .blocks()
         .forEach(
             stored ->
-                Check.that(
+                ContractAssertions.assertTrue(
                     seen.put(stored.cid(), stored) == null, stored.cid() + " is visited twice"));
-    Check.equal("the number of blocks visited", 201, seen.size());
+    ContractAssertions.assertEqual("the number of blocks visited", 201, seen.size());
     for (SignedBlock block : chain) {
       assertStored(seen, block);
     }
@@ -137,15 +145,18 @@ abstract class StoreReadRules extends Suite {
   private static void assertStored(Map<Cid, StoredBlock> seen, SignedBlock block) {
     Cid cid = block.block().cid();
     Optional<StoredBlock> stored = Optional.ofNullable(seen.get(cid));
-    Check.that(stored.isPresent(), cid + " is not visited");
-    Check.equal("bytes of " + cid, block.block().bytes(), stored.orElseThrow().bytes());
-    Check.equal("signature of " + cid, block.signature(), stored.orElseThrow().signature());
+    ContractAssertions.assertTrue(stored.isPresent(), cid + " is not visited");
+    ContractAssertions.assertEqual(
+        "bytes of " + cid, block.block().bytes(), stored.orElseThrow().bytes());
+    ContractAssertions.assertEqual(
+        "signature of " + cid, block.signature(), stored.orElseThrow().signature());
   }
 
   @Test
   @DisplayName("S8: An absent document has no heads")
-  void required_s8_1_documentThatIsNotHere_hasNoHeads() {
-    Check.equal("the heads", Frontier.EMPTY, store.heads().heads(Samples.document(1)));
+  void required_s8_1_absentDocument_hasNoHeads() {
+    ContractAssertions.assertEqual(
+        "the heads", Frontier.EMPTY, store.heads().heads(Samples.document(1)));
   }
 
   @Test
@@ -154,7 +165,7 @@ abstract class StoreReadRules extends Suite {
     Map<DocumentId, Frontier> expected = new HashMap<>();
     for (int i = 0; i < 100; i++) {
       SignedBlock block = Samples.block(i);
-      committed(Samples.update(block, Frontier.EMPTY));
+      commitSuccessfully(Samples.update(block, Frontier.EMPTY));
       expected.put(block.block().document(), Samples.frontier(block));
     }
     List<DocumentId> order = new ArrayList<>();
@@ -163,33 +174,36 @@ abstract class StoreReadRules extends Suite {
         .forEach(
             (document, heads) -> {
               order.add(document);
-              Frontier moved = expected.getOrDefault(document, Frontier.EMPTY);
-              Check.equal("heads of " + document, moved, heads);
+              Frontier expectedHeads = expected.getOrDefault(document, Frontier.EMPTY);
+              ContractAssertions.assertEqual("heads of " + document, expectedHeads, heads);
             });
-    Check.equal("documents visited", expected.keySet().stream().sorted().toList(), order);
+    ContractAssertions.assertEqual(
+        "documents visited", expected.keySet().stream().sorted().toList(), order);
   }
 
   @Test
   @DisplayName("S8: A frontier of up to 1,024 heads is returned unchanged")
-  void required_s8_3_frontierOfAThousandHeads_comesBack() {
+  void required_s8_3_frontierOf1024Heads_isReturnedUnchanged() {
     Frontier wide =
         Frontier.of(
             IntStream.range(0, 1_024).mapToObj(i -> Cid.ofDagCbor(ascii("head " + i))).toList());
-    committed(Samples.heads(new HeadMove(Samples.document(1), Frontier.EMPTY, wide)));
+    commitSuccessfully(Samples.heads(new HeadMove(Samples.document(1), Frontier.EMPTY, wide)));
     Frontier stored = store.heads().heads(Samples.document(1));
-    Check.equal("the number of heads", wide.heads().size(), stored.heads().size());
-    Check.equal("the heads", wide, stored);
+    ContractAssertions.assertEqual(
+        "the number of heads", wide.heads().size(), stored.heads().size());
+    ContractAssertions.assertEqual("the heads", wide, stored);
   }
 
   @Test
   @DisplayName("S3: Setting the heads to the empty frontier removes the document")
-  void required_s3_5_movedToEmpty_theDocumentIsGone() {
+  void required_s3_5_headsSetToEmpty_documentIsRemoved() {
     SignedBlock block = Samples.block(1);
-    committed(Samples.update(block, Frontier.EMPTY));
-    committed(
+    commitSuccessfully(Samples.update(block, Frontier.EMPTY));
+    commitSuccessfully(
         Samples.heads(
             new HeadMove(block.block().document(), Samples.frontier(block), Frontier.EMPTY)));
-    Check.equal("heads", Frontier.EMPTY, store.heads().heads(block.block().document()));
+    ContractAssertions.assertEqual(
+        "heads", Frontier.EMPTY, store.heads().heads(block.block().document()));
     assertNoDocument();
   }
 
@@ -198,15 +212,16 @@ abstract class StoreReadRules extends Suite {
   void required_s9_1_rows_areVisitedInUnsignedOrderOfTheirKeys() {
     byte[][] keys = {{}, {0}, {0, 0}, {0, 1}, {1}, {0x7f}, {(byte) 0x80}, {(byte) 0xff}};
     for (int i = keys.length - 1; i >= 0; i--) {
-      committed(Samples.rows(IndexRow.put("order", keys[i], new byte[] {(byte) i})));
+      commitSuccessfully(Samples.rows(IndexRow.put("order", keys[i], new byte[] {(byte) i})));
     }
-    Check.equal("a scan", List.of(keys), scan("order", new byte[0], new byte[0], 100));
+    ContractAssertions.assertEqual(
+        "a scan", List.of(keys), scan("order", new byte[0], new byte[0], 100));
   }
 
   @Test
   @DisplayName("S9: A scan visits only the keys with its prefix, beginning at its start key")
-  void required_s9_2_scan_keepsToPrefixAndBeginning() {
-    committed(
+  void required_s9_2_scan_respectsPrefixAndStartKey() {
+    commitSuccessfully(
         Samples.rows(
             row("a"), row("b"), row("ba"), row("bb"), row("bbb"), row("bc"), row("c"), row("ca")));
     assertScan("b", "", 100, "b", "ba", "bb", "bbb", "bc");
@@ -220,21 +235,22 @@ abstract class StoreReadRules extends Suite {
 
   @Test
   @DisplayName("S9: A scan visits only the keys with its prefix, beginning at its start key")
-  void required_s9_3_prefixOfHighestBytes_hasAnEndToo() {
+  void required_s9_3_scan_prefixOfMaximalBytes_staysWithinPrefix() {
     byte[] prefix = {(byte) 0xff, (byte) 0xff};
     byte[] key = {(byte) 0xff, (byte) 0xff, 7};
-    committed(
+    commitSuccessfully(
         Samples.rows(
             IndexRow.put("high", key, ascii("in")),
             IndexRow.put("high", new byte[] {(byte) 0xff, (byte) 0xfe}, ascii("out")),
             IndexRow.put("higher", prefix, ascii("other index"))));
-    Check.equal("a scan of prefix ffff", List.of(key), scan("high", prefix, prefix, 100));
+    ContractAssertions.assertEqual(
+        "a scan of prefix ffff", List.of(key), scan("high", prefix, prefix, 100));
   }
 
   @Test
   @DisplayName("S9: A reverse scan visits the keys in descending order")
   void required_s9_10_scanDown_beginsBeforeAKey() {
-    committed(
+    commitSuccessfully(
         Samples.rows(
             row("a"), row("b"), row("ba"), row("c"), IndexRow.put("row", ascii("b"), ascii("x"))));
     assertScanDown("zz", 100, "c", "ba", "b", "a");
@@ -249,7 +265,8 @@ abstract class StoreReadRules extends Suite {
             ascii("b"),
             ascii("bb"),
             (key, value) -> seen.add(new String(key, StandardCharsets.US_ASCII)));
-    Check.equal("reverse scan of prefix 'b' before 'bb'", List.of("ba", "b"), seen);
+    ContractAssertions.assertEqual(
+        "reverse scan of prefix 'b' before 'bb'", List.of("ba", "b"), seen);
   }
 
   private void assertScanDown(String before, int rowsMax, String... keys) {
@@ -263,35 +280,36 @@ abstract class StoreReadRules extends Suite {
               seen.add(new String(key, StandardCharsets.US_ASCII));
               return seen.size() < rowsMax;
             });
-    Check.equal("reverse scan before '" + before + "'", List.of(keys), seen);
+    ContractAssertions.assertEqual("reverse scan before '" + before + "'", List.of(keys), seen);
   }
 
   @Test
   @DisplayName("S9: A scan stops when the visitor returns false")
-  void required_s9_4_visitorHasEnough_theScanEnds() {
-    committed(Samples.rows(row("a"), row("b"), row("c"), row("d")));
+  void required_s9_4_visitorReturnsFalse_scanStops() {
+    commitSuccessfully(Samples.rows(row("a"), row("b"), row("c"), row("d")));
     assertScan("", "", 2, "a", "b");
   }
 
   @Test
   @DisplayName("S9: Indexes are independent of each other")
-  void required_s9_5_indexes_areApart() {
-    committed(
+  void required_s9_5_indexes_areIndependent() {
+    commitSuccessfully(
         Samples.rows(
             IndexRow.put("a", ascii("k"), ascii("1")),
             IndexRow.put("a-b", ascii("k"), ascii("2")),
             IndexRow.put("a0", ascii("k"), ascii("3"))));
-    committed(Samples.rows(IndexRow.delete("a-b", ascii("k"))));
+    commitSuccessfully(Samples.rows(IndexRow.delete("a-b", ascii("k"))));
     assertRow("a", ascii("k"), Optional.of(ascii("1")));
     assertRow("a-b", ascii("k"), Optional.empty());
     assertRow("a0", ascii("k"), Optional.of(ascii("3")));
-    Check.equal("scan of a", List.of(ascii("k")), scan("a", new byte[0], new byte[0], 100));
+    ContractAssertions.assertEqual(
+        "scan of a", List.of(ascii("k")), scan("a", new byte[0], new byte[0], 100));
   }
 
   @Test
   @DisplayName("S9: If a batch has two rows for one key, the later row wins")
-  void required_s9_6_twoRowsForOneKeyInABatch_theLaterCounts() {
-    committed(
+  void required_s9_6_twoRowsForOneKeyInABatch_laterRowWins() {
+    commitSuccessfully(
         Samples.rows(
             IndexRow.put("x", ascii("put last"), ascii("1")),
             IndexRow.delete("x", ascii("put last")),
@@ -304,25 +322,25 @@ abstract class StoreReadRules extends Suite {
 
   @Test
   @DisplayName("S9: An empty key and an empty value are stored like any other")
-  void required_s9_7_emptyValue_isNoAbsence() {
-    committed(Samples.rows(IndexRow.put("x", new byte[0], new byte[0])));
+  void required_s9_7_emptyKeyAndValue_areStored() {
+    commitSuccessfully(Samples.rows(IndexRow.put("x", new byte[0], new byte[0])));
     assertRow("x", new byte[0], Optional.of(new byte[0]));
     assertRow("x", new byte[] {0}, Optional.empty());
   }
 
   @Test
   @DisplayName("S9: Keys have up to 1,024 bytes, values up to 65,536")
-  void required_s9_8_longestKeyAndValue_comeBack() {
+  void required_s9_8_longestKeyAndValue_areReturnedUnchanged() {
     byte[] key = Samples.randomBytes(1, IndexRow.KEY_BYTES_MAX);
     byte[] value = Samples.randomBytes(2, IndexRow.VALUE_BYTES_MAX);
-    committed(Samples.rows(IndexRow.put("x".repeat(32), key, value)));
+    commitSuccessfully(Samples.rows(IndexRow.put("x".repeat(32), key, value)));
     assertRow("x".repeat(32), key, Optional.of(value));
   }
 
   @Test
   @DisplayName("S9: The caller may modify the returned arrays")
-  void required_s9_9_arraysGivenOut_areTheCallersOwn() {
-    committed(Samples.rows(IndexRow.put("x", ascii("k"), ascii("value"))));
+  void required_s9_9_returnedArraysAreModified_storeIsUnchanged() {
+    commitSuccessfully(Samples.rows(IndexRow.put("x", ascii("k"), ascii("value"))));
     store.indexes().get("x", ascii("k")).orElseThrow()[0] = 0;
     forEachRow(
         "x",
@@ -332,7 +350,7 @@ abstract class StoreReadRules extends Suite {
           return true;
         });
     assertRow("x", ascii("k"), Optional.of(ascii("value")));
-    committed(Batch.ofStates(List.of(StateRecord.put("s", ascii("value")))));
+    commitSuccessfully(Batch.ofStates(List.of(StateRecord.put("s", ascii("value")))));
     store.states().get("s").orElseThrow()[0] = 0;
     assertState("s", Optional.of(ascii("value")));
   }
@@ -341,37 +359,38 @@ abstract class StoreReadRules extends Suite {
   @DisplayName("S10: State records are put, replaced and deleted by name")
   void required_s10_1_stateRecords_arePutReplacedAndDeleted() {
     assertState("name", Optional.empty());
-    committed(Batch.ofStates(List.of(StateRecord.put("name", ascii("1")))));
+    commitSuccessfully(Batch.ofStates(List.of(StateRecord.put("name", ascii("1")))));
     assertState("name", Optional.of(ascii("1")));
-    committed(
+    commitSuccessfully(
         Batch.ofStates(
             List.of(StateRecord.put("name", ascii("2")), StateRecord.put("name", ascii("3")))));
     assertState("name", Optional.of(ascii("3")));
-    committed(Batch.ofStates(List.of(StateRecord.delete("name"), StateRecord.delete("no name"))));
+    commitSuccessfully(
+        Batch.ofStates(List.of(StateRecord.delete("name"), StateRecord.delete("no name"))));
     assertState("name", Optional.empty());
   }
 
   @Test
   @DisplayName("S10: forEach visits state records in the order of the names' UTF-8 bytes")
-  void required_s10_2_forEach_keepsToThePrefixInTheOrderOfUtf8() {
+  void required_s10_2_forEach_visitsPrefixInUtf8Order() {
     // U+FFFD sorts before U+1F33F in UTF-8 and after it in UTF-16.
     List<String> names = List.of("p", "p/a", "p/b", "p/ß", "p/\uFFFD", "p/\uD83C\uDF3F");
     List<StateRecord> records = new ArrayList<>();
     names.forEach(name -> records.add(0, StateRecord.put(name, ascii("v"))));
     records.add(StateRecord.put("o", ascii("v")));
     records.add(StateRecord.put("q", ascii("v")));
-    committed(Batch.ofStates(records));
+    commitSuccessfully(Batch.ofStates(records));
     List<String> seen = new ArrayList<>();
     store.states().forEach("p", (name, value) -> seen.add(name));
-    Check.equal("the names with prefix p", names, seen);
+    ContractAssertions.assertEqual("the names with prefix p", names, seen);
   }
 
   @Test
   @DisplayName("S10: Names have up to 512 characters, values up to 1 MiB")
-  void required_s10_3_longestRecord_comesBack() {
+  void required_s10_3_longestRecord_isReturnedUnchanged() {
     String name = "\uFFFD".repeat(StateRecord.NAME_CHARS_MAX);
     byte[] value = Samples.randomBytes(3, StateRecord.VALUE_BYTES_MAX);
-    committed(Batch.ofStates(List.of(StateRecord.put(name, value))));
+    commitSuccessfully(Batch.ofStates(List.of(StateRecord.put(name, value))));
     assertState(name, Optional.of(value));
   }
 
@@ -384,9 +403,9 @@ abstract class StoreReadRules extends Suite {
         scan("rows", ascii(prefix), ascii(from), rowsMax).stream()
             .map(key -> new String(key, StandardCharsets.US_ASCII))
             .toList();
-    String stopped = rowsMax < 100 ? ", limited to " + rowsMax : "";
-    Check.equal(
-        "scan of prefix '" + prefix + "' from '" + from + "'" + stopped, List.of(keys), seen);
+    String limitNote = rowsMax < 100 ? ", limited to " + rowsMax : "";
+    ContractAssertions.assertEqual(
+        "scan of prefix '" + prefix + "' from '" + from + "'" + limitNote, List.of(keys), seen);
   }
 
   private List<byte[]> scan(String index, byte[] prefix, byte[] from, int rowsMax) {

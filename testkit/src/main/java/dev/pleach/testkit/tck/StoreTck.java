@@ -66,34 +66,34 @@ public abstract class StoreTck extends StoreReadRules {
   @DisplayName(
       "S1: A batch is atomic: after a crash at any moment it is stored completely or"
           + " not at all")
-  void durable_s1_1_processIsKilled_everyAcknowledgedBatchIsThereAndNoneInPart() {
+  void durable_s1_1_processIsKilled_batchesAreDurableAndAtomic() {
     assumeTrue(isDurable(), "S1 is skipped: the store is not durable");
     int committed = 0;
     for (int kill = 0; kill < KILLS; kill++) {
       store.close();
-      committed = KilledWriter.run(getClass(), place, committed + COMMITS_PER_KILL);
-      store = open(place);
-      KilledWriter.judge(store, committed);
+      committed = CrashTestWriter.run(getClass(), location, committed + COMMITS_PER_KILL);
+      store = open(location);
+      CrashTestWriter.verify(store, committed);
     }
   }
 
   @Test
   @DisplayName("S2: When commit returns Committed, the batch survives")
-  void durable_s2_1_closedAndOpenedAgain_everythingIsThere() {
+  void durable_s2_1_closedAndReopened_retainsAllData() {
     assumeTrue(isDurable(), "S2 is skipped: the store is not durable");
     List<SignedBlock> chain = Samples.chain(1, Samples.document(1), 20, 100);
     Frontier before = Frontier.EMPTY;
     for (SignedBlock block : chain) {
-      committed(Samples.update(block, before));
+      commitSuccessfully(Samples.update(block, before));
       before = Samples.frontier(block);
     }
-    committed(Samples.rows(IndexRow.put("x", ascii("k"), ascii("v"))));
-    committed(Batch.ofStates(List.of(StateRecord.put("name", ascii("value")))));
+    commitSuccessfully(Samples.rows(IndexRow.put("x", ascii("k"), ascii("v"))));
+    commitSuccessfully(Batch.ofStates(List.of(StateRecord.put("name", ascii("value")))));
     for (int i = 0; i < 3; i++) {
       store.close();
-      store = open(place);
-      chain.forEach(block -> assertHolds("block, after the store was opened again,", block));
-      Check.equal(
+      store = open(location);
+      chain.forEach(block -> assertStoresBlock("block, after the store was opened again,", block));
+      ContractAssertions.assertEqual(
           "heads after the store was opened again",
           before,
           store.heads().heads(Samples.document(1)));
@@ -106,9 +106,9 @@ public abstract class StoreTck extends StoreReadRules {
   @DisplayName(
       "S3: If any expected frontier differs from the current frontier, no part of the"
           + " batch is written")
-  void required_s3_1_expectedHeadsAreStale_nothingIsWrittenAndTheActualOnesAreNamed() {
+  void required_s3_1_staleExpectedHeads_writesNothingAndReportsActualHeads() {
     List<SignedBlock> chain = Samples.chain(1, Samples.document(1), 2, 100);
-    committed(Samples.update(chain.get(0), Frontier.EMPTY));
+    commitSuccessfully(Samples.update(chain.get(0), Frontier.EMPTY));
     Batch stale =
         new Batch(
             List.of(chain.get(1)),
@@ -116,7 +116,7 @@ public abstract class StoreTck extends StoreReadRules {
             List.of(IndexRow.put("x", ascii("k"), ascii("v"))),
             List.of(StateRecord.put("name", ascii("value"))));
     assertHeadsMoved(stale, Samples.document(1), Samples.frontier(chain.get(0)));
-    Check.equal(
+    ContractAssertions.assertEqual(
         "contains() for a block of the rejected batch",
         false,
         store.blocks().contains(chain.get(1).block().cid()));
@@ -128,7 +128,7 @@ public abstract class StoreTck extends StoreReadRules {
   @DisplayName(
       "S3: If any expected frontier differs from the current frontier, no part of the"
           + " batch is written")
-  void required_s3_2_oneOfSeveralMovesIsStale_noneIsMade() {
+  void required_s3_2_oneOfSeveralHeadUpdatesIsStale_noneIsApplied() {
     List<SignedBlock> blocks = List.of(Samples.block(1), Samples.block(2), Samples.block(3));
     List<HeadMove> moves = new ArrayList<>();
     blocks.forEach(b -> moves.addAll(Samples.update(b, Frontier.EMPTY).headMoves()));
@@ -138,17 +138,21 @@ public abstract class StoreTck extends StoreReadRules {
     assertNoDocument();
     store
         .blocks()
-        .forEach(block -> Check.that(false, block.cid() + " of the rejected batch is stored"));
+        .forEach(
+            block ->
+                ContractAssertions.assertTrue(
+                    false, block.cid() + " of the rejected batch is stored"));
   }
 
   private void assertHeadsMoved(Batch stale, DocumentId document, Frontier actual) {
     CommitResult expected = new CommitResult.HeadsMoved(document, actual);
-    Check.equal("the result of a commit with stale heads", expected, store.commit(stale));
+    ContractAssertions.assertEqual(
+        "the result of a commit with stale heads", expected, store.commit(stale));
   }
 
   @Test
   @DisplayName("S3: HeadsMoved reports the first document with stale heads and its current heads")
-  void required_s3_6_severalMovesAreStale_theFirstIsNamed() {
+  void required_s3_6_severalHeadUpdatesAreStale_firstIsReported() {
     SignedBlock block = Samples.block(9);
     List<HeadMove> moves = new ArrayList<>();
     for (int i = 5; i > 0; i--) { // not in the order of the ids
@@ -160,37 +164,38 @@ public abstract class StoreTck extends StoreReadRules {
 
   @Test
   @DisplayName("S3: The expected frontier of a document without heads is the empty frontier")
-  void required_s3_3_documentThatIsNotHere_movesFromEmptyOnly() {
+  void required_s3_3_absentDocument_requiresEmptyExpectedFrontier() {
     SignedBlock block = Samples.block(1);
     DocumentId document = block.block().document();
     assertHeadsMoved(
         Samples.update(block, Samples.frontier(Samples.block(2))), document, Frontier.EMPTY);
-    committed(Samples.update(block, Frontier.EMPTY));
+    commitSuccessfully(Samples.update(block, Frontier.EMPTY));
     assertHeadsMoved(Samples.update(block, Frontier.EMPTY), document, Samples.frontier(block));
   }
 
   @Test
   @DisplayName("S3: Heads change only by compare-and-set")
-  void required_s3_4_severalThreadsMoveOneDocument_everyMoveStandsOnTheOneBefore() {
+  void required_s3_4_concurrentHeadUpdates_noUpdateIsLost() {
     DocumentId document = Samples.document(9);
-    InParallel.run(
+    ParallelRunner.run(
         THREADS,
         number -> {
           Frontier expected = Frontier.EMPTY;
           for (int i = 0; i < 50; i++) {
             Frontier next = Samples.frontier(Samples.block(1_000 + 100 * number + i));
-            expected = moveUntilItFits(document, expected, next);
+            expected = updateHeadsWithRetry(document, expected, next);
           }
         });
     int moves = rows("moves").size();
-    Check.equal("the number of frontiers that were replaced", THREADS * 50, moves);
+    ContractAssertions.assertEqual(
+        "the number of frontiers that were replaced", THREADS * 50, moves);
   }
 
   /**
    * Retries a head update until it succeeds. Each update adds a row whose key is the replaced
    * frontier, so two updates of the same frontier would share one row.
    */
-  private Frontier moveUntilItFits(DocumentId document, Frontier first, Frontier next) {
+  private Frontier updateHeadsWithRetry(DocumentId document, Frontier first, Frontier next) {
     Frontier expected = first;
     for (int attempt = 0; attempt < 100_000; attempt++) {
       CommitResult result =
@@ -200,8 +205,8 @@ public abstract class StoreTck extends StoreReadRules {
                   List.of(new HeadMove(document, expected, next)),
                   List.of(IndexRow.put("moves", expected.digests(), next.digests())),
                   List.of()));
-      if (result instanceof CommitResult.HeadsMoved lost) {
-        expected = lost.actual();
+      if (result instanceof CommitResult.HeadsMoved conflict) {
+        expected = conflict.actual();
       } else {
         return next;
       }
@@ -220,24 +225,24 @@ public abstract class StoreTck extends StoreReadRules {
   @Test
   @DisplayName(
       "S4: A batch is visible to every read that begins after commit returned, on any thread")
-  void required_s4_1_committed_isSeenByEveryReadSideAndThread() {
+  void required_s4_1_committedBatch_isVisibleToAllReadsAndThreads() {
     SignedBlock block = Samples.block(1);
     Batch update = Samples.update(block, Frontier.EMPTY);
-    committed(
+    commitSuccessfully(
         new Batch(
             update.blocks(),
             update.headMoves(),
             List.of(IndexRow.put("x", ascii("k"), ascii("v"))),
             List.of(StateRecord.put("name", ascii("value")))));
-    InParallel.run(
+    ParallelRunner.run(
         1,
         number -> {
-          Check.equal(
+          ContractAssertions.assertEqual(
               "contains() for a committed block",
               true,
               store.blocks().contains(block.block().cid()));
-          assertHolds("committed block", block);
-          Check.equal(
+          assertStoresBlock("committed block", block);
+          ContractAssertions.assertEqual(
               "the heads", Samples.frontier(block), store.heads().heads(block.block().document()));
           assertRow("x", ascii("k"), Optional.of(ascii("v")));
           assertState("name", Optional.of(ascii("value")));
@@ -246,9 +251,9 @@ public abstract class StoreTck extends StoreReadRules {
 
   @Test
   @DisplayName("S4: No read sees only part of a batch")
-  void required_s4_2_readWhileOthersCommit_seesNoPartOfABatch() {
+  void required_s4_2_readDuringCommits_seesNoPartialBatch() {
     AtomicBoolean done = new AtomicBoolean();
-    InParallel.run(
+    ParallelRunner.run(
         3,
         number -> {
           if (number == 0) {
@@ -273,7 +278,7 @@ public abstract class StoreTck extends StoreReadRules {
         rows.add(IndexRow.put("x", new byte[] {(byte) k}, ascii("" + i)));
         states.add(StateRecord.put("s" + k, ascii("" + i)));
       }
-      committed(new Batch(List.of(), List.of(), rows, states));
+      commitSuccessfully(new Batch(List.of(), List.of(), rows, states));
     }
   }
 
@@ -284,7 +289,7 @@ public abstract class StoreTck extends StoreReadRules {
         .states()
         .forEach("s", (name, value) -> states.add(new String(value, StandardCharsets.US_ASCII)));
     for (List<String> seen : List.of(rows, states)) {
-      Check.that(
+      ContractAssertions.assertTrue(
           seen.stream().distinct().count() <= 1,
           "a scan saw parts of several batches, which write equal values: " + seen);
     }
@@ -296,8 +301,8 @@ public abstract class StoreTck extends StoreReadRules {
     commitEqualRows(1);
     SignedBlock first = Samples.block(1);
     SignedBlock second = Samples.block(2);
-    committed(Samples.update(first, Frontier.EMPTY));
-    committed(Samples.update(second, Frontier.EMPTY));
+    commitSuccessfully(Samples.update(first, Frontier.EMPTY));
+    commitSuccessfully(Samples.update(second, Frontier.EMPTY));
     List<String> rows = new ArrayList<>();
     forEachRow(
         "x",
@@ -305,7 +310,8 @@ public abstract class StoreTck extends StoreReadRules {
           commitEqualRows(2);
           return rows.add(new String(value, StandardCharsets.US_ASCII));
         });
-    Check.equal("a scan of rows that its visitor replaces", Collections.nCopies(8, "0"), rows);
+    ContractAssertions.assertEqual(
+        "a scan of rows that its visitor replaces", Collections.nCopies(8, "0"), rows);
     List<Frontier> heads = new ArrayList<>();
     store
         .heads()
@@ -313,10 +319,12 @@ public abstract class StoreTck extends StoreReadRules {
             (document, frontier) -> {
               heads.add(frontier);
               if (heads.size() == 1) {
-                committed(Samples.heads(move(first, Frontier.EMPTY), move(second, Frontier.EMPTY)));
+                commitSuccessfully(
+                    Samples.heads(move(first, Frontier.EMPTY), move(second, Frontier.EMPTY)));
               }
             });
-    Check.equal("the number of documents visited, whose visitor removes them,", 2, heads.size());
+    ContractAssertions.assertEqual(
+        "the number of documents visited, whose visitor removes them,", 2, heads.size());
   }
 
   private static HeadMove move(SignedBlock from, Frontier next) {
@@ -327,48 +335,50 @@ public abstract class StoreTck extends StoreReadRules {
   @DisplayName("S5: Writing a block again is harmless")
   void required_s5_1_writtenAgain_nothingChanges() {
     SignedBlock block = Samples.block(1);
-    committed(Samples.blocks(block, block));
-    committed(Samples.blocks(block));
-    assertHolds("block that was written again", block);
+    commitSuccessfully(Samples.blocks(block, block));
+    commitSuccessfully(Samples.blocks(block));
+    assertStoresBlock("block that was written again", block);
     AtomicInteger count = new AtomicInteger();
     store.blocks().forEach(stored -> count.incrementAndGet());
-    Check.equal("the number of visits to a block that was written again", 1, count.get());
+    ContractAssertions.assertEqual(
+        "the number of visits to a block that was written again", 1, count.get());
   }
 
   @Test
   @DisplayName("S5: A signature that arrives later is added to the stored block")
-  void required_s5_2_signatureThatComesLater_isAdded() {
+  void required_s5_2_signatureArrivesLater_isAdded() {
     SignedBlock block = Samples.block(1);
-    committed(Samples.blocks(Samples.unsigned(block)));
-    assertHolds("block without signature", Samples.unsigned(block));
-    committed(Samples.blocks(block));
-    assertHolds("block whose signature arrived later", block);
+    commitSuccessfully(Samples.blocks(Samples.unsigned(block)));
+    assertStoresBlock("block without signature", Samples.unsigned(block));
+    commitSuccessfully(Samples.blocks(block));
+    assertStoresBlock("block whose signature arrived later", block);
   }
 
   @Test
   @DisplayName("S5: Writing a block without a signature does not remove its stored signature")
-  void required_s5_3_signatureThatIsThere_isNotLostToABlockWithout() {
+  void required_s5_3_blockRewrittenWithoutSignature_retainsSignature() {
     SignedBlock block = Samples.block(1);
-    committed(Samples.blocks(block));
-    committed(Samples.blocks(Samples.unsigned(block)));
-    assertHolds("block that was rewritten without signature", block);
+    commitSuccessfully(Samples.blocks(block));
+    commitSuccessfully(Samples.blocks(Samples.unsigned(block)));
+    assertStoresBlock("block that was rewritten without signature", block);
     SignedBlock other = Samples.block(2);
-    committed(Samples.blocks(other, Samples.unsigned(other)));
-    assertHolds("block that was rewritten without signature in the same batch", other);
+    commitSuccessfully(Samples.blocks(other, Samples.unsigned(other)));
+    assertStoresBlock("block that was rewritten without signature in the same batch", other);
   }
 
   @Test
   @DisplayName("S11: A visitor may call any store method, including commit")
   void required_s11_1_visitors_mayReadAndCommit() {
     SignedBlock block = Samples.block(1);
-    committed(Samples.update(block, Frontier.EMPTY));
-    committed(Samples.rows(IndexRow.put("x", ascii("k"), ascii("v"))));
-    committed(Batch.ofStates(List.of(StateRecord.put("name", ascii("value")))));
+    commitSuccessfully(Samples.update(block, Frontier.EMPTY));
+    commitSuccessfully(Samples.rows(IndexRow.put("x", ascii("k"), ascii("v"))));
+    commitSuccessfully(Batch.ofStates(List.of(StateRecord.put("name", ascii("value")))));
     AtomicInteger visits = new AtomicInteger();
     Runnable use =
         () -> {
-          assertHolds("block, read by a visitor,", block);
-          committed(Samples.rows(IndexRow.put("y", new byte[] {visits.byteValue()}, ascii("v"))));
+          assertStoresBlock("block, read by a visitor,", block);
+          commitSuccessfully(
+              Samples.rows(IndexRow.put("y", new byte[] {visits.byteValue()}, ascii("v"))));
           visits.incrementAndGet();
         };
     store.blocks().forEach(stored -> use.run());
@@ -380,12 +390,12 @@ public abstract class StoreTck extends StoreReadRules {
           use.run();
           return true;
         });
-    Check.equal("the number of visits", 4, visits.get());
+    ContractAssertions.assertEqual("the number of visits", 4, visits.get());
   }
 
   @Test
   @DisplayName("S12: close may be repeated")
-  void required_s12_1_closeTwice_doesNothingMore() {
+  void required_s12_1_secondClose_hasNoEffect() {
     store.close();
     store.close();
   }
@@ -394,7 +404,7 @@ public abstract class StoreTck extends StoreReadRules {
   @DisplayName("S12: After close, every call throws StoreException")
   void required_s12_2_afterClose_everyCallThrowsStoreException() {
     SignedBlock block = Samples.block(1);
-    committed(Samples.update(block, Frontier.EMPTY));
+    commitSuccessfully(Samples.update(block, Frontier.EMPTY));
     store.close();
     Cid cid = block.block().cid();
     Map<String, Runnable> calls =
@@ -409,15 +419,17 @@ public abstract class StoreTck extends StoreReadRules {
             "indexes().scan", () -> rows("x"),
             "states().get", () -> store.states().get("name"),
             "states().forEach", () -> store.states().forEach("", (name, value) -> {}));
-    calls.forEach((call, run) -> Check.refuses(call + " after close", StoreException.class, run));
+    calls.forEach(
+        (call, run) ->
+            ContractAssertions.assertThrows(call + " after close", StoreException.class, run));
   }
 
   @Test
   @DisplayName("S12: Calls that run concurrently with close complete or throw StoreException")
-  void required_s12_3_closeWhileOthersWork_theyFinishOrGetStoreException() {
+  void required_s12_3_closeDuringCalls_callsCompleteOrThrowStoreException() {
     AtomicInteger commits = new AtomicInteger();
     AtomicBoolean closing = new AtomicBoolean();
-    InParallel.run(
+    ParallelRunner.run(
         THREADS + 1,
         number -> {
           if (number == THREADS) {
@@ -436,33 +448,34 @@ public abstract class StoreTck extends StoreReadRules {
     try {
       for (int i = 0; i < 1_000_000; i++) {
         byte[] key = {(byte) number, (byte) i};
-        committed(Samples.rows(IndexRow.put("x", key, key)));
+        commitSuccessfully(Samples.rows(IndexRow.put("x", key, key)));
         commits.incrementAndGet();
         rows("x");
       }
       throw new AssertionError("a million commits, and the store is still not closed");
     } catch (StoreException e) {
-      Check.that(closing.get(), "a call threw before close was called: " + e);
+      ContractAssertions.assertTrue(closing.get(), "a call threw before close was called: " + e);
     }
   }
 
   @Test
   @DisplayName("S13: All methods may be called by several threads at once")
-  void required_s13_1_severalThreadsCommit_everythingAcknowledgedIsThere() {
-    InParallel.run(
+  void required_s13_1_concurrentCommits_allAcknowledgedDataIsStored() {
+    ParallelRunner.run(
         THREADS,
         number -> {
           Frontier before = Frontier.EMPTY;
           for (SignedBlock block : Samples.chain(number, Samples.document(number), 50, 200)) {
-            committed(Samples.update(block, before));
+            commitSuccessfully(Samples.update(block, before));
             before = Samples.frontier(block);
-            assertHolds("block that was just committed", block);
+            assertStoresBlock("block that was just committed", block);
           }
         });
     for (int number = 0; number < THREADS; number++) {
       List<SignedBlock> chain = Samples.chain(number, Samples.document(number), 50, 200);
-      chain.forEach(block -> assertHolds("block that one of several threads committed", block));
-      Check.equal(
+      chain.forEach(
+          block -> assertStoresBlock("block that one of several threads committed", block));
+      ContractAssertions.assertEqual(
           "heads that one of several threads updated",
           Samples.frontier(chain.get(49)),
           store.heads().heads(Samples.document(number)));
@@ -472,32 +485,32 @@ public abstract class StoreTck extends StoreReadRules {
   @Test
   @DisplayName(
       "S14: The store may delete the blocks that a batch drops, and retains all other data")
-  void required_s14_1_someBlocksAreDropped_theOthersStayAndTheirNamesAreFreeAgain() {
+  void required_s14_1_droppedBlocks_canBeRewrittenAndOtherDataRemains() {
     List<SignedBlock> chain = Samples.chain(1, Samples.document(1), 20, 100);
     Frontier before = Frontier.EMPTY;
     for (SignedBlock block : chain) {
-      committed(Samples.update(block, before));
+      commitSuccessfully(Samples.update(block, before));
       before = Samples.frontier(block);
     }
     List<Cid> dropped = chain.stream().limit(10).map(one -> one.block().cid()).toList();
-    IndexRow instead = IndexRow.put("x", ascii("k"), ascii("what they held"));
-    committed(new Batch(List.of(), List.of(), List.of(instead), List.of(), dropped));
-    chain.subList(10, 20).forEach(block -> assertHolds("block that was not dropped", block));
+    IndexRow replacement = IndexRow.put("x", ascii("k"), ascii("what they held"));
+    commitSuccessfully(new Batch(List.of(), List.of(), List.of(replacement), List.of(), dropped));
+    chain.subList(10, 20).forEach(block -> assertStoresBlock("block that was not dropped", block));
     assertRow("x", ascii("k"), Optional.of(ascii("what they held")));
-    Check.equal(
+    ContractAssertions.assertEqual(
         "heads, after blocks were dropped", before, store.heads().heads(Samples.document(1)));
-    committed(Samples.blocks(chain.get(0)));
-    assertHolds("block that was dropped and written again", chain.get(0));
+    commitSuccessfully(Samples.blocks(chain.get(0)));
+    assertStoresBlock("block that was dropped and written again", chain.get(0));
   }
 
   @Test
   @DisplayName(
       "S15: compact does not change the result of any read, even during concurrent commits")
-  void required_s15_1_compactedWhileOthersCommit_allStaysAndNothingComesBack() {
-    committed(Samples.rows(IndexRow.put("x", ascii("k"), ascii("v"))));
-    committed(Samples.rows(IndexRow.delete("x", ascii("k"))));
+  void required_s15_1_compactDuringCommits_doesNotChangeReadResults() {
+    commitSuccessfully(Samples.rows(IndexRow.put("x", ascii("k"), ascii("v"))));
+    commitSuccessfully(Samples.rows(IndexRow.delete("x", ascii("k"))));
     List<SignedBlock> chain = Samples.chain(1, Samples.document(1), 20, 100);
-    InParallel.run(
+    ParallelRunner.run(
         2,
         number -> {
           if (number == 0) {
@@ -506,13 +519,13 @@ public abstract class StoreTck extends StoreReadRules {
           }
           Frontier before = Frontier.EMPTY;
           for (SignedBlock block : chain) {
-            committed(Samples.update(block, before));
+            commitSuccessfully(Samples.update(block, before));
             before = Samples.frontier(block);
           }
         });
     store.compact();
-    chain.forEach(block -> assertHolds("block, after compact,", block));
-    Check.equal(
+    chain.forEach(block -> assertStoresBlock("block, after compact,", block));
+    ContractAssertions.assertEqual(
         "heads after compact",
         Samples.frontier(chain.get(19)),
         store.heads().heads(Samples.document(1)));

@@ -19,14 +19,14 @@ import java.util.concurrent.CompletionException;
 final class TestPeer implements TransportListener {
   private final String name;
   private final Transport transport;
-  private final Witness witness;
-  private final List<Ear> ears = new ArrayList<>();
-  private volatile Runnable whileConnecting = () -> {};
+  private final ContractMonitor monitor;
+  private final List<RecordingConnectionListener> listeners = new ArrayList<>();
+  private volatile Runnable connectAction = () -> {};
 
-  TestPeer(String name, Transport transport, Witness witness) {
+  TestPeer(String name, Transport transport, ContractMonitor monitor) {
     this.name = name;
     this.transport = transport;
-    this.witness = witness;
+    this.monitor = monitor;
     transport.start(this);
   }
 
@@ -40,66 +40,67 @@ final class TestPeer implements TransportListener {
 
   PeerAddress address() {
     List<PeerAddress> addresses = transport.listenAddresses();
-    Check.that(
+    ContractAssertions.assertTrue(
         !addresses.isEmpty(), "a started transport should have a listen address but has none");
     return addresses.get(0);
   }
 
   /** Sets an action that runs inside every later call of {@code connected}. */
-  void whileConnecting(Runnable action) {
-    whileConnecting = action;
+  void setConnectAction(Runnable action) {
+    connectAction = action;
   }
 
   @Override
   public ConnectionListener connected(Connection connection) {
-    Ear ear = new Ear(witness, connection);
-    synchronized (witness) {
-      if (openEar(connection.remote()).isPresent()) {
-        witness.breach(
+    RecordingConnectionListener listener = new RecordingConnectionListener(monitor, connection);
+    synchronized (monitor) {
+      if (findOpenConnection(connection.remote()).isPresent()) {
+        monitor.recordViolation(
             "T1: At most one connection is open between two peers: a second connection was"
                 + " reported at "
                 + name
                 + " while the first had not closed");
       }
       if (connection.remote().equals(id())) {
-        witness.breach(
+        monitor.recordViolation(
             "T1: A dial of the local peer's own address fails: the transport connected to itself");
       }
-      ears.add(ear);
-      witness.hear();
+      listeners.add(listener);
+      monitor.recordEvent();
     }
-    whileConnecting.run();
-    return ear;
+    connectAction.run();
+    return listener;
   }
 
-  Optional<Ear> openEar(PeerId remote) {
-    synchronized (witness) {
-      return ears.stream()
-          .filter(ear -> ear.isOpen() && ear.connection().remote().equals(remote))
+  Optional<RecordingConnectionListener> findOpenConnection(PeerId remote) {
+    synchronized (monitor) {
+      return listeners.stream()
+          .filter(listener -> listener.isOpen() && listener.connection().remote().equals(remote))
           .findFirst();
     }
   }
 
   int connectionCount() {
-    synchronized (witness) {
-      return ears.size();
+    synchronized (monitor) {
+      return listeners.size();
     }
   }
 
   /** Waits for an open connection to the peer, and returns the listener of that connection. */
-  Ear ear(TestPeer remote) {
-    witness.await(
-        "connection to " + remote + " reported at " + this, () -> openEar(remote.id()).isPresent());
-    return openEar(remote.id()).orElseThrow();
+  RecordingConnectionListener awaitConnection(TestPeer remote) {
+    monitor.await(
+        "connection to " + remote + " reported at " + this,
+        () -> findOpenConnection(remote.id()).isPresent());
+    return findOpenConnection(remote.id()).orElseThrow();
   }
 
   /**
    * Dials a peer and waits for the result. The dial must return that peer, and the connection must
    * have been reported before the dial completes.
    */
-  Ear dial(TestPeer remote) {
+  RecordingConnectionListener dial(TestPeer remote) {
     awaitDial(remote, transport.dial(remote.address()).toCompletableFuture());
-    return openEar(remote.id())
+    return findOpenConnection(remote.id())
         .orElseThrow(
             () ->
                 new AssertionError(
@@ -110,9 +111,9 @@ final class TestPeer implements TransportListener {
 
   /** Waits until the dial of a listening peer completes successfully. */
   void awaitDial(TestPeer remote, CompletableFuture<PeerId> dial) {
-    witness.awaitEnd("end of the dial of " + remote + ", who listens", dial);
+    monitor.awaitCompletion("end of the dial of " + remote + ", who listens", dial);
     try {
-      Check.equal("the peer that was dialled", remote.id(), dial.join());
+      ContractAssertions.assertEqual("the peer that was dialled", remote.id(), dial.join());
     } catch (CompletionException e) {
       throw new AssertionError(
           "the dial of " + remote + ", who listens, failed: " + e.getCause(), e);

@@ -9,23 +9,23 @@ import java.util.List;
  * Records the events of one connection and reports every violation of the rules for listener calls
  * (T3). All state is guarded by the lock of the contract monitor.
  */
-final class Ear implements ConnectionListener {
-  private static final String SERIAL = "T3: Calls to one listener are serial: ";
-  private static final String LATE =
+final class RecordingConnectionListener implements ConnectionListener {
+  private static final String SERIAL_RULE = "T3: Calls to one listener are serial: ";
+  private static final String CLOSED_RULE =
       "T3: closed is called exactly once at each end, and no call follows it: ";
 
-  private final Witness witness;
+  private final ContractMonitor monitor;
   private final Connection connection;
   private final List<byte[]> frames = new ArrayList<>();
-  private final List<String> running = new ArrayList<>();
+  private final List<String> runningCalls = new ArrayList<>();
   private boolean isConsuming = true;
   private boolean isOpen = true;
   private int unconsumedBytes;
-  private long writables;
-  private Runnable whileInFrame = () -> {};
+  private long writableCount;
+  private Runnable frameAction = () -> {};
 
-  Ear(Witness witness, Connection connection) {
-    this.witness = witness;
+  RecordingConnectionListener(ContractMonitor monitor, Connection connection) {
+    this.monitor = monitor;
     this.connection = connection;
   }
 
@@ -34,9 +34,9 @@ final class Ear implements ConnectionListener {
   }
 
   /** Sets an action that runs inside every later call of {@code frame}. */
-  void whileInFrame(Runnable action) {
-    synchronized (witness) {
-      whileInFrame = action;
+  void setFrameAction(Runnable action) {
+    synchronized (monitor) {
+      frameAction = action;
     }
   }
 
@@ -45,12 +45,12 @@ final class Ear implements ConnectionListener {
     enter("frame");
     boolean consumes;
     Runnable action;
-    synchronized (witness) {
+    synchronized (monitor) {
       frames.add(frame);
       unconsumedBytes += frame.length;
       consumes = isConsuming;
-      action = whileInFrame;
-      witness.hear();
+      action = frameAction;
+      monitor.recordEvent();
     }
     action.run();
     if (consumes) {
@@ -62,9 +62,9 @@ final class Ear implements ConnectionListener {
   @Override
   public void writable() {
     enter("writable");
-    synchronized (witness) {
-      writables++;
-      witness.hear();
+    synchronized (monitor) {
+      writableCount++;
+      monitor.recordEvent();
     }
     leave("writable");
   }
@@ -72,41 +72,42 @@ final class Ear implements ConnectionListener {
   @Override
   public void closed(String reason) {
     enter("closed");
-    synchronized (witness) {
+    synchronized (monitor) {
       isOpen = false;
-      witness.hear();
+      monitor.recordEvent();
     }
     leave("closed");
   }
 
   private void enter(String call) {
-    synchronized (witness) {
+    synchronized (monitor) {
       if (!isOpen) {
-        witness.breach(LATE + call + " was called after closed");
+        monitor.recordViolation(CLOSED_RULE + call + " was called after closed");
       }
-      if (!running.isEmpty()) {
-        witness.breach(SERIAL + call + " was called while " + running.get(0) + " was running");
+      if (!runningCalls.isEmpty()) {
+        monitor.recordViolation(
+            SERIAL_RULE + call + " was called while " + runningCalls.get(0) + " was running");
       }
-      running.add(call);
+      runningCalls.add(call);
     }
   }
 
   private void leave(String call) {
-    synchronized (witness) {
-      running.remove(call);
+    synchronized (monitor) {
+      runningCalls.remove(call);
     }
   }
 
   /** Stops calling {@code consumed}. */
   void stopConsuming() {
-    synchronized (witness) {
+    synchronized (monitor) {
       isConsuming = false;
     }
   }
 
   /** Calls {@code consumed} for all frames that have been received, and for all future frames. */
   void consumeAll() {
-    synchronized (witness) {
+    synchronized (monitor) {
       isConsuming = true;
     }
     consumeBacklog();
@@ -114,7 +115,7 @@ final class Ear implements ConnectionListener {
 
   private void consumeBacklog() {
     int bytes;
-    synchronized (witness) {
+    synchronized (monitor) {
       bytes = unconsumedBytes;
       unconsumedBytes = 0;
     }
@@ -124,38 +125,38 @@ final class Ear implements ConnectionListener {
   }
 
   boolean isOpen() {
-    synchronized (witness) {
+    synchronized (monitor) {
       return isOpen;
     }
   }
 
   byte[] frame(int index) {
-    synchronized (witness) {
+    synchronized (monitor) {
       return frames.get(index);
     }
   }
 
   int frameCount() {
-    synchronized (witness) {
+    synchronized (monitor) {
       return frames.size();
     }
   }
 
-  long writables() {
-    synchronized (witness) {
-      return writables;
+  long writableCount() {
+    synchronized (monitor) {
+      return writableCount;
     }
   }
 
   /** Sends the frames one by one, and waits whenever the connection is blocked. */
   void sendAll(List<byte[]> all) {
     for (byte[] frame : all) {
-      long before = writables();
+      long before = writableCount();
       if (!connection.send(frame.clone())) {
-        witness.await(
+        monitor.await(
             "call of writable for the sender, though its frames are consumed",
-            () -> writables() > before || !isOpen());
-        Check.that(isOpen(), "the connection ended while frames were sent");
+            () -> writableCount() > before || !isOpen());
+        ContractAssertions.assertTrue(isOpen(), "the connection ended while frames were sent");
       }
     }
   }
@@ -164,19 +165,19 @@ final class Ear implements ConnectionListener {
    * Waits for the sent frames to arrive, starting at the given index of the received frames, and
    * compares each frame on arrival.
    */
-  void expect(List<byte[]> sent, int from) {
-    int[] right = new int[1];
-    witness.await(
-        () -> "frame after " + right[0] + " of " + sent.size(),
+  void awaitFrames(List<byte[]> sent, int from) {
+    int[] matched = new int[1];
+    monitor.await(
+        () -> "frame after " + matched[0] + " of " + sent.size(),
         () -> {
-          while (right[0] < sent.size() && from + right[0] < frames.size()) {
-            Frames.compare(sent, right[0], frames.get(from + right[0]));
-            right[0]++;
+          while (matched[0] < sent.size() && from + matched[0] < frames.size()) {
+            FrameAssertions.assertNextFrame(sent, matched[0], frames.get(from + matched[0]));
+            matched[0]++;
           }
-          Check.that(
-              isOpen || right[0] == sent.size(),
-              "the connection ended after " + right[0] + " of " + sent.size() + " frames");
-          return right[0] == sent.size();
+          ContractAssertions.assertTrue(
+              isOpen || matched[0] == sent.size(),
+              "the connection ended after " + matched[0] + " of " + sent.size() + " frames");
+          return matched[0] == sent.size();
         });
   }
 }

@@ -13,7 +13,7 @@ import org.opentest4j.TestAbortedException;
  * Prefixes every failure message with the rule under test, which is the display name of the test.
  * This JUnit extension also fails a test whose call to the adapter does not return.
  */
-final class NamesItsRule
+final class RuleReportingExtension
     implements InvocationInterceptor,
         TestExecutionExceptionHandler,
         LifecycleMethodExecutionExceptionHandler {
@@ -25,9 +25,9 @@ final class NamesItsRule
       ReflectiveInvocationContext<Method> method,
       ExtensionContext context)
       throws Throwable {
-    InParallel.run(
+    ParallelRunner.run(
         1,
-        only -> {
+        threadNumber -> {
           try {
             invocation.proceed();
           } catch (RuntimeException | Error e) {
@@ -41,30 +41,32 @@ final class NamesItsRule
   @Override
   public void handleTestExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {
-    throw named(context, failure);
+    throw withRulePrefix(context, failure);
   }
 
   @Override
   public void handleBeforeEachMethodExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {
-    throw named(context, failure);
+    throw withRulePrefix(context, failure);
   }
 
   @Override
   public void handleAfterEachMethodExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {
-    throw named(context, failure);
+    throw withRulePrefix(context, failure);
   }
 
-  private static Throwable named(ExtensionContext context, Throwable failure) {
-    String said = String.valueOf(failure.getMessage());
-    boolean isOurs = failure.getClass().equals(AssertionError.class);
-    if (failure instanceof TestAbortedException || (isOurs && RULE.matcher(said).matches())) {
+  private static Throwable withRulePrefix(ExtensionContext context, Throwable failure) {
+    String message = String.valueOf(failure.getMessage());
+    boolean isSuiteFailure = failure.getClass().equals(AssertionError.class);
+    if (failure instanceof TestAbortedException
+        || (isSuiteFailure && RULE.matcher(message).matches())) {
       return failure;
     }
-    String what = failure instanceof AssertionError ? said.strip() : "the adapter threw " + failure;
-    AssertionError named = new AssertionError(context.getDisplayName() + ": " + what, failure);
-    named.setStackTrace(failure.getStackTrace());
-    return named;
+    String detail =
+        failure instanceof AssertionError ? message.strip() : "the adapter threw " + failure;
+    AssertionError prefixed = new AssertionError(context.getDisplayName() + ": " + detail, failure);
+    prefixed.setStackTrace(failure.getStackTrace());
+    return prefixed;
   }
 }

@@ -13,18 +13,18 @@ import java.util.regex.Pattern;
  * Runs a task on several threads concurrently. The run fails with the first failure of any thread,
  * or with a description of an adapter call that does not return.
  */
-final class InParallel {
-  private static final String SUITE = InParallel.class.getPackageName() + ".";
+final class ParallelRunner {
+  private static final String SUITE_PACKAGE = ParallelRunner.class.getPackageName() + ".";
 
   /**
    * Matches the JDK's socket classes. The JVM reports a thread that waits for the network as
    * runnable, just like a thread that writes files.
    */
-  private static final Pattern NETWORK = Pattern.compile("sun\\.nio\\.ch\\.(Net|Socket).*");
+  private static final Pattern NETWORK_CLASSES = Pattern.compile("sun\\.nio\\.ch\\.(Net|Socket).*");
 
-  private InParallel() {}
+  private ParallelRunner() {}
 
-  static void run(int threads, IntConsumer body) {
+  static void run(int threads, IntConsumer task) {
     AtomicReference<Throwable> failure = new AtomicReference<>();
     CountDownLatch start = new CountDownLatch(1);
     List<Thread> running = new ArrayList<>();
@@ -35,7 +35,7 @@ final class InParallel {
               () -> {
                 try {
                   start.await();
-                  body.accept(number);
+                  task.accept(number);
                 } catch (Throwable e) { // rethrown on the test's own thread
                   failure.compareAndSet(null, e);
                 }
@@ -74,22 +74,22 @@ final class InParallel {
   }
 
   private static void join(Thread thread, AtomicReference<Throwable> failure) {
-    Patience patience = Patience.begin();
+    IdleTimeout timeout = IdleTimeout.withDefaultDuration();
     StackTraceElement[] before = {};
     try {
-      for (thread.join(Patience.LOOK_MILLIS); thread.isAlive(); ) {
+      for (thread.join(IdleTimeout.POLL_MILLIS); thread.isAlive(); ) {
         StackTraceElement[] stack = thread.getStackTrace();
         if (isInAdapter(stack) && isWaiting(thread, stack) && Arrays.equals(stack, before)) {
-          patience.look();
+          timeout.recordIdlePoll();
         } else {
-          patience.renew();
+          timeout.reset();
         }
         rethrow(failure); // other threads may wait for the failed thread
-        if (patience.isOver()) {
-          throw new AssertionError(describe(stack) + " has not returned for " + patience);
+        if (timeout.isExpired()) {
+          throw new AssertionError(describe(stack) + " has not returned for " + timeout);
         }
         before = stack;
-        thread.join(Patience.LOOK_MILLIS);
+        thread.join(IdleTimeout.POLL_MILLIS);
       }
     } catch (InterruptedException e) {
       throw new AssertionError("interrupted", e);
@@ -98,14 +98,14 @@ final class InParallel {
 
   private static boolean isWaiting(Thread thread, StackTraceElement[] stack) {
     return thread.getState() != Thread.State.RUNNABLE
-        || NETWORK.matcher(stack[0].getClassName()).matches();
+        || NETWORK_CLASSES.matcher(stack[0].getClassName()).matches();
   }
 
   private static boolean isInAdapter(StackTraceElement[] stack) {
     return Arrays.stream(stack)
         .filter(frame -> !frame.getClassName().matches("(java|jdk|sun)\\..*"))
         .findFirst()
-        .filter(frame -> !frame.getClassName().startsWith(SUITE))
+        .filter(frame -> !frame.getClassName().startsWith(SUITE_PACKAGE))
         .isPresent();
   }
 
@@ -114,7 +114,7 @@ final class InParallel {
     StackTraceElement call = stack[0];
     StackTraceElement line = stack[0];
     for (StackTraceElement frame : stack) {
-      if (frame.getClassName().startsWith(SUITE)) {
+      if (frame.getClassName().startsWith(SUITE_PACKAGE)) {
         break;
       }
       if (line.getClassName().matches("(java|jdk|sun)\\..*")) {

@@ -24,24 +24,24 @@ import java.util.Optional;
  * killed. Afterwards, each update must be stored completely or not at all, and every acknowledged
  * update must be stored.
  */
-final class KilledWriter {
-  private static final String DURABLE =
+final class CrashTestWriter {
+  private static final String DURABILITY_RULE =
       "S2: When commit returns Committed, the batch survives a crash of the process";
 
-  private static final String ATOMIC =
+  private static final String ATOMICITY_RULE =
       "S1: A batch is atomic: after a crash at any moment it is stored completely or"
           + " not at all";
 
   private static final String OPENED = "opened";
   private static final String COMMITTED = "committed ";
   private static final int UPDATES = 100;
-  private static final int SAID_CHARS_MAX = 2_000;
-  private static final int KILLED = 128 + 9;
+  private static final int MAX_OUTPUT_CHARS = 2_000;
+  private static final int KILLED_EXIT_CODE = 128 + 9;
   private static final String NAME = "updates";
   private static final DocumentId DOCUMENT = Samples.document(7);
   private static final List<SignedBlock> CHAIN = Samples.chain(7, DOCUMENT, UPDATES, 1_000);
 
-  private KilledWriter() {}
+  private CrashTestWriter() {}
 
   /**
    * Commits updates until the process is killed.
@@ -58,11 +58,11 @@ final class KilledWriter {
     int unused = System.in.read(); // blocks forever, because the pipe stays open
   }
 
-  private static Store open(String suite, Path place) {
+  private static Store open(String suite, Path location) {
     try {
       Constructor<?> constructor = Class.forName(suite).getDeclaredConstructor();
       constructor.setAccessible(true);
-      return ((StoreReadRules) constructor.newInstance()).open(place);
+      return ((StoreReadRules) constructor.newInstance()).open(location);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }
@@ -93,20 +93,20 @@ final class KilledWriter {
    * Starts a child process, kills the process after the given number of updates, and returns the
    * number of acknowledged updates.
    */
-  static int run(Class<?> suite, Path place, int updates) {
+  static int run(Class<?> suite, Path location, int updates) {
     try {
-      Process process = start(suite, place);
+      Process process = start(suite, location);
       int committed = 0;
       boolean hasOpened = false;
-      String said = "";
+      String output = "";
       try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
         for (String line = out.readLine(); line != null; line = out.readLine()) {
           if (line.matches(COMMITTED + "\\d+")) { // a truncated last line gives a lower number
             committed = Math.max(committed, Integer.parseInt(line.substring(COMMITTED.length())));
           } else if (line.equals(OPENED)) {
             hasOpened = true;
-          } else if (said.length() < SAID_CHARS_MAX) {
-            said += line + "\n";
+          } else if (output.length() < MAX_OUTPUT_CHARS) {
+            output += line + "\n";
           }
           if (committed >= updates) {
             process.toHandle().destroyForcibly(); // unlike Process's method, keeps the pipe open
@@ -117,10 +117,10 @@ final class KilledWriter {
       }
       int exit = process.waitFor();
       // The suite may need more setup than its constructor, such as state that a test prepares.
-      assumeTrue(hasOpened, "S1 is skipped: another process cannot open the store: " + said);
-      Check.that(
-          committed >= updates || exit == KILLED,
-          "the writer process exited unexpectedly after " + committed + " commits: " + said);
+      assumeTrue(hasOpened, "S1 is skipped: another process cannot open the store: " + output);
+      ContractAssertions.assertTrue(
+          committed >= updates || exit == KILLED_EXIT_CODE,
+          "the writer process exited unexpectedly after " + committed + " commits: " + output);
       return committed;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -129,7 +129,7 @@ final class KilledWriter {
     }
   }
 
-  private static Process start(Class<?> suite, Path place) throws IOException {
+  private static Process start(Class<?> suite, Path location) throws IOException {
     String classPath =
         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     return new ProcessBuilder(
@@ -137,30 +137,38 @@ final class KilledWriter {
             "-XX:TieredStopAtLevel=1",
             "-cp",
             classPath,
-            KilledWriter.class.getName(),
+            CrashTestWriter.class.getName(),
             suite.getName(),
-            place.toString())
+            location.toString())
         .redirectErrorStream(true)
         .start();
   }
 
   /** Verifies the contents of the store after the process was killed. */
-  static void judge(Store store, int committed) {
+  static void verify(Store store, int committed) {
     int count = count(store);
     for (int i = 0; i < Math.min(UPDATES, Math.max(count, committed) + 1); i++) {
-      boolean isHere = store.blocks().contains(CHAIN.get(i).block().cid());
+      boolean hasBlock = store.blocks().contains(CHAIN.get(i).block().cid());
       boolean hasRow = !store.indexes().get(NAME, bytes(i)).equals(Optional.empty());
-      if (i < committed && !(isHere && hasRow && i < count)) {
+      if (i < committed && !(hasBlock && hasRow && i < count)) {
         throw new AssertionError(
-            DURABLE + ": update " + (i + 1) + " of " + committed + " is missing or incomplete");
+            DURABILITY_RULE
+                + ": update "
+                + (i + 1)
+                + " of "
+                + committed
+                + " is missing or incomplete");
       }
-      boolean isWhole = isHere == i < count && hasRow == i < count;
-      Check.that(
-          isWhole,
-          ATOMIC + ": the process was killed, and half of update " + (i + 1) + " is stored");
+      boolean isAtomic = hasBlock == i < count && hasRow == i < count;
+      ContractAssertions.assertTrue(
+          isAtomic,
+          ATOMICITY_RULE
+              + ": the process was killed, and half of update "
+              + (i + 1)
+              + " is stored");
     }
     if (!heads(count).equals(store.heads().heads(DOCUMENT))) {
-      throw new AssertionError(ATOMIC + ": the heads are not those of update " + count);
+      throw new AssertionError(ATOMICITY_RULE + ": the heads are not those of update " + count);
     }
   }
 }

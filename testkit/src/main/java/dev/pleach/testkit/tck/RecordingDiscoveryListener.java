@@ -12,47 +12,48 @@ import java.util.Optional;
  * Joins a discovery topic for one peer, records the peers that are currently found, and reports
  * violations of rules D1 and D2. All state is guarded by the lock of the contract monitor.
  */
-final class Finder implements PeerDiscovery.Listener {
+final class RecordingDiscoveryListener implements PeerDiscovery.Listener {
   private final TestPeer peer;
-  private final Witness witness;
-  private final Map<PeerId, PeerAddress> there = new HashMap<>();
-  private final Runnable whileHearing;
-  private final PeerDiscovery.Gathering gathering;
+  private final ContractMonitor monitor;
+  private final Map<PeerId, PeerAddress> foundPeers = new HashMap<>();
+  private final Runnable callAction;
+  private final PeerDiscovery.Gathering membership;
   private boolean isRunning;
   private boolean hasLeft;
 
   /** Joins the topic. The action runs inside every listener call. */
-  Finder(TestPeer peer, Topic topic, Witness witness, Runnable whileHearing) {
+  RecordingDiscoveryListener(
+      TestPeer peer, Topic topic, ContractMonitor monitor, Runnable callAction) {
     this.peer = peer;
-    this.witness = witness;
-    this.whileHearing = whileHearing;
+    this.monitor = monitor;
+    this.callAction = callAction;
     Optional<PeerDiscovery> discovery = peer.transport().discovery();
-    Check.that(discovery.isPresent(), "the transport has no discovery");
-    this.gathering = discovery.orElseThrow().join(topic, this);
+    ContractAssertions.assertTrue(discovery.isPresent(), "the transport has no discovery");
+    this.membership = discovery.orElseThrow().join(topic, this);
   }
 
   /** Leaves the topic. Any later listener call is a violation. */
   void leave() {
-    gathering.close();
-    synchronized (witness) {
+    membership.close();
+    synchronized (monitor) {
       hasLeft = true;
     }
   }
 
   void closeAgain() {
-    gathering.close();
+    membership.close();
   }
 
   @Override
   public void found(PeerId id, PeerAddress address) {
-    hear(
+    recordCall(
         "found",
         () -> {
           if (id.equals(peer.id())) {
-            witness.breach("D2: The local peer is never found: " + peer + " found itself");
+            monitor.recordViolation("D2: The local peer is never found: " + peer + " found itself");
           }
-          if (there.put(id, address) != null) {
-            witness.breach(
+          if (foundPeers.put(id, address) != null) {
+            monitor.recordViolation(
                 "D2: A peer is not found twice without being lost: " + id + " was found twice");
           }
         });
@@ -60,11 +61,11 @@ final class Finder implements PeerDiscovery.Listener {
 
   @Override
   public void lost(PeerId id) {
-    hear(
+    recordCall(
         "lost",
         () -> {
-          if (there.remove(id) == null) {
-            witness.breach(
+          if (foundPeers.remove(id) == null) {
+            monitor.recordViolation(
                 "D2: A peer is found before it is lost: " + id + " was lost without being found");
           }
         });
@@ -72,46 +73,46 @@ final class Finder implements PeerDiscovery.Listener {
 
   @Override
   public void reachable(boolean isReachable, String reason) {
-    hear("reachable", () -> {});
+    recordCall("reachable", () -> {});
   }
 
-  private void hear(String call, Runnable note) {
-    synchronized (witness) {
+  private void recordCall(String call, Runnable update) {
+    synchronized (monitor) {
       if (isRunning) {
-        witness.breach(
+        monitor.recordViolation(
             "D1: Calls to one listener are serial: " + call + " was called during another call");
       }
       if (hasLeft) {
-        witness.breach(
+        monitor.recordViolation(
             "D1: A listener is not called after close of its Gathering has returned: "
                 + call
                 + " was called");
       }
       isRunning = true;
-      note.run();
-      witness.hear();
+      update.run();
+      monitor.recordEvent();
     }
-    whileHearing.run();
-    synchronized (witness) {
+    callAction.run();
+    synchronized (monitor) {
       isRunning = false;
     }
   }
 
   /** Waits until the peer is found, and returns its address. */
   PeerAddress awaitFound(TestPeer other) {
-    witness.await("call of found at " + peer + " for " + other, () -> sees(other));
-    synchronized (witness) {
-      return Optional.ofNullable(there.get(other.id())).orElseThrow();
+    monitor.await("call of found at " + peer + " for " + other, () -> hasFound(other));
+    synchronized (monitor) {
+      return Optional.ofNullable(foundPeers.get(other.id())).orElseThrow();
     }
   }
 
   void awaitLost(TestPeer other) {
-    witness.await("call of lost at " + peer + " for " + other, () -> !sees(other));
+    monitor.await("call of lost at " + peer + " for " + other, () -> !hasFound(other));
   }
 
-  boolean sees(TestPeer other) {
-    synchronized (witness) {
-      return there.containsKey(other.id());
+  boolean hasFound(TestPeer other) {
+    synchronized (monitor) {
+      return foundPeers.containsKey(other.id());
     }
   }
 }

@@ -5,5 +5,5 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * The base class of all contract suites, which makes every failure message state the violated rule.
  */
-@ExtendWith(NamesItsRule.class)
-abstract class Suite {}
+@ExtendWith(RuleReportingExtension.class)
+abstract class ContractSuite {}
