@@ -30,7 +30,7 @@ public final class WireDecoders {
     void run() throws WireFault;
   }
 
-  private static void refusing(Action action) {
+  private static void allowRejection(Action action) {
     try {
       action.run();
     } catch (WireFault e) {
@@ -45,14 +45,14 @@ public final class WireDecoders {
    * its string form.
    */
   public static void multiaddr(byte[] data) {
-    refusing(
+    allowRejection(
         () -> {
           Multiaddr address = Multiaddr.decode(data);
           if (!Multiaddr.parse(address.toString()).toString().equals(address.toString())) {
             throw new AssertionError(address + " does not round-trip");
           }
         });
-    refusing(
+    allowRejection(
         () -> {
           Multiaddr address = Multiaddr.parse(new String(data, StandardCharsets.UTF_8));
           if (!Multiaddr.parse(address.toString()).toString().equals(address.toString())) {
@@ -68,7 +68,7 @@ public final class WireDecoders {
         in.flag()
             ? Negotiation.dialer(List.of("/noise", "/tls/1.0.0"))
             : Negotiation.listener(id -> id.equals("/noise"));
-    refusing(
+    allowRejection(
         () -> {
           while (!in.isEmpty() && side.agreed().isEmpty()) {
             side.receive(ByteBuffer.wrap(in.take(1 + in.below(64))));
@@ -81,8 +81,8 @@ public final class WireDecoders {
   public static void noise(byte[] data) {
     ByteSource in = new ByteSource(data);
     boolean isInitiator = in.flag();
-    refusing(() -> NoisePayload.decode(data));
-    refusing(
+    allowRejection(() -> NoisePayload.decode(data));
+    allowRejection(
         () -> {
           NoiseXx handshake =
               new NoiseXx(isInitiator, new byte[0], secret((byte) 1), secret((byte) 2));
@@ -121,7 +121,7 @@ public final class WireDecoders {
     Yamux yamux = new Yamux(in.flag(), Libp2pOptions.defaults());
     byte[] out = new byte[1_024];
     Map<Integer, Integer> unread = new HashMap<>();
-    refusing(
+    allowRejection(
         () -> {
           for (long millis = 0; !in.isEmpty(); millis += 100) {
             yamux.tick(millis);
@@ -152,18 +152,18 @@ public final class WireDecoders {
 
   /** Decodes an identify message and merges it with a later message. */
   public static void identify(byte[] data) {
-    refusing(
+    allowRejection(
         () -> {
           Identify first = Identify.decode(data);
-          Identify again = Identify.decode(first.encode());
-          Identify unused = first.merge(again).withPush(again);
+          Identify reencoded = Identify.decode(first.encode());
+          Identify unused = first.merge(reencoded).withPush(reencoded);
         });
   }
 
   /** Decodes the input as length-prefixed messages. */
   public static void prefixed(byte[] data) {
     VarintMessageDecoder messages = new VarintMessageDecoder("fuzzed", 4_096);
-    refusing(
+    allowRejection(
         () -> {
           messages.add(ByteBuffer.wrap(data));
           Optional<byte[]> next = messages.next();
