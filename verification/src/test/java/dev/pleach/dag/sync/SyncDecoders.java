@@ -30,8 +30,8 @@ public final class SyncDecoders {
     while (!in.isEmpty()) {
       Decoded<FrameCodec.Frame> frame = FrameCodec.read(in.take(in.below(256)));
       if (frame.value().isPresent()) {
-        Decoded<Optional<byte[]>> whole = reassembly.accept(frame.orThrow());
-        whole.value().flatMap(bytes -> bytes).ifPresent(MessageCodec::decode);
+        Decoded<Optional<byte[]>> reassembled = reassembly.accept(frame.orThrow());
+        reassembled.value().flatMap(bytes -> bytes).ifPresent(MessageCodec::decode);
       }
       if (reassembly.partialCount() > FrameReassembler.PARTIAL_MAX) {
         throw new AssertionError("too many partially received messages");
