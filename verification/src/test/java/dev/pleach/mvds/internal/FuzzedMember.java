@@ -17,16 +17,17 @@ import java.util.Set;
  * parse as a payload that causes no harm.
  */
 public final class FuzzedMember {
-  private static final SigningKey OURS = SigningKey.ofSeed(new byte[32]);
-  private static final SigningKey THEIRS = SigningKey.ofSeed(Digest.sha256(new byte[1]).bytes());
-  private static final PeerId MEMBER = new PeerId(THEIRS.publicKey());
+  private static final SigningKey LOCAL_KEY = SigningKey.ofSeed(new byte[32]);
+  private static final SigningKey MEMBER_KEY =
+      SigningKey.ofSeed(Digest.sha256(new byte[1]).bytes());
+  private static final PeerId MEMBER = new PeerId(MEMBER_KEY.publicKey());
   private static final Digest GROUP = Digest.sha256(new byte[2]);
   private static final Now NOW = new Now(0, 1_800_000_000_000L);
 
   private FuzzedMember() {}
 
   /** Receives the bytes twice, and then checks that sending still works. */
-  public static void hear(byte[] data) {
+  public static void receive(byte[] data) {
     Payload payload;
     try {
       payload = Payload.parse(data);
@@ -34,7 +35,7 @@ public final class FuzzedMember {
       return; // The expected exception for invalid input.
     }
     InMemStore store = InMemStore.create();
-    MessageSync sync = new MessageSync(store, OURS, bytes -> {});
+    MessageSync sync = new MessageSync(store, LOCAL_KEY, bytes -> {});
     sync.join(GROUP, Set.of(MEMBER), Order.CAUSAL, NOW);
     sync.online(MEMBER, NOW);
     for (int i = 0; i < 2; i++) {
@@ -43,7 +44,7 @@ public final class FuzzedMember {
     }
     Digest id = sync.send(GROUP, data, Mode.BATCH, NOW);
     sync.commit();
-    if (!new MessageSync(store, OURS, bytes -> {}).unacknowledged(GROUP).containsKey(id)) {
+    if (!new MessageSync(store, LOCAL_KEY, bytes -> {}).unacknowledged(GROUP).containsKey(id)) {
       throw new AssertionError("the sent message was not stored");
     }
   }
@@ -51,7 +52,8 @@ public final class FuzzedMember {
   /** Returns valid payloads as seed inputs. */
   public static List<byte[]> payloads() {
     WireMessage first =
-        new WireMessage(GROUP, 1, new byte[3], List.of(), false, Optional.empty()).signed(THEIRS);
+        new WireMessage(GROUP, 1, new byte[3], List.of(), false, Optional.empty())
+            .signed(MEMBER_KEY);
     WireMessage second =
         new WireMessage(GROUP, 2, new byte[0], List.of(first.id()), false, Optional.empty());
     WireMessage third = new WireMessage(GROUP, 3, new byte[9], List.of(), true, Optional.empty());

@@ -84,7 +84,7 @@ enum FuzzTarget {
       WireDecoders::identify, () -> hex("2a0c2f697066732f302e312e302f", "1a0a2f69642f312e302e30")),
   PREFIXED(WireDecoders::prefixed, () -> hex("0141", "8001", "05")),
   KEY_FILE(KeyFileDecoder::read, () -> List.of(KeyFileDecoder.seed())),
-  MVDS(FuzzedMember::hear, FuzzedMember::payloads),
+  MVDS(FuzzedMember::receive, FuzzedMember::payloads),
   QUERY(FuzzTarget::query, FuzzTarget::queries),
   DOCUMENT_EXCHANGE(FuzzedPeer::documents, FuzzTarget::streams),
   SCOPE_EXCHANGE(FuzzedPeer::scopes, FuzzTarget::streams);
