@@ -63,7 +63,7 @@ enum FuzzTarget {
   PACK(SyncDecoders::pack, SyncDecoders::packs),
   CAR(
       FuzzTarget::car,
-      () -> List.of(anArchive(InMemStore.create()), anArchive(FuzzedPeer.aStore()))),
+      () -> List.of(anArchive(InMemStore.create()), anArchive(FuzzedPeer.sampleStore()))),
   MULTIADDR(
       WireDecoders::multiaddr,
       () ->

@@ -40,12 +40,12 @@ public final class FuzzedPeer {
   private static final int OUTPUTS_MAX = 100_000;
   private static final ScopeSecret SECRET = DatabaseId.of(new byte[32]).scopeSecret("fuzz");
   private static final SigningKey SELF = SigningKey.ofSeed(new byte[32]);
-  private static final SigningKey STRANGER = SigningKey.ofSeed(Digest.sha256(new byte[1]).bytes());
+  private static final SigningKey REMOTE = SigningKey.ofSeed(Digest.sha256(new byte[1]).bytes());
   private static final DocumentName NAME =
       new DocumentName(
           SECRET.scopeId(Policy.open().canonicalBytes()), 1, Digest.sha256(new byte[2]));
-  private static final List<SignedBlock> OURS = chain(SELF, 4);
-  private static final List<SignedBlock> THEIRS = chain(STRANGER, 4);
+  private static final List<SignedBlock> LOCAL_CHAIN = chain(SELF, 4);
+  private static final List<SignedBlock> REMOTE_CHAIN = chain(REMOTE, 4);
 
   /** Fields of messages about documents, a letter each. */
   private static final List<String> DOCUMENT_MESSAGES =
@@ -80,7 +80,7 @@ public final class FuzzedPeer {
           "3 n x S",
           "16 x d n h n 8 f T");
 
-  private final BlockReceiver intake;
+  private final BlockReceiver receiver;
   private final PeerSession session;
   private final ByteSource in;
   private long now = 1_000_000_000L;
@@ -92,11 +92,11 @@ public final class FuzzedPeer {
     Scopes scopes = new Scopes();
     ScopeMembership membership = ScopeMembership.open(SECRET);
     scopes.add(membership);
-    Store store = aStore();
+    Store store = sampleStore();
     StandaloneCommitter parts =
         StandaloneCommitter.of(store, InMemKeyStore.of(SELF, SELF), scopes, options);
     parts.replica().join(membership);
-    intake =
+    receiver =
         new BlockReceiver(
             parts.local(),
             scopes,
@@ -109,7 +109,7 @@ public final class FuzzedPeer {
         new PeerSession(
             SessionOptions.DEFAULT,
             SELF.publicKey(),
-            STRANGER.publicKey(),
+            REMOTE.publicKey(),
             in.flag(),
             parts.replica(),
             () -> 0x0123_4567_89ab_cdefL ^ now);
@@ -129,10 +129,10 @@ public final class FuzzedPeer {
   }
 
   /** A store with a document. */
-  public static Store aStore() {
+  public static Store sampleStore() {
     Store store = InMemStore.create();
     StoreLoader loader = new StoreLoader(store);
-    OURS.forEach(block -> loader.add(NAME, block));
+    LOCAL_CHAIN.forEach(block -> loader.add(NAME, block));
     loader.finish();
     return store;
   }
@@ -150,7 +150,7 @@ public final class FuzzedPeer {
   private void run(List<String> shapes) {
     session.start(now);
     drain();
-    hear(
+    receive(
         DagCbor.encode(
             Value.of(
                 List.of(
@@ -165,9 +165,9 @@ public final class FuzzedPeer {
     for (int i = 0; i < MESSAGES_MAX && !in.isEmpty() && !isClosed; i++) {
       int choice = in.below(shapes.size() + 4);
       if (choice < shapes.size()) {
-        hear(message(shapes.get(choice)));
+        receive(message(shapes.get(choice)));
       } else if (choice == shapes.size()) {
-        hear(in.take(in.below(256)));
+        receive(in.take(in.below(256)));
       } else {
         now += (1L << in.below(38));
         session.tick(now);
@@ -176,7 +176,7 @@ public final class FuzzedPeer {
     }
   }
 
-  private void hear(byte[] message) {
+  private void receive(byte[] message) {
     byte[] frame = new byte[message.length + 1];
     System.arraycopy(message, 0, frame, 1, message.length);
     session.frame(frame, now);
@@ -191,7 +191,7 @@ public final class FuzzedPeer {
       }
       if (output.get() instanceof SessionOutput.Deliver deliver) {
         List<Delivery> one = List.of(deliver.delivery());
-        session.stored(intake.receive(one, new PeerId(STRANGER.publicKey())).get(0), now);
+        session.stored(receiver.receive(one, new PeerId(REMOTE.publicKey())).get(0), now);
       } else if (output.get() instanceof SessionOutput.Close) {
         isClosed = true;
       }
@@ -212,7 +212,7 @@ public final class FuzzedPeer {
 
   private Value field(char kind) {
     if (in.below(24) == 0) {
-      return anything();
+      return arbitraryValue();
     }
     return switch (kind) {
       case 'x' -> Value.of(in.below(6));
@@ -258,7 +258,10 @@ public final class FuzzedPeer {
                           Value.of(name8()), Value.of(in.below(2)), Value.of(in.exactly(24))))));
       case 'K' ->
           Value.of(
-              THEIRS.stream().limit(in.below(4)).map(b -> Value.of(b.block().bytes())).toList());
+              REMOTE_CHAIN.stream()
+                  .limit(in.below(4))
+                  .map(b -> Value.of(b.block().bytes()))
+                  .toList());
       case 'C' -> claims();
       case 'D' -> in.flag() ? Value.of(docItems()) : grouped();
       case 'O' -> in.flag() ? Value.of(List.of()) : nested("16 x d n h n 8 f T");
@@ -280,7 +283,7 @@ public final class FuzzedPeer {
     return Value.of(List.of(Value.of(in.below(256) << 8), Value.of(in.take(in.below(64)))));
   }
 
-  private Value anything() {
+  private Value arbitraryValue() {
     return switch (in.below(6)) {
       case 0 -> Value.NULL;
       case 1 -> Value.of(Long.MAX_VALUE);
@@ -292,13 +295,13 @@ public final class FuzzedPeer {
   }
 
   private Value claims() {
-    byte[] tag = SECRET.tag(STRANGER.publicKey(), SELF.publicKey(), new byte[16]);
+    byte[] tag = SECRET.tag(REMOTE.publicKey(), SELF.publicKey(), new byte[16]);
     Value claim = Value.of(List.of(Value.of(tag), Value.of(in.below(4)), Value.of(in.exactly(16))));
     return Value.of(List.of(claim));
   }
 
   private byte[] tag8() {
-    byte[] tag = SECRET.tag(STRANGER.publicKey(), SELF.publicKey(), new byte[16]);
+    byte[] tag = SECRET.tag(REMOTE.publicKey(), SELF.publicKey(), new byte[16]);
     return java.util.Arrays.copyOf(tag, 8);
   }
 
@@ -310,13 +313,13 @@ public final class FuzzedPeer {
     return switch (in.below(3)) {
       case 0 -> java.util.Arrays.copyOf(NAME.documentId().bytes(), 8);
       case 1 -> java.util.Arrays.copyOf(SELF.publicKey().bytes(), 8);
-      default -> java.util.Arrays.copyOf(STRANGER.publicKey().bytes(), 8);
+      default -> java.util.Arrays.copyOf(REMOTE.publicKey().bytes(), 8);
     };
   }
 
   private SignedBlock block() {
     int which = in.below(8);
-    return which < 4 ? OURS.get(which) : THEIRS.get(which - 4);
+    return which < 4 ? LOCAL_CHAIN.get(which) : REMOTE_CHAIN.get(which - 4);
   }
 
   private byte[] digests() {
