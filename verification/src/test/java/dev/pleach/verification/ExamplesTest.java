@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * consist of several pieces.
  */
 class ExamplesTest {
-  private static final Pattern SHOWN =
+  private static final Pattern EXAMPLE =
       Pattern.compile(
           "<!-- (\\w+): (\\w+) -->[\\s*]*(?:```java|<pre>\\{@code)(.*?)(?:```|\\}</pre>)",
           Pattern.DOTALL);
@@ -27,7 +27,7 @@ class ExamplesTest {
   private static final Pattern MARGIN = Pattern.compile("^ +\\*", Pattern.MULTILINE);
 
   @Test
-  void examples_areThoseOfTheirTests() throws IOException {
+  void documentedExamples_matchTheirTestCode() throws IOException {
     List<Path> documents = new ArrayList<>(Repository.javaSources());
     documents.removeIf(source -> !source.toString().replace('\\', '/').contains("/src/main/"));
     documents.add(Repository.root().resolve("README.md"));
@@ -35,12 +35,12 @@ class ExamplesTest {
     for (Path document : documents) {
       boolean isJava = document.toString().endsWith(".java");
       String text = Files.readString(document);
-      for (MatchResult example : SHOWN.matcher(text).results().toList()) {
+      for (MatchResult example : EXAMPLE.matcher(text).results().toList()) {
         String name = example.group(1) + ": " + example.group(2);
         String code = example.group(3);
-        assertThat(squeezed(isJava ? MARGIN.matcher(code).replaceAll("") : code))
+        assertThat(withoutWhitespace(isJava ? MARGIN.matcher(code).replaceAll("") : code))
             .as(document.getFileName() + " contains the example " + name)
-            .isEqualTo(squeezed(tested(example.group(1), example.group(2))));
+            .isEqualTo(withoutWhitespace(testCode(example.group(1), example.group(2))));
         found.add(name);
       }
     }
@@ -52,7 +52,7 @@ class ExamplesTest {
             "TypedCollectionTest: tasks");
   }
 
-  private static String tested(String test, String name) throws IOException {
+  private static String testCode(String test, String name) throws IOException {
     Path source =
         Repository.javaSources().stream()
             .filter(file -> file.endsWith(test + ".java"))
@@ -66,7 +66,7 @@ class ExamplesTest {
   }
 
   /** Removes all whitespace, because formatters break lines differently. */
-  private static String squeezed(String code) {
+  private static String withoutWhitespace(String code) {
     return code.replaceAll("\\s+", "");
   }
 }
