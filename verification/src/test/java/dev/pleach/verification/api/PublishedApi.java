@@ -37,10 +37,10 @@ import java.util.stream.Stream;
  */
 final class PublishedApi {
   /** The prefix of the line for an abstract method, which implementations must provide. */
-  static final String LEFT_TO_WRITE = "left to write: ";
+  static final String ABSTRACT_PREFIX = "left to write: ";
 
   /** The line that marks a type that users may implement or extend. */
-  static final String OPEN = "open";
+  static final String EXTENSIBLE = "open";
 
   private PublishedApi() {}
 
@@ -95,58 +95,61 @@ final class PublishedApi {
     return !type.isSynthetic()
         && !type.isAnonymousClass()
         && !type.isLocalClass()
-        && isOffered(type.getModifiers())
+        && isAccessible(type.getModifiers())
         && (type.getDeclaringClass() == null || visible(type.getDeclaringClass()));
   }
 
-  private static boolean isOffered(int modifiers) {
+  private static boolean isAccessible(int modifiers) {
     return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
   }
 
   private static SortedSet<String> lines(Class<?> type) {
     SortedSet<String> lines = new TreeSet<>();
-    lines.add((type.isInterface() ? "interface" : "class") + variables(type));
+    lines.add((type.isInterface() ? "interface" : "class") + typeParameters(type));
     for (Constructor<?> constructor : type.getDeclaredConstructors()) {
-      if (isOffered(constructor.getModifiers()) && !constructor.isSynthetic()) {
-        String made = Modifier.isAbstract(type.getModifiers()) ? "super" : "new";
-        lines.add(protection(constructor.getModifiers()) + made + call(constructor));
+      if (isAccessible(constructor.getModifiers()) && !constructor.isSynthetic()) {
+        String keyword = Modifier.isAbstract(type.getModifiers()) ? "super" : "new";
+        lines.add(
+            protection(constructor.getModifiers())
+                + keyword
+                + parametersAndExceptions(constructor));
       }
     }
     // A member that has moved to a supertype is still available to callers.
-    for (Class<?> declaring : family(type)) {
+    for (Class<?> declaring : hierarchy(type)) {
       addSupertypes(declaring, lines);
       for (Field field : declaring.getDeclaredFields()) {
-        if (isOffered(field.getModifiers()) && !field.isSynthetic()) {
+        if (isAccessible(field.getModifiers()) && !field.isSynthetic()) {
           lines.add(prefix(field.getModifiers()) + name(field.getGenericType(), field.getName()));
         }
       }
       for (Method method : declaring.getDeclaredMethods()) {
-        if (isOffered(method.getModifiers())
+        if (isAccessible(method.getModifiers())
             && !method.isSynthetic()
-            && !hasEveryObject(method)
+            && !isObjectMethod(method)
             && (declaring == type || !isStaticOfInterface(method))) {
           lines.add(signature(method));
         }
       }
     }
-    if (isOpen(type)) {
-      lines.add(OPEN);
-      leftToWrite(type).forEach(method -> lines.add(LEFT_TO_WRITE + signature(method)));
+    if (isExtensible(type)) {
+      lines.add(EXTENSIBLE);
+      abstractMethods(type).forEach(method -> lines.add(ABSTRACT_PREFIX + signature(method)));
     }
     return lines;
   }
 
   /** Returns the type and its supertypes, except for JDK types. */
-  private static Set<Class<?>> family(Class<?> type) {
-    Set<Class<?>> family = new LinkedHashSet<>();
-    addFamily(type, family);
-    return family;
+  private static Set<Class<?>> hierarchy(Class<?> type) {
+    Set<Class<?>> hierarchy = new LinkedHashSet<>();
+    addHierarchy(type, hierarchy);
+    return hierarchy;
   }
 
-  private static void addFamily(Class<?> type, Set<Class<?>> family) {
-    if (type != null && !type.getName().startsWith("java.") && family.add(type)) {
-      addFamily(type.getSuperclass(), family);
-      Stream.of(type.getInterfaces()).forEach(above -> addFamily(above, family));
+  private static void addHierarchy(Class<?> type, Set<Class<?>> hierarchy) {
+    if (type != null && !type.getName().startsWith("java.") && hierarchy.add(type)) {
+      addHierarchy(type.getSuperclass(), hierarchy);
+      Stream.of(type.getInterfaces()).forEach(supertype -> addHierarchy(supertype, hierarchy));
     }
   }
 
@@ -163,19 +166,19 @@ final class PublishedApi {
     }
   }
 
-  private static boolean isOpen(Class<?> type) {
+  private static boolean isExtensible(Class<?> type) {
     if (type.isSealed() || Modifier.isFinal(type.getModifiers())) {
       return false;
     }
     return type.isInterface()
         || Stream.of(type.getDeclaredConstructors())
-            .anyMatch(constructor -> isOffered(constructor.getModifiers()));
+            .anyMatch(constructor -> isAccessible(constructor.getModifiers()));
   }
 
-  private static List<Method> leftToWrite(Class<?> type) {
+  private static List<Method> abstractMethods(Class<?> type) {
     Map<String, Method> nearest = new LinkedHashMap<>();
-    for (Class<?> above = type; above != null; above = above.getSuperclass()) {
-      for (Method method : above.getDeclaredMethods()) {
+    for (Class<?> supertype = type; supertype != null; supertype = supertype.getSuperclass()) {
+      for (Method method : supertype.getDeclaredMethods()) {
         nearest.putIfAbsent(key(method), method);
       }
     }
@@ -183,7 +186,7 @@ final class PublishedApi {
       nearest.putIfAbsent(key(method), method);
     }
     return nearest.values().stream()
-        .filter(method -> Modifier.isAbstract(method.getModifiers()) && !hasEveryObject(method))
+        .filter(method -> Modifier.isAbstract(method.getModifiers()) && !isObjectMethod(method))
         .toList();
   }
 
@@ -191,8 +194,9 @@ final class PublishedApi {
     return method.getName() + Arrays.toString(method.getParameterTypes());
   }
 
-  private static boolean hasEveryObject(Method method) {
-    return Stream.of(Object.class.getMethods()).anyMatch(own -> key(own).equals(key(method)));
+  private static boolean isObjectMethod(Method method) {
+    return Stream.of(Object.class.getMethods())
+        .anyMatch(objectMethod -> key(objectMethod).equals(key(method)));
   }
 
   private static boolean isStaticOfInterface(Method method) {
@@ -200,22 +204,24 @@ final class PublishedApi {
   }
 
   private static String signature(Method method) {
-    String variables = variables(method).isEmpty() ? "" : variables(method).substring(1) + " ";
+    String variables =
+        typeParameters(method).isEmpty() ? "" : typeParameters(method).substring(1) + " ";
     return prefix(method.getModifiers())
         + variables
         + name(method.getGenericReturnType(), method.getName())
-        + call(method);
+        + parametersAndExceptions(method);
   }
 
   /** Formats the parameter types and the checked exceptions. */
-  private static String call(Executable called) {
+  private static String parametersAndExceptions(Executable executable) {
     List<String> arguments = new ArrayList<>();
-    Stream.of(called.getGenericParameterTypes()).forEach(type -> arguments.add(type.getTypeName()));
-    if (called.isVarArgs()) {
+    Stream.of(executable.getGenericParameterTypes())
+        .forEach(type -> arguments.add(type.getTypeName()));
+    if (executable.isVarArgs()) {
       arguments.add(arguments.remove(arguments.size() - 1).replaceFirst("\\[]$", "..."));
     }
     String thrown =
-        Stream.of(called.getExceptionTypes())
+        Stream.of(executable.getExceptionTypes())
             .filter(type -> !RuntimeException.class.isAssignableFrom(type))
             .filter(type -> !Error.class.isAssignableFrom(type))
             .map(Class::getName)
@@ -224,16 +230,16 @@ final class PublishedApi {
     return "(" + String.join(", ", arguments) + ")" + (thrown.isEmpty() ? "" : " throws " + thrown);
   }
 
-  private static String variables(GenericDeclaration declaration) {
+  private static String typeParameters(GenericDeclaration declaration) {
     if (declaration.getTypeParameters().length == 0) {
       return "";
     }
     return Stream.of(declaration.getTypeParameters())
-        .map(PublishedApi::variable)
+        .map(PublishedApi::typeParameter)
         .collect(Collectors.joining(", ", " <", ">"));
   }
 
-  private static String variable(TypeVariable<?> variable) {
+  private static String typeParameter(TypeVariable<?> variable) {
     String bounds =
         Stream.of(variable.getBounds())
             .filter(bound -> bound != Object.class)

@@ -23,12 +23,12 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class PublishedApiTest {
   private static final Path VERIFICATION = Repository.root().resolve("verification");
-  private static final Path PROMISES = VERIFICATION.resolve("src/test/resources/api");
+  private static final Path BASELINES = VERIFICATION.resolve("src/test/resources/api");
 
   static Set<String> modules() throws IOException {
     Set<String> modules = new TreeSet<>();
     Repository.publishedModules().forEach(module -> modules.add(module.getFileName().toString()));
-    try (Stream<Path> files = Files.list(PROMISES)) {
+    try (Stream<Path> files = Files.list(BASELINES)) {
       files.forEach(file -> modules.add(file.getFileName().toString().replace(".txt", "")));
     }
     return modules;
@@ -36,26 +36,28 @@ class PublishedApiTest {
 
   @ParameterizedTest
   @MethodSource("modules")
-  void aModuleStillOffersWhatItPublished(String module) throws IOException {
+  void module_isCompatibleWithItsPublishedApi(String module) throws IOException {
     Path classes = Repository.root().resolve(module).resolve("target/classes");
-    SortedMap<String, SortedSet<String>> today =
+    SortedMap<String, SortedSet<String>> current =
         PublishedApi.below(classes, getClass().getClassLoader());
-    ApiPromise promise = promise(module);
-    Path grown = VERIFICATION.resolve("target/api").resolve(module + ".txt");
-    Files.createDirectories(grown.getParent());
-    Files.writeString(grown, promise.and(today).text());
+    ApiBaseline baseline = readBaseline(module);
+    Path mergedFile = VERIFICATION.resolve("target/api").resolve(module + ".txt");
+    Files.createDirectories(mergedFile.getParent());
+    Files.writeString(mergedFile, baseline.mergedWith(current).text());
 
-    List<String> breaks = promise.brokenBy(today);
-    assertThat(breaks).withFailMessage(() -> String.join("\n", breaks)).isEmpty();
+    List<String> incompatibilities = baseline.incompatibilities(current);
+    assertThat(incompatibilities)
+        .withFailMessage(() -> String.join("\n", incompatibilities))
+        .isEmpty();
   }
 
   @Test
-  void theFirstPromiseIsRead() throws IOException {
-    assertThat(promise("dag-core").types().get("dev.pleach.dag.Cid")).contains("class");
+  void baselineOfDagCore_isLoaded() throws IOException {
+    assertThat(readBaseline("dag-core").types().get("dev.pleach.dag.Cid")).contains("class");
   }
 
-  private static ApiPromise promise(String module) throws IOException {
-    Path file = PROMISES.resolve(module + ".txt");
-    return ApiPromise.parse(Files.isRegularFile(file) ? Files.readString(file) : "");
+  private static ApiBaseline readBaseline(String module) throws IOException {
+    Path file = BASELINES.resolve(module + ".txt");
+    return ApiBaseline.parse(Files.isRegularFile(file) ? Files.readString(file) : "");
   }
 }

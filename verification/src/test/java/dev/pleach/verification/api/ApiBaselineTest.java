@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Test;
  * Tests the API compatibility check by comparing baselines of an earlier version with the current
  * {@link Port}.
  */
-class ApiPromiseTest {
+class ApiBaselineTest {
   private static final String PORT = Port.class.getName();
-  private static final SortedMap<String, SortedSet<String>> TODAY =
+  private static final SortedMap<String, SortedSet<String>> CURRENT =
       PublishedApi.of(List.of(Port.class));
 
-  private static final String KEPT =
+  private static final String BASELINE =
       PORT
           + """
 
@@ -31,18 +31,21 @@ class ApiPromiseTest {
             left to write: void close() throws java.lang.Exception
             left to write: void given()
           """;
-  private static final String DEMANDED = "  left to write: void demanded(java.lang.String)\n";
+  private static final String ABSTRACT_METHOD_LINE =
+      "  left to write: void demanded(java.lang.String)\n";
 
   @Test
-  void whatIsAddedMovedUpOrGivenABodyBreaksNothing() {
-    assertThat(ApiPromise.parse(KEPT + DEMANDED).brokenBy(TODAY)).isEmpty();
+  void memberAddedPulledUpOrGivenADefault_isCompatible() {
+    assertThat(ApiBaseline.parse(BASELINE + ABSTRACT_METHOD_LINE).incompatibilities(CURRENT))
+        .isEmpty();
   }
 
   @Test
-  void aMemberThatIsGoneIsNamed() {
-    ApiPromise promise = ApiPromise.parse(KEPT + DEMANDED + "  int lost(long)\n");
+  void removedMember_isReported() {
+    ApiBaseline baseline =
+        ApiBaseline.parse(BASELINE + ABSTRACT_METHOD_LINE + "  int lost(long)\n");
 
-    assertThat(promise.brokenBy(TODAY))
+    assertThat(baseline.incompatibilities(CURRENT))
         .singleElement()
         .asString()
         .startsWith(PORT + " lacks \"int lost(long)\"")
@@ -50,18 +53,18 @@ class ApiPromiseTest {
   }
 
   @Test
-  void aTypeThatIsGoneIsNamed() {
-    ApiPromise promise = ApiPromise.parse("dev.pleach.Lost\n  class\n  new()\n");
+  void removedType_isReported() {
+    ApiBaseline baseline = ApiBaseline.parse("dev.pleach.Lost\n  class\n  new()\n");
 
-    assertThat(promise.brokenBy(TODAY))
+    assertThat(baseline.incompatibilities(CURRENT))
         .singleElement()
         .asString()
         .startsWith("dev.pleach.Lost was removed");
   }
 
   @Test
-  void aMethodThatImplementersDoNotHaveIsNamed() {
-    assertThat(ApiPromise.parse(KEPT).brokenBy(TODAY))
+  void newAbstractMethod_isReported() {
+    assertThat(ApiBaseline.parse(BASELINE).incompatibilities(CURRENT))
         .singleElement()
         .asString()
         .startsWith(PORT + " requires \"void demanded(java.lang.String)\"")
@@ -69,22 +72,23 @@ class ApiPromiseTest {
   }
 
   @Test
-  void aTypeThatNobodyCouldImplementMayDemandMore() {
-    ApiPromise promise = ApiPromise.parse(KEPT.replace("  open\n", ""));
+  void newAbstractMethod_inNonExtensibleType_isCompatible() {
+    ApiBaseline baseline = ApiBaseline.parse(BASELINE.replace("  open\n", ""));
 
-    assertThat(promise.brokenBy(TODAY)).isEmpty();
+    assertThat(baseline.incompatibilities(CURRENT)).isEmpty();
   }
 
   @Test
-  void aGrownPromiseHoldsWhatWasAndWhatIs() {
-    ApiPromise earlier = ApiPromise.parse(KEPT + "  int lost(long)\ndev.pleach.Lost\n  class\n");
+  void mergedWith_containsEarlierAndCurrentApi() {
+    ApiBaseline earlier =
+        ApiBaseline.parse(BASELINE + "  int lost(long)\ndev.pleach.Lost\n  class\n");
 
-    ApiPromise grown = earlier.and(TODAY);
+    ApiBaseline merged = earlier.mergedWith(CURRENT);
 
-    assertThat(grown.types()).containsKey("dev.pleach.Lost");
-    assertThat(grown.types().get(PORT))
+    assertThat(merged.types()).containsKey("dev.pleach.Lost");
+    assertThat(merged.types().get(PORT))
         .contains("int lost(long)", "void given()")
         .doesNotContain("left to write: void given()");
-    assertThat(ApiPromise.parse(grown.text())).isEqualTo(grown);
+    assertThat(ApiBaseline.parse(merged.text())).isEqualTo(merged);
   }
 }
