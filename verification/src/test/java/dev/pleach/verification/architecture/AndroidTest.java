@@ -23,41 +23,42 @@ import org.junit.jupiter.api.Test;
  */
 class AndroidTest {
   /** The methods of these classes that Java 17 has and Android 13 lacks, even with desugaring. */
-  private static final Pattern LACKING =
+  private static final Pattern UNSUPPORTED =
       Pattern.compile(
           "java.util.stream.Stream.(mapMulti|takeWhile|dropWhile).*"
               + "|java.nio.ByteBuffer.(slice\\(int|(get|put)\\(int, (\\[B|java)|mismatch|align).*");
 
   @Test
   @Tag("long")
-  void theModulesForAndroid_callNothingOfStreamsAndBuffersThatItLacks() throws IOException {
+  void androidModules_callNoUnsupportedStreamOrBufferMethod() throws IOException {
     List<String> calls = new ArrayList<>();
     for (Path module : Repository.modules()) {
       if (Files.readString(module.resolve("pom.xml")).contains("<pleach.android.skip>false")) {
-        calls.addAll(lacking(module.resolve("target/classes")));
+        calls.addAll(unsupportedCalls(module.resolve("target/classes")));
       }
     }
     assertThat(calls).isEmpty();
   }
 
   @Test
-  void suchACall_isFound() {
-    assertThat(lacking(new ClassFileImporter().importClasses(Planted.class))).hasSize(4);
+  void unsupportedCall_isDetected() {
+    assertThat(unsupportedCalls(new ClassFileImporter().importClasses(UnsupportedCalls.class)))
+        .hasSize(4);
   }
 
-  private static List<String> lacking(Path classes) {
-    return lacking(new ClassFileImporter().importPath(classes));
+  private static List<String> unsupportedCalls(Path classes) {
+    return unsupportedCalls(new ClassFileImporter().importPath(classes));
   }
 
-  private static List<String> lacking(JavaClasses classes) {
+  private static List<String> unsupportedCalls(JavaClasses classes) {
     return classes.stream()
         .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
-        .filter(call -> LACKING.matcher(call.getTarget().getFullName()).matches())
+        .filter(call -> UNSUPPORTED.matcher(call.getTarget().getFullName()).matches())
         .map(JavaCodeUnitAccess::getDescription)
         .toList();
   }
 
-  static final class Planted {
+  static final class UnsupportedCalls {
     Object calls(ByteBuffer buffer, byte[] bytes) {
       return Stream.of(buffer.slice(0, 1).get(0, bytes).put(0, bytes).put(0, bytes[0]).flip())
           .mapMulti((one, all) -> all.accept(one))

@@ -21,58 +21,58 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests that the production classes satisfy the architecture rules. */
 class ArchitectureTest {
   /** Matches the build tools and the relocated classes of RE2/J. */
-  private static final Pattern NOT_OUR_PRODUCT = Pattern.compile(".*/dev/pleach/(build|re2j)/.*");
+  private static final Pattern EXCLUDED_CLASSES = Pattern.compile(".*/dev/pleach/(build|re2j)/.*");
 
   private static JavaClasses product;
 
   @BeforeAll
-  static void importTheProduct() {
+  static void importProductionClasses() {
     product =
         new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .withImportOption(location -> !location.matches(NOT_OUR_PRODUCT))
+            .withImportOption(location -> !location.matches(EXCLUDED_CLASSES))
             .importPackages("dev.pleach");
   }
 
   static Stream<ArchRule> rules() {
-    HouseRules house = HouseRules.below("dev.pleach");
+    ArchitectureRules rules = ArchitectureRules.below("dev.pleach");
     return Stream.of(
-        house.arrows(),
-        house.coreIsPure(),
-        house.coreAsksNoClock(),
-        house.crdtKnowsValuesAndWalks(),
-        house.portsNameNoLibrary(),
-        house.portsHoldNoBehaviour(),
-        house.onlyTheOuterWallUsesItsSupport(),
-        house.adaptersKnowNobody(),
-        house.adaptersShowLittle(),
-        house.signaturesNameNoLibrary(),
-        house.testkitNamesTestLibraries(),
-        house.modulesFormNoCycle(),
-        house.packagesFormNoCycle(),
-        house.internalStaysInside(),
-        house.publicClassesAreClosed(),
-        house.noOpenState(),
-        house.noStaticMutableTypes(),
-        house.noOpenDeserialisation(),
-        house.noTestLibraryInTheProduct());
+        rules.moduleDependencies(),
+        rules.coreIsPure(),
+        rules.coreReadsNoClock(),
+        rules.crdtDoesNotUseSyncOrLibraries(),
+        rules.portsUseNoLibrary(),
+        rules.portsContainNoBehaviour(),
+        rules.onlyAdaptersUsePortSupport(),
+        rules.adaptersAreIndependent(),
+        rules.adaptersHaveMinimalApi(),
+        rules.signaturesExposeNoLibrary(),
+        rules.testkitExposesOnlyTestLibraries(),
+        rules.modulesFormNoCycle(),
+        rules.packagesFormNoCycle(),
+        rules.internalStaysInside(),
+        rules.publicClassesAreFinalOrAbstract(),
+        rules.noMutablePublicOrStaticFields(),
+        rules.noStaticMutableTypes(),
+        rules.noPolymorphicDeserialisation(),
+        rules.noTestLibraryInTheProduct());
   }
 
   @ParameterizedTest
   @MethodSource("rules")
-  void theProductKeeps(ArchRule rule) {
+  void productionClasses_satisfyRule(ArchRule rule) {
     rule.check(product);
   }
 
   @Test
-  void theImportSeesTheModules() {
+  void importedClasses_includeTheModules() {
     assertThat(product.stream().map(type -> type.getPackageName()).distinct())
         .contains("dev.pleach.dag", "dev.pleach.port");
   }
 
   @Test
   @Tag("long")
-  void noTestSleeps() {
+  void testClasses_doNotSleep() {
     List<Path> tests =
         Repository.modules().stream()
             .map(module -> module.resolve("target/test-classes"))
@@ -83,6 +83,6 @@ class ArchitectureTest {
             .withImportOption(location -> !location.contains("/architecture/broken/"))
             .importPaths(tests);
 
-    HouseRules.below("dev.pleach").testsDoNotSleep().check(testClasses);
+    ArchitectureRules.below("dev.pleach").testsDoNotSleep().check(testClasses);
   }
 }

@@ -12,13 +12,13 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
  * because {@code dag} defines the byte layout of payloads and {@code crdt} defines the meaning of
  * their ops.
  */
-final class UsedFromOwnModule extends ArchCondition<JavaClass> {
+final class SameModuleUseCondition extends ArchCondition<JavaClass> {
   private static final String SHARED = "dag.history.internal.encodedLength";
   private static final String SHARED_WITH = "crdt";
 
   private final String root;
 
-  UsedFromOwnModule(String root) {
+  SameModuleUseCondition(String root) {
     super("be used from their own module only");
     this.root = root;
   }

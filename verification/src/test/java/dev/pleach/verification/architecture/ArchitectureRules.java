@@ -32,7 +32,7 @@ import java.util.Set;
  * <p>The rules are made for a root package, so that the same rules can be held against the product
  * and against small fixtures that break them.
  */
-final class HouseRules {
+final class ArchitectureRules {
   private static final String[] LIBRARIES_OF_THE_CORE = {
     "com.google.common..",
     "com.fasterxml.jackson.core..",
@@ -42,16 +42,16 @@ final class HouseRules {
 
   private final String root;
 
-  private HouseRules(String root) {
+  private ArchitectureRules(String root) {
     this.root = root;
   }
 
-  static HouseRules below(String rootPackage) {
-    return new HouseRules(rootPackage);
+  static ArchitectureRules below(String rootPackage) {
+    return new ArchitectureRules(rootPackage);
   }
 
   /** Rule 1: who may use whom; one line per row of the module table. */
-  ArchRule arrows() {
+  ArchRule moduleDependencies() {
     Map<String, String[]> mayUse = new LinkedHashMap<>();
     mayUse.put("dag", new String[] {});
     mayUse.put("crdt", new String[] {"dag"});
@@ -95,7 +95,7 @@ final class HouseRules {
   }
 
   /** Rule 2, second half: classes that are allowed, but not with these methods. */
-  ArchRule coreAsksNoClock() {
+  ArchRule coreReadsNoClock() {
     return noClasses()
         .that()
         .resideInAnyPackage(in("dag"), in("crdt"))
@@ -105,7 +105,7 @@ final class HouseRules {
   }
 
   /** Rule 3: data types know values and walks, not how peers talk. */
-  ArchRule crdtKnowsValuesAndWalks() {
+  ArchRule crdtDoesNotUseSyncOrLibraries() {
     return noClasses()
         .that()
         .resideInAPackage(in("crdt"))
@@ -116,7 +116,7 @@ final class HouseRules {
   }
 
   /** Rule 3, second half: a port is written in our own words and the JDK's. */
-  ArchRule portsNameNoLibrary() {
+  ArchRule portsUseNoLibrary() {
     return classes()
         .that()
         .resideInAPackage(in("port"))
@@ -127,7 +127,7 @@ final class HouseRules {
   }
 
   /** Rule 3, third half: interfaces, records, enums and exceptions, nothing with behaviour. */
-  ArchRule portsHoldNoBehaviour() {
+  ArchRule portsContainNoBehaviour() {
     return classes()
         .that()
         .resideInAPackage(in("port"))
@@ -149,7 +149,7 @@ final class HouseRules {
   }
 
   /** Rule 3, last: it owns threads and hears strangers, which is for those at the outer wall. */
-  ArchRule onlyTheOuterWallUsesItsSupport() {
+  ArchRule onlyAdaptersUsePortSupport() {
     return noClasses()
         .that()
         .resideOutsideOfPackages(in("adapter"), in("node.signal"), in("port.support"))
@@ -160,7 +160,7 @@ final class HouseRules {
   }
 
   /** Rule 4: an adapter sees ports and values, never another adapter. */
-  ArchRule adaptersKnowNobody() {
+  ArchRule adaptersAreIndependent() {
     return slices()
         .matching(root + ".adapter.(*)..")
         .should()
@@ -170,19 +170,19 @@ final class HouseRules {
   }
 
   /** Rule 4, second half: what an adapter shows. In memory there is one adapter for each port. */
-  ArchRule adaptersShowLittle() {
+  ArchRule adaptersHaveMinimalApi() {
     return classes()
         .that()
         .resideInAPackage(in("adapter"))
         .and()
         .resideOutsideOfPackages(in("adapter.inmem"), "..internal..")
-        .should(new ShowsLittle())
+        .should(new AdapterApiCondition())
         .as("4. an adapter shows one factory, its options record and one provider")
         .allowEmptyShould(true);
   }
 
   /** Rule 5: no library in a signature that users compile against; a test kit may show JUnit. */
-  ArchRule signaturesNameNoLibrary() {
+  ArchRule signaturesExposeNoLibrary() {
     return classes()
         .that(isVisible())
         .and()
@@ -195,18 +195,19 @@ final class HouseRules {
             in("docdb"),
             in("files"),
             in("simulator"))
-        .should(new NamesOnly(resideInAnyPackage("java..", root + "..")))
+        .should(new SignatureTypesCondition(resideInAnyPackage("java..", root + "..")))
         .as("5. public signatures name the JDK and our own types only");
   }
 
   /** Rule 5 for the test kit. */
-  ArchRule testkitNamesTestLibraries() {
+  ArchRule testkitExposesOnlyTestLibraries() {
     return classes()
         .that(isVisible())
         .and()
         .resideInAnyPackage(in("testkit"), in("test"))
         .should(
-            new NamesOnly(resideInAnyPackage("java..", root + "..", "org.junit..", "net.jqwik..")))
+            new SignatureTypesCondition(
+                resideInAnyPackage("java..", root + "..", "org.junit..", "net.jqwik..")))
         .as("5. the test kit names JUnit and jqwik besides")
         .allowEmptyShould(true);
   }
@@ -233,13 +234,13 @@ final class HouseRules {
     return classes()
         .that()
         .resideInAPackage(root + ".(*)..internal..")
-        .should(new UsedFromOwnModule(root))
+        .should(new SameModuleUseCondition(root))
         .as("6. internal packages are used from their own module only")
         .allowEmptyShould(true);
   }
 
   /** Rule 7: nobody extends by accident. Abstract classes and exceptions are made for it. */
-  ArchRule publicClassesAreClosed() {
+  ArchRule publicClassesAreFinalOrAbstract() {
     return classes()
         .that()
         .arePublic()
@@ -259,7 +260,7 @@ final class HouseRules {
   }
 
   /** Rule 7, second half: state belongs to an object, and only to itself. */
-  ArchRule noOpenState() {
+  ArchRule noMutablePublicOrStaticFields() {
     return fields()
         .that()
         .areStatic()
@@ -285,7 +286,7 @@ final class HouseRules {
   }
 
   /** Rule 8: bytes of strangers never choose a class. */
-  ArchRule noOpenDeserialisation() {
+  ArchRule noPolymorphicDeserialisation() {
     return noClasses()
         .should()
         .dependOnClassesThat(
@@ -325,14 +326,14 @@ final class HouseRules {
 
   /** A class that code outside its package can name: public, and so is all that encloses it. */
   private static DescribedPredicate<JavaClass> isVisible() {
-    return describe("are visible outside their package", HouseRules::visible);
+    return describe("are visible outside their package", ArchitectureRules::visible);
   }
 
   private static boolean visible(JavaClass type) {
     boolean open =
         type.getModifiers().contains(JavaModifier.PUBLIC)
             || type.getModifiers().contains(JavaModifier.PROTECTED);
-    return open && type.getEnclosingClass().map(HouseRules::visible).orElse(true);
+    return open && type.getEnclosingClass().map(ArchitectureRules::visible).orElse(true);
   }
 
   /** Makes one slice of each package below a root package. */

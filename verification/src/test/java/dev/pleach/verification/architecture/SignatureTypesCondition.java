@@ -20,10 +20,10 @@ import java.util.List;
  * parameters and their bounds. For public and protected members, it covers parameter, return, field
  * and exception types, and type arguments.
  */
-final class NamesOnly extends ArchCondition<JavaClass> {
+final class SignatureTypesCondition extends ArchCondition<JavaClass> {
   private final DescribedPredicate<JavaClass> allowed;
 
-  NamesOnly(DescribedPredicate<JavaClass> allowed) {
+  SignatureTypesCondition(DescribedPredicate<JavaClass> allowed) {
     super("use only signature types that " + allowed.getDescription());
     this.allowed = allowed;
   }
@@ -35,17 +35,17 @@ final class NamesOnly extends ArchCondition<JavaClass> {
     header.addAll(bounds(type.getTypeParameters()));
     report(type, type.getFullName(), header, events);
     for (JavaMember member : type.getMembers()) {
-      if (isOffered(member)) {
+      if (isAccessible(member)) {
         report(type, member.getFullName(), signature(member), events);
       }
     }
   }
 
-  private static boolean isOffered(JavaMember member) {
-    boolean open =
+  private static boolean isAccessible(JavaMember member) {
+    boolean isVisible =
         member.getModifiers().contains(JavaModifier.PUBLIC)
             || member.getModifiers().contains(JavaModifier.PROTECTED);
-    return open && !member.getModifiers().contains(JavaModifier.SYNTHETIC);
+    return isVisible && !member.getModifiers().contains(JavaModifier.SYNTHETIC);
   }
 
   private static List<JavaType> signature(JavaMember member) {
@@ -66,13 +66,14 @@ final class NamesOnly extends ArchCondition<JavaClass> {
     return bounds;
   }
 
-  private void report(JavaClass owner, String place, List<JavaType> types, ConditionEvents events) {
+  private void report(
+      JavaClass owner, String location, List<JavaType> types, ConditionEvents events) {
     for (JavaType type : types) {
       for (JavaClass raw : type.getAllInvolvedRawTypes()) {
         JavaClass element = raw.getBaseComponentType();
         if (!element.isPrimitive() && !allowed.test(element)) {
           events.add(
-              SimpleConditionEvent.violated(owner, place + " uses " + element.getFullName()));
+              SimpleConditionEvent.violated(owner, location + " uses " + element.getFullName()));
         }
       }
     }

@@ -15,35 +15,35 @@ import java.util.TreeMap;
  * Checks that an adapter package has at most three public top-level types: an {@code …Options}
  * record, a {@code …Provider} with a public no-argument constructor, and one factory.
  */
-final class ShowsLittle extends ArchCondition<JavaClass> {
-  private final Map<String, List<JavaClass>> shown = new TreeMap<>();
+final class AdapterApiCondition extends ArchCondition<JavaClass> {
+  private final Map<String, List<JavaClass>> publicTypes = new TreeMap<>();
 
-  ShowsLittle() {
+  AdapterApiCondition() {
     super("expose only one factory, one options record and one provider");
   }
 
   @Override
   public void init(Collection<JavaClass> all) {
-    shown.clear();
+    publicTypes.clear();
   }
 
   @Override
   public void check(JavaClass type, ConditionEvents events) {
     if (type.isTopLevelClass() && type.getModifiers().contains(JavaModifier.PUBLIC)) {
-      shown.computeIfAbsent(type.getPackageName(), name -> new ArrayList<>()).add(type);
+      publicTypes.computeIfAbsent(type.getPackageName(), name -> new ArrayList<>()).add(type);
     }
   }
 
   @Override
   public void finish(ConditionEvents events) {
-    shown.values().forEach(types -> judge(types, events));
+    publicTypes.values().forEach(types -> checkPackage(types, events));
   }
 
-  private static void judge(List<JavaClass> types, ConditionEvents events) {
+  private static void checkPackage(List<JavaClass> types, ConditionEvents events) {
     List<JavaClass> factories = new ArrayList<>();
     for (JavaClass type : types) {
       if (type.getSimpleName().endsWith("Provider")) {
-        judgeProvider(type, events);
+        checkProvider(type, events);
       } else if (!(type.isRecord() && type.getSimpleName().endsWith("Options"))) {
         factories.add(type);
       }
@@ -53,7 +53,7 @@ final class ShowsLittle extends ArchCondition<JavaClass> {
     }
   }
 
-  private static void judgeProvider(JavaClass type, ConditionEvents events) {
+  private static void checkProvider(JavaClass type, ConditionEvents events) {
     boolean loadable =
         type.getConstructors().stream()
             .anyMatch(
@@ -65,7 +65,7 @@ final class ShowsLittle extends ArchCondition<JavaClass> {
     }
   }
 
-  private static void violated(JavaClass type, String what, ConditionEvents events) {
-    events.add(SimpleConditionEvent.violated(type, type.getName() + " " + what));
+  private static void violated(JavaClass type, String problem, ConditionEvents events) {
+    events.add(SimpleConditionEvent.violated(type, type.getName() + " " + problem));
   }
 }
