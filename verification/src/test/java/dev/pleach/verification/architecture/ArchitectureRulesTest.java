@@ -30,7 +30,7 @@ class ArchitectureRulesTest {
         broken("portlibrary", ArchitectureRules::portsUseNoLibrary, "NamesGuava"),
         broken("portbehaviour", ArchitectureRules::portsContainNoBehaviour, "PortWithBehaviour"),
         broken("portsupport", ArchitectureRules::onlyAdaptersUsePortSupport, "OwnsThreads"),
-        broken("adapters", ArchitectureRules::adaptersAreIndependent, "KnowsRocks"),
+        broken("adapters", ArchitectureRules::adaptersAreIndependent, "DependsOnRocks"),
         broken("showslittle", ArchitectureRules::adaptersHaveMinimalApi, "Second"),
         broken("showslittle", ArchitectureRules::adaptersHaveMinimalApi, "RocksProvider"),
         broken("signatures", ArchitectureRules::signaturesExposeNoLibrary, "ShowsGuava.names"),
