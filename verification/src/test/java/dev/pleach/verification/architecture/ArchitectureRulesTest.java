@@ -25,7 +25,7 @@ class ArchitectureRulesTest {
     return Stream.of(
         broken("arrows", ArchitectureRules::moduleDependencies, "UsesDataType"),
         broken("pure", ArchitectureRules::coreIsPure, "ReadsFile"),
-        broken("clock", ArchitectureRules::coreReadsNoClock, "AsksTheClock"),
+        broken("clock", ArchitectureRules::coreReadsNoClock, "ReadsTheClock"),
         broken("crdtsees", ArchitectureRules::crdtDoesNotUseSyncOrLibraries, "TalksToPeers"),
         broken("portlibrary", ArchitectureRules::portsUseNoLibrary, "NamesGuava"),
         broken("portbehaviour", ArchitectureRules::portsContainNoBehaviour, "PortWithBehaviour"),

@@ -1,7 +1,7 @@
 package dev.pleach.verification.architecture.broken.clock.crdt;
 
 /** A data type that violates the rules by reading the clock. */
-public final class AsksTheClock {
+public final class ReadsTheClock {
   public long now() {
     return System.nanoTime();
   }
