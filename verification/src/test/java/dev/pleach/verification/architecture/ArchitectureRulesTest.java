@@ -26,7 +26,7 @@ class ArchitectureRulesTest {
         broken("arrows", ArchitectureRules::moduleDependencies, "UsesDataType"),
         broken("pure", ArchitectureRules::coreIsPure, "ReadsFile"),
         broken("clock", ArchitectureRules::coreReadsNoClock, "ReadsTheClock"),
-        broken("crdtsees", ArchitectureRules::crdtDoesNotUseSyncOrLibraries, "TalksToPeers"),
+        broken("crdtsees", ArchitectureRules::crdtDoesNotUseSyncOrLibraries, "UsesSyncProtocol"),
         broken("portlibrary", ArchitectureRules::portsUseNoLibrary, "NamesGuava"),
         broken("portbehaviour", ArchitectureRules::portsContainNoBehaviour, "PortWithBehaviour"),
         broken("portsupport", ArchitectureRules::onlyAdaptersUsePortSupport, "OwnsThreads"),
