@@ -1,11 +1,11 @@
 package dev.pleach.verification.architecture.broken.doorcycle.replica.internal;
 
-import dev.pleach.verification.architecture.broken.doorcycle.replica.Door;
+import dev.pleach.verification.architecture.broken.doorcycle.replica.Facade;
 
 /** An internal class that forms a cycle by depending on the public class that uses it. */
 public final class Inside {
   /** Returns the public class, which closes the cycle. */
   public Object door() {
-    return new Door();
+    return new Facade();
   }
 }
