@@ -27,7 +27,7 @@ class ArchitectureRulesTest {
         broken("pure", ArchitectureRules::coreIsPure, "ReadsFile"),
         broken("clock", ArchitectureRules::coreReadsNoClock, "ReadsTheClock"),
         broken("crdtsees", ArchitectureRules::crdtDoesNotUseSyncOrLibraries, "UsesSyncProtocol"),
-        broken("portlibrary", ArchitectureRules::portsUseNoLibrary, "NamesGuava"),
+        broken("portlibrary", ArchitectureRules::portsUseNoLibrary, "PortWithGuavaType"),
         broken("portbehaviour", ArchitectureRules::portsContainNoBehaviour, "PortWithBehaviour"),
         broken("portsupport", ArchitectureRules::onlyAdaptersUsePortSupport, "OwnsThreads"),
         broken("adapters", ArchitectureRules::adaptersAreIndependent, "DependsOnRocks"),

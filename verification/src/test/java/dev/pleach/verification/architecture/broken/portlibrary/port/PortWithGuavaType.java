@@ -3,6 +3,6 @@ package dev.pleach.verification.architecture.broken.portlibrary.port;
 import com.google.common.collect.ImmutableList;
 
 /** A port that violates the rules by using a library type in its signature. */
-public interface NamesGuava {
+public interface PortWithGuavaType {
   ImmutableList<String> names();
 }
