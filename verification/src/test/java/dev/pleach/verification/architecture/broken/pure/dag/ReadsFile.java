@@ -4,7 +4,7 @@ import java.io.File;
 
 /** A core class that violates the rules by accessing the file system. */
 public final class ReadsFile {
-  public boolean there(String name) {
+  public boolean exists(String name) {
     return new File(name).exists();
   }
 }
