@@ -33,11 +33,11 @@ class ArchitectureRulesTest {
         broken("adapters", ArchitectureRules::adaptersAreIndependent, "DependsOnRocks"),
         broken("showslittle", ArchitectureRules::adaptersHaveMinimalApi, "Second"),
         broken("showslittle", ArchitectureRules::adaptersHaveMinimalApi, "RocksProvider"),
-        broken("signatures", ArchitectureRules::signaturesExposeNoLibrary, "ShowsGuava.names"),
+        broken("signatures", ArchitectureRules::signaturesExposeNoLibrary, "ExposesGuava.names"),
         broken(
             "signatures",
             ArchitectureRules::signaturesExposeNoLibrary,
-            "ShowsGuavaInside$Inner.names"),
+            "ExposesGuavaInside$Inner.names"),
         broken(
             "testkitsignatures",
             ArchitectureRules::testkitExposesOnlyTestLibraries,

@@ -4,7 +4,7 @@ import com.google.common.collect.ImmutableList;
 import java.util.Optional;
 
 /** A public class that violates the rules by exposing a library type in a type argument. */
-public final class ShowsGuava {
+public final class ExposesGuava {
   public Optional<ImmutableList<String>> names() {
     return Optional.empty();
   }
