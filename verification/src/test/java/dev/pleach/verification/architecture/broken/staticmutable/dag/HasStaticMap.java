@@ -3,7 +3,7 @@ package dev.pleach.verification.architecture.broken.staticmutable.dag;
 import java.util.HashMap;
 
 /** A class that violates the rules with a mutable map in a static field. */
-public final class Remembers {
+public final class HasStaticMap {
   private static final HashMap<String, String> SEEN = new HashMap<>();
 
   public boolean seen(String name) {
