@@ -41,7 +41,7 @@ class ArchitectureRulesTest {
         broken(
             "testkitsignatures",
             ArchitectureRules::testkitExposesOnlyTestLibraries,
-            "ShowsMockito"),
+            "ExposesMockito"),
         broken("modulecycle", ArchitectureRules::modulesFormNoCycle, "Database"),
         broken("packagecycle", ArchitectureRules::packagesFormNoCycle, "Step"),
         broken("internalcycle", ArchitectureRules::packagesFormNoCycle, "Planner"),
