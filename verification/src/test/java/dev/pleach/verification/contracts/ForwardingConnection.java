@@ -10,7 +10,7 @@ import dev.pleach.port.PeerId;
  */
 class ForwardingConnection implements Connection, ConnectionListener {
   final Connection inner;
-  ConnectionListener hearer = this;
+  ConnectionListener listener = this;
 
   ForwardingConnection(Connection inner) {
     this.inner = inner;
@@ -48,16 +48,16 @@ class ForwardingConnection implements Connection, ConnectionListener {
 
   @Override
   public void frame(byte[] frame) {
-    hearer.frame(frame);
+    listener.frame(frame);
   }
 
   @Override
   public void writable() {
-    hearer.writable();
+    listener.writable();
   }
 
   @Override
   public void closed(String reason) {
-    hearer.closed(reason);
+    listener.closed(reason);
   }
 }

@@ -31,8 +31,8 @@ class ForwardingTransport implements Transport {
   }
 
   @Override
-  public void start(TransportListener heard) {
-    listener = heard;
+  public void start(TransportListener transportListener) {
+    listener = transportListener;
     inner.start(this::connected);
   }
 

@@ -57,7 +57,7 @@ class PortRulesTest {
   }
 
   @Test
-  void everyTest_isNamedByASentenceOfItsRule() throws IOException {
+  void everyTest_hasASentenceOfItsRuleAsDisplayName() throws IOException {
     Map<String, String> texts =
         rows()
             .filter(Matcher::matches)
@@ -75,7 +75,7 @@ class PortRulesTest {
   }
 
   @Test
-  void everyRule_hasATestOrSaysThatItHasNone() throws IOException {
+  void everyRule_hasATestOrIsMarkedUntested() throws IOException {
     TreeSet<String> tested = new TreeSet<>();
     tests().forEach(test -> tested.add(test.getName().split("_")[1].toUpperCase(Locale.ROOT)));
     // Every test of the discovery suite checks this rule.

@@ -42,61 +42,68 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that the contract suite for stores detects deliberately faulty stores. Each store must fail
  * the test of the rule that it violates, with a message that describes the fault.
  */
-class WrongStoresTest {
-  private static Supplier<Store> making = RightStore::new;
+class FaultyStoresTest {
+  private static Supplier<Store> factory = CorrectStore::new;
 
   /** The suite under test. It treats the store as durable, as an implementer's suite would. */
   static final class Suite extends StoreTck {
     @Override
     protected Store open(Path place) {
-      return making.get();
+      return factory.get();
     }
   }
 
-  static Stream<Arguments> wrongStores() {
+  static Stream<Arguments> faultyStores() {
     return Stream.of(
-        wrong("s2_1", RightStore::new, "after the store was opened again, is missing"),
-        wrong("s3_1", DoesNotCompare::new, "commit with stale heads should be HeadsMoved"),
-        wrong("s3_1", KeepsRefusedBlocks::new, "contains() for a block of the rejected batch"),
-        wrong("s3_1", KeepsRefusedRows::new, "a row of index 'x' should be absent and is 'v'"),
-        wrong("s3_2", KeepsRefusedBlocks::new, " of the rejected batch is stored"),
-        wrong("s3_2", ComparesTheFirst::new, "commit with stale heads should be HeadsMoved"),
-        wrong("s3_3", DoesNotCompare::new, "commit with stale heads should be HeadsMoved"),
-        wrong("s3_4", ComparesTooEarly::new, "frontiers that were replaced should be 200 and is "),
-        wrong("s3_5", KeepsEmptyHeads::new, " is visited, with "),
-        wrong("s3_6", NamesTheLast::new, "commit with stale heads should be HeadsMoved"),
-        wrong("s4_1", IsBehind::new, "contains() for a committed block should be true"),
-        wrong("s4_2", WritesRowByRow::new, "a scan saw parts of several batches"),
-        wrong("s4_3", ReadsWhileItVisits::new, "a scan of rows that its visitor replaces"),
-        wrong("s5_1", ListsTwice::new, "block that was written again should be 1 and is 2"),
-        wrong("s5_2", KeepsTheFirst::new, "block whose signature arrived later should be "),
-        wrong("s5_3", KeepsTheLast::new, "block that was rewritten without signature should be "),
-        wrong("s11_1", RefusesInVisits::new, "StoreException: planted: a visit is going on"),
-        wrong("s12_1", ClosesOnce::new, "StoreException: planted: closed twice"),
-        wrong("s12_2", GoesOn::new, "after close should throw StoreException and does not"),
-        wrong("s12_3", BreaksAtClose::new, "the adapter threw java.lang.IllegalStateException"),
-        wrong("s13_1", TakesOneAtATime::new, " is missing"));
+        faulty("s2_1", CorrectStore::new, "after the store was opened again, is missing"),
+        faulty("s3_1", DoesNotCompareHeads::new, "commit with stale heads should be HeadsMoved"),
+        faulty("s3_1", StoresRejectedBlocks::new, "contains() for a block of the rejected batch"),
+        faulty("s3_1", StoresRejectedRows::new, "a row of index 'x' should be absent and is 'v'"),
+        faulty("s3_2", StoresRejectedBlocks::new, " of the rejected batch is stored"),
+        faulty(
+            "s3_2", ComparesOnlyFirstDocument::new, "commit with stale heads should be HeadsMoved"),
+        faulty("s3_3", DoesNotCompareHeads::new, "commit with stale heads should be HeadsMoved"),
+        faulty("s3_4", ComparesTooEarly::new, "frontiers that were replaced should be 200 and is "),
+        faulty("s3_5", ListsEmptyHeads::new, " is visited, with "),
+        faulty(
+            "s3_6", ReportsLastStaleDocument::new, "commit with stale heads should be HeadsMoved"),
+        faulty("s4_1", LagsOneCommit::new, "contains() for a committed block should be true"),
+        faulty("s4_2", WritesRowByRow::new, "a scan saw parts of several batches"),
+        faulty("s4_3", ScansWithoutSnapshot::new, "a scan of rows that its visitor replaces"),
+        faulty("s5_1", ListsTwice::new, "block that was written again should be 1 and is 2"),
+        faulty("s5_2", FirstBlockWins::new, "block whose signature arrived later should be "),
+        faulty("s5_3", LastBlockWins::new, "block that was rewritten without signature should be "),
+        faulty(
+            "s11_1", RejectsCommitDuringVisit::new, "StoreException: planted: a visit is going on"),
+        faulty("s12_1", ThrowsOnSecondClose::new, "StoreException: planted: closed twice"),
+        faulty("s12_2", IgnoresClose::new, "after close should throw StoreException and does not"),
+        faulty(
+            "s12_3",
+            ThrowsWrongTypeAfterClose::new,
+            "the adapter threw java.lang.IllegalStateException"),
+        faulty("s13_1", LosesConcurrentCommit::new, " is missing"));
   }
 
-  static Arguments wrong(String rule, Supplier<Store> store, String what) {
-    return Arguments.of(rule, what, store);
+  static Arguments faulty(String rule, Supplier<Store> store, String expectedMessage) {
+    return Arguments.of(rule, expectedMessage, store);
   }
 
   @ParameterizedTest(name = "{0}: {1}")
-  @MethodSource({"faultyStores", "dev.pleach.verification.contracts.WrongReads#all"})
-  void wrongStore_isToldWhichRuleItBreaks(String rule, String what, Supplier<Store> store) {
-    making = store;
+  @MethodSource({"faultyStores", "dev.pleach.verification.contracts.FaultyReads#all"})
+  void faultyStore_failsTheViolatedRule(
+      String rule, String expectedMessage, Supplier<Store> store) {
+    factory = store;
     assertThat(SuiteRun.of(Suite.class, rule).failures())
         .singleElement(STRING)
         .startsWith(rule.toUpperCase(Locale.ROOT).replaceAll("_.*", ": "))
-        .contains(what);
+        .contains(expectedMessage);
   }
 
   /** Waits eight seconds for a call that never returns. */
   @Test
   @Tag("long")
-  void storeThatLocksItselfOut_isToldWhere() {
-    making = LocksVisitorsOut::new;
+  void deadlockingStore_failsWithTheBlockedMethod() {
+    factory = LocksVisitorsOut::new;
     assertThat(SuiteRun.of(Suite.class, "s11_1").failures())
         .singleElement(STRING)
         .startsWith("S11: A visitor may call any store method, including commit: ")
@@ -104,9 +111,9 @@ class WrongStoresTest {
   }
 
   @Test
-  void rightStore_passesAllTheseRules() {
-    making = RightStore::new;
-    Stream.concat(wrongStores(), WrongReads.all())
+  void correctStore_passesAllRules() {
+    factory = CorrectStore::new;
+    Stream.concat(faultyStores(), FaultyReads.all())
         .map(store -> (String) store.get()[0])
         .filter(rule -> !rule.equals("s2_1")) // An in-memory store is not durable.
         .distinct()
@@ -117,7 +124,7 @@ class WrongStoresTest {
     return new Batch(batch.blocks(), moves, batch.indexRows(), batch.states());
   }
 
-  private static final class DoesNotCompare extends RightStore {
+  private static final class DoesNotCompareHeads extends CorrectStore {
     @Override
     public CommitResult commit(Batch batch) {
       return inner.commit(
@@ -132,7 +139,7 @@ class WrongStoresTest {
     }
   }
 
-  private static final class KeepsRefusedBlocks extends RightStore {
+  private static final class StoresRejectedBlocks extends CorrectStore {
     @Override
     public CommitResult commit(Batch batch) {
       inner.commit(new Batch(batch.blocks(), List.of(), List.of(), List.of()));
@@ -140,7 +147,7 @@ class WrongStoresTest {
     }
   }
 
-  private static final class ComparesTheFirst extends RightStore {
+  private static final class ComparesOnlyFirstDocument extends CorrectStore {
     @Override
     public CommitResult commit(Batch batch) {
       List<HeadMove> first = batch.headMoves().subList(0, Math.min(1, batch.headMoves().size()));
@@ -148,7 +155,7 @@ class WrongStoresTest {
     }
   }
 
-  private static final class IsBehind extends RightStore {
+  private static final class LagsOneCommit extends CorrectStore {
     private Batch last = Batch.ofStates(List.of());
 
     @Override
@@ -162,7 +169,7 @@ class WrongStoresTest {
   /**
    * A store that pauses once between two rows of its second batch, until a scan has read the rows.
    */
-  private static final class WritesRowByRow extends RightStore {
+  private static final class WritesRowByRow extends CorrectStore {
     private final CountDownLatch read = new CountDownLatch(1);
     private volatile boolean isHalfWritten;
     private int batches;
@@ -186,15 +193,15 @@ class WrongStoresTest {
         byte[] prefix,
         byte[] from,
         BiPredicate<? super byte[], ? super byte[]> visitor) {
-      boolean isOfHalf = isHalfWritten;
+      boolean seesPartialBatch = isHalfWritten;
       inner.indexes().scan(index, prefix, from, visitor);
-      if (isOfHalf) {
+      if (seesPartialBatch) {
         read.countDown();
       }
     }
   }
 
-  private static final class ListsTwice extends RightStore {
+  private static final class ListsTwice extends CorrectStore {
     @Override
     void blocks(Consumer<? super StoredBlock> visitor) {
       inner.blocks().forEach(visitor);
@@ -202,32 +209,32 @@ class WrongStoresTest {
     }
   }
 
-  private static class KeepsOne extends RightStore {
-    final Map<Cid, SignedBlock> kept = new HashMap<>();
+  private static class StoresOneVersion extends CorrectStore {
+    final Map<Cid, SignedBlock> versions = new HashMap<>();
 
     @Override
     Optional<SignedBlock> block(Cid cid) {
-      return Optional.ofNullable(kept.get(cid));
+      return Optional.ofNullable(versions.get(cid));
     }
   }
 
-  private static final class KeepsTheFirst extends KeepsOne {
+  private static final class FirstBlockWins extends StoresOneVersion {
     @Override
     public CommitResult commit(Batch batch) {
-      batch.blocks().forEach(block -> kept.putIfAbsent(block.block().cid(), block));
+      batch.blocks().forEach(block -> versions.putIfAbsent(block.block().cid(), block));
       return inner.commit(batch);
     }
   }
 
-  private static final class KeepsTheLast extends KeepsOne {
+  private static final class LastBlockWins extends StoresOneVersion {
     @Override
     public CommitResult commit(Batch batch) {
-      batch.blocks().forEach(block -> kept.put(block.block().cid(), block));
+      batch.blocks().forEach(block -> versions.put(block.block().cid(), block));
       return inner.commit(batch);
     }
   }
 
-  private static final class KeepsEmptyHeads extends RightStore {
+  private static final class ListsEmptyHeads extends CorrectStore {
     private final Map<DocumentId, Frontier> all = new TreeMap<>();
 
     @Override
@@ -242,7 +249,7 @@ class WrongStoresTest {
     }
   }
 
-  private static final class RefusesInVisits extends RightStore {
+  private static final class RejectsCommitDuringVisit extends CorrectStore {
     private boolean isVisited;
 
     @Override
@@ -261,7 +268,7 @@ class WrongStoresTest {
     }
   }
 
-  private static final class ClosesOnce extends RightStore {
+  private static final class ThrowsOnSecondClose extends CorrectStore {
     private boolean closed;
 
     @Override
@@ -273,12 +280,12 @@ class WrongStoresTest {
     }
   }
 
-  private static final class GoesOn extends RightStore {
+  private static final class IgnoresClose extends CorrectStore {
     @Override
     public void close() {}
   }
 
-  private static final class KeepsRefusedRows extends RightStore {
+  private static final class StoresRejectedRows extends CorrectStore {
     @Override
     public CommitResult commit(Batch batch) {
       inner.commit(new Batch(List.of(), List.of(), batch.indexRows(), List.of()));
@@ -287,13 +294,13 @@ class WrongStoresTest {
   }
 
   /** A store that compares the heads, lets other threads commit, and only then writes. */
-  private static final class ComparesTooEarly extends RightStore {
-    private final AtomicInteger begun = new AtomicInteger();
+  private static final class ComparesTooEarly extends CorrectStore {
+    private final AtomicInteger startedCommits = new AtomicInteger();
     private final CountDownLatch others = new CountDownLatch(1);
 
     @Override
     public CommitResult commit(Batch batch) {
-      if (begun.getAndIncrement() > 0) {
+      if (startedCommits.getAndIncrement() > 0) {
         CommitResult result = inner.commit(batch);
         others.countDown();
         return result;
@@ -303,8 +310,8 @@ class WrongStoresTest {
       CommitResult result;
       do { // Overwrites the heads even if they have changed.
         Frontier now = inner.heads().heads(move.document());
-        HeadMove anyway = new HeadMove(move.document(), now, move.next());
-        result = inner.commit(withHeads(batch, List.of(anyway)));
+        HeadMove forcedMove = new HeadMove(move.document(), now, move.next());
+        result = inner.commit(withHeads(batch, List.of(forcedMove)));
       } while (result instanceof CommitResult.HeadsMoved);
       return result;
     }
@@ -318,7 +325,7 @@ class WrongStoresTest {
     }
   }
 
-  private static final class NamesTheLast extends RightStore {
+  private static final class ReportsLastStaleDocument extends CorrectStore {
     @Override
     public CommitResult commit(Batch batch) {
       List<HeadMove> moves = new ArrayList<>(batch.headMoves());
@@ -327,7 +334,7 @@ class WrongStoresTest {
     }
   }
 
-  private static final class ReadsWhileItVisits extends RightStore {
+  private static final class ScansWithoutSnapshot extends CorrectStore {
     @Override
     void scan(
         String index,
@@ -344,7 +351,7 @@ class WrongStoresTest {
     }
   }
 
-  private static final class BreaksAtClose extends RightStore {
+  private static final class ThrowsWrongTypeAfterClose extends CorrectStore {
     @Override
     public CommitResult commit(Batch batch) {
       try {
@@ -369,13 +376,13 @@ class WrongStoresTest {
   }
 
   /** A store that loses a batch that is committed concurrently with another batch. */
-  private static final class TakesOneAtATime extends RightStore {
-    private final AtomicInteger begun = new AtomicInteger();
+  private static final class LosesConcurrentCommit extends CorrectStore {
+    private final AtomicInteger startedCommits = new AtomicInteger();
     private final CountDownLatch others = new CountDownLatch(1);
 
     @Override
     public CommitResult commit(Batch batch) {
-      int number = begun.getAndIncrement();
+      int number = startedCommits.getAndIncrement();
       if (number == 0) {
         await(others);
       } else if (number == 1) {
@@ -386,7 +393,7 @@ class WrongStoresTest {
     }
   }
 
-  private static final class LocksVisitorsOut extends RightStore {
+  private static final class LocksVisitorsOut extends CorrectStore {
     private final StampedLock lock = new StampedLock();
 
     @Override

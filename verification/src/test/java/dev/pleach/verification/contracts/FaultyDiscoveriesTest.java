@@ -25,12 +25,13 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the contract suite for peer discovery detects deliberately faulty implementations. */
-class WrongDiscoveriesTest {
+class FaultyDiscoveriesTest {
   private static final ExecutorService THREADS = Executors.newCachedThreadPool();
-  private static Wrong making = (inner, self, topic, listener) -> inner.join(topic, listener);
+  private static JoinOverride joinOverride =
+      (inner, self, topic, listener) -> inner.join(topic, listener);
 
   /** Replaces the {@code join} method of a correct discovery. */
-  private interface Wrong {
+  private interface JoinOverride {
     PeerDiscovery.Gathering join(
         PeerDiscovery inner, PeerId self, Topic topic, PeerDiscovery.Listener listener);
   }
@@ -40,12 +41,13 @@ class WrongDiscoveriesTest {
 
     @Override
     protected Transport create(SigningKey key) {
-      Transport right = network.transport(new PeerId(key.publicKey()));
-      PeerDiscovery inner = right.discovery().orElseThrow();
-      return new ForwardingTransport(right) {
+      Transport correct = network.transport(new PeerId(key.publicKey()));
+      PeerDiscovery inner = correct.discovery().orElseThrow();
+      return new ForwardingTransport(correct) {
         @Override
         public Optional<PeerDiscovery> discovery() {
-          return Optional.of((topic, heard) -> making.join(inner, self(), topic, heard));
+          return Optional.of(
+              (topic, listener) -> joinOverride.join(inner, self(), topic, listener));
         }
       };
     }
@@ -57,136 +59,144 @@ class WrongDiscoveriesTest {
   }
 
   /** Forwards all events to a listener. Subclasses change the events that are reported. */
-  private static class Saying implements PeerDiscovery.Listener {
-    final PeerDiscovery.Listener heard;
+  private static class ForwardingListener implements PeerDiscovery.Listener {
+    final PeerDiscovery.Listener listener;
 
-    Saying(PeerDiscovery.Listener heard) {
-      this.heard = heard;
+    ForwardingListener(PeerDiscovery.Listener listener) {
+      this.listener = listener;
     }
 
     @Override
     public void found(PeerId peer, PeerAddress address) {
-      heard.found(peer, address);
+      listener.found(peer, address);
     }
 
     @Override
     public void lost(PeerId peer) {
-      heard.lost(peer);
+      listener.lost(peer);
     }
 
     @Override
     public void reachable(boolean isReachable, String reason) {
-      heard.reachable(isReachable, reason);
+      listener.reachable(isReachable, reason);
     }
   }
 
-  static Stream<Arguments> wrongDiscoveries() {
+  static Stream<Arguments> faultyDiscoveries() {
     return Stream.of(
-        wrong("d1_1", "close of its Gathering has returned: lost was called", goesOnAfterClose()),
-        wrong("d1_2", "D1: Calls to one listener are serial", WrongDiscoveriesTest::saysAllAtOnce),
-        wrong("d3_1", "D2: The local peer is never found", WrongDiscoveriesTest::findsItself),
-        wrong("d3_1", "D2: A peer is not found twice", WrongDiscoveriesTest::findsTwice),
-        wrong("d3_2", "D2: A peer is found before it is lost", WrongDiscoveriesTest::losesTwice),
-        wrong(
+        faulty(
+            "d1_1", "close of its Gathering has returned: lost was called", notifiesAfterClose()),
+        faulty(
+            "d1_2",
+            "D1: Calls to one listener are serial",
+            FaultyDiscoveriesTest::notifiesConcurrently),
+        faulty("d3_1", "D2: The local peer is never found", FaultyDiscoveriesTest::findsItself),
+        faulty("d3_1", "D2: A peer is not found twice", FaultyDiscoveriesTest::findsTwice),
+        faulty("d3_2", "D2: A peer is found before it is lost", FaultyDiscoveriesTest::losesTwice),
+        faulty(
             "d3_1",
             "found under a topic that it did not join",
-            (inner, self, topic, heard) -> inner.join(new Topic("all"), heard)));
+            (inner, self, topic, listener) -> inner.join(new Topic("all"), listener)));
   }
 
-  private static Arguments wrong(String rule, String what, Wrong wrong) {
-    return Arguments.of(rule, what, wrong);
+  private static Arguments faulty(String rule, String expectedMessage, JoinOverride faultyJoin) {
+    return Arguments.of(rule, expectedMessage, faultyJoin);
   }
 
   /**
    * Returns a discovery in which the first listener to close still receives events, each time
    * before the other listeners.
    */
-  private static Wrong goesOnAfterClose() {
+  private static JoinOverride notifiesAfterClose() {
     AtomicReference<PeerDiscovery.@Nullable Listener> closed = new AtomicReference<>();
-    return (inner, self, topic, heard) -> {
-      PeerDiscovery.Gathering gathering =
+    return (inner, self, topic, listener) -> {
+      PeerDiscovery.Gathering membership =
           inner.join(
               topic,
-              new Saying(heard) {
+              new ForwardingListener(listener) {
                 @Override
                 public void lost(PeerId peer) {
-                  Optional.ofNullable(closed.get()).ifPresent(left -> left.lost(peer));
+                  Optional.ofNullable(closed.get())
+                      .ifPresent(closedListener -> closedListener.lost(peer));
                   super.lost(peer);
                 }
               });
       return () -> {
-        closed.compareAndSet(null, heard);
-        gathering.close();
+        closed.compareAndSet(null, listener);
+        membership.close();
       };
     };
   }
 
-  private static PeerDiscovery.Gathering saysAllAtOnce(
-      PeerDiscovery inner, PeerId self, Topic topic, PeerDiscovery.Listener heard) {
+  private static PeerDiscovery.Gathering notifiesConcurrently(
+      PeerDiscovery inner, PeerId self, Topic topic, PeerDiscovery.Listener listener) {
     return inner.join(
         topic,
-        new Saying(heard) {
+        new ForwardingListener(listener) {
           @Override
           public void found(PeerId peer, PeerAddress address) {
-            THREADS.execute(() -> heard.found(peer, address));
+            THREADS.execute(() -> listener.found(peer, address));
           }
         });
   }
 
   private static PeerDiscovery.Gathering findsItself(
-      PeerDiscovery inner, PeerId self, Topic topic, PeerDiscovery.Listener heard) {
+      PeerDiscovery inner, PeerId self, Topic topic, PeerDiscovery.Listener listener) {
     return inner.join(
         topic,
-        new Saying(heard) {
+        new ForwardingListener(listener) {
           @Override
           public void reachable(boolean isReachable, String reason) {
-            heard.found(self, new PeerAddress("here"));
+            listener.found(self, new PeerAddress("here"));
           }
         });
   }
 
   private static PeerDiscovery.Gathering findsTwice(
-      PeerDiscovery inner, PeerId self, Topic topic, PeerDiscovery.Listener heard) {
+      PeerDiscovery inner, PeerId self, Topic topic, PeerDiscovery.Listener listener) {
     return inner.join(
         topic,
-        new Saying(heard) {
+        new ForwardingListener(listener) {
           @Override
           public void found(PeerId peer, PeerAddress address) {
-            heard.found(peer, address);
-            heard.found(peer, address);
+            listener.found(peer, address);
+            listener.found(peer, address);
           }
         });
   }
 
   private static PeerDiscovery.Gathering losesTwice(
-      PeerDiscovery inner, PeerId self, Topic topic, PeerDiscovery.Listener heard) {
+      PeerDiscovery inner, PeerId self, Topic topic, PeerDiscovery.Listener listener) {
     return inner.join(
         topic,
-        new Saying(heard) {
+        new ForwardingListener(listener) {
           @Override
           public void lost(PeerId peer) {
-            heard.lost(peer);
-            heard.lost(peer);
+            listener.lost(peer);
+            listener.lost(peer);
           }
         });
   }
 
   @ParameterizedTest(name = "{0}: {1}")
-  @MethodSource("wrongDiscoveries")
-  void wrongDiscovery_isToldWhichRuleItBreaks(String rule, String what, Wrong wrong) {
-    making = wrong;
-    assertThat(SuiteRun.of(Suite.class, rule).failures()).singleElement(STRING).contains(what);
+  @MethodSource("faultyDiscoveries")
+  void faultyDiscovery_failsTheViolatedRule(
+      String rule, String expectedMessage, JoinOverride faultyJoin) {
+    joinOverride = faultyJoin;
+    assertThat(SuiteRun.of(Suite.class, rule).failures())
+        .singleElement(STRING)
+        .contains(expectedMessage);
   }
 
   /** Waits for the suite's timeout of eight seconds. */
   @Test
   @Tag("long")
-  void discoveryThatLosesNobody_isMissed() {
-    making =
-        (inner, self, topic, heard) ->
+  void discoveryThatNeverReportsLostPeers_failsAfterTimeout() {
+    joinOverride =
+        (inner, self, topic, listener) ->
             inner.join(
                 topic,
-                new Saying(heard) {
+                new ForwardingListener(listener) {
                   @Override
                   public void lost(PeerId peer) {}
                 });
@@ -198,8 +208,9 @@ class WrongDiscoveriesTest {
   }
 
   @Test
-  void rightDiscovery_passes() {
-    making = (inner, self, topic, heard) -> inner.join(topic, new Saying(heard));
+  void correctDiscovery_passes() {
+    joinOverride =
+        (inner, self, topic, listener) -> inner.join(topic, new ForwardingListener(listener));
     for (String rule : new String[] {"d1", "d3"}) {
       assertThat(SuiteRun.of(Suite.class, rule).failures()).isEmpty();
     }

@@ -37,23 +37,23 @@ import org.junit.jupiter.params.provider.MethodSource;
  * fault. The failure is immediate, unless the transport omits a final event, which only a timeout
  * can detect.
  */
-class WrongTransportsTest {
+class FaultyTransportsTest {
   private static final ExecutorService THREADS = Executors.newCachedThreadPool();
   static final String SILENCE = "without any event, there was no ";
-  private static UnaryOperator<Transport> making = right -> right;
-  private static Duration patience = Duration.ZERO;
+  private static UnaryOperator<Transport> decorator = correct -> correct;
+  private static Duration timeout = Duration.ZERO;
 
   static final class Suite extends TransportTck {
     private final InMemNetwork network = InMemNetwork.on(THREADS);
 
     @Override
     protected Transport create(SigningKey key) {
-      return making.apply(network.transport(new PeerId(key.publicKey())));
+      return decorator.apply(network.transport(new PeerId(key.publicKey())));
     }
 
     @Override
     protected Duration patience() {
-      return patience;
+      return timeout;
     }
   }
 
@@ -62,88 +62,94 @@ class WrongTransportsTest {
     THREADS.shutdownNow();
   }
 
-  static Stream<Arguments> wrongTransports() {
+  static Stream<Arguments> faultyTransports() {
     return Stream.of(
-        wrong("t1_1", BothDialled::new, "isDialler at Bob, who was dialled, should be false"),
-        wrong("t1_1", SaysItIsThere::new, "Bob completed, and connected had not been called"),
-        wrong("t1_2", ReportsAgain::new, "a second connection was reported"),
-        wrong("t1_3", ReportsAgain::new, "a second connection was reported"),
-        wrong("t1_4", TakesAnyPeer::new, " reached 12D3Koo"),
-        wrong("t1_5", NeverFails::new, SILENCE + "end of the dial of /memory/2/p2p/"),
-        wrong("t1_5", HidesTheAddress::new, "names the address, not with"),
-        wrong("t1_6", ReachesItself::new, " reached 12D3Koo"),
-        wrong("t1_7", DialsEverything::new, "should be false and is true"),
-        wrong("t1_8", HasAddressEarly::new, "listenAddresses before start should be []"),
-        wrong("t5_1", ConnectsOnce::new, "the dial of Bob, who listens, failed: "),
-        wrong("t5_2", ServesOne::new, "who listens, failed: "),
-        wrong("t5_3", LeavesOpen::new, SILENCE + "call of closed at the end that closes"),
-        wrong("t5_3", GoesOnDialling::new, " reached 12D3Koo"),
-        wrong("t5_3", ClosesOnce::new, "the adapter threw java.lang.IllegalStateException"),
-        wrong("t5_4", ConnectsOnce::new, "the dial of Bob, who listens, failed: "));
+        faulty(
+            "t1_1",
+            AlwaysClaimsToBeDialler::new,
+            "isDialler at Bob, who was dialled, should be false"),
+        faulty("t1_1", CompletesDialEarly::new, "Bob completed, and connected had not been called"),
+        faulty("t1_2", ReportsConnectionsAgain::new, "a second connection was reported"),
+        faulty("t1_3", ReportsConnectionsAgain::new, "a second connection was reported"),
+        faulty("t1_4", IgnoresPeerId::new, " reached 12D3Koo"),
+        faulty("t1_5", NeverFails::new, SILENCE + "end of the dial of /memory/2/p2p/"),
+        faulty("t1_5", OmitsAddressFromError::new, "names the address, not with"),
+        faulty("t1_6", ReachesItself::new, " reached 12D3Koo"),
+        faulty("t1_7", DialsEverything::new, "should be false and is true"),
+        faulty("t1_8", HasAddressEarly::new, "listenAddresses before start should be []"),
+        faulty("t5_1", ConnectsOnce::new, "the dial of Bob, who listens, failed: "),
+        faulty("t5_2", ServesOnePeer::new, "who listens, failed: "),
+        faulty("t5_3", IgnoresClose::new, SILENCE + "call of closed at the end that closes"),
+        faulty("t5_3", DialsAfterClose::new, " reached 12D3Koo"),
+        faulty(
+            "t5_3", ThrowsOnSecondClose::new, "the adapter threw java.lang.IllegalStateException"),
+        faulty("t5_4", ConnectsOnce::new, "the dial of Bob, who listens, failed: "));
   }
 
-  static Arguments wrong(String rule, UnaryOperator<Transport> wrong, String what) {
-    return Arguments.of(rule, what, wrong);
+  static Arguments faulty(
+      String rule, UnaryOperator<Transport> faultyDecorator, String expectedMessage) {
+    return Arguments.of(rule, expectedMessage, faultyDecorator);
   }
 
   @ParameterizedTest(name = "{0}: {1}")
-  @MethodSource({"faultyTransports", "dev.pleach.verification.contracts.WrongConnections#all"})
+  @MethodSource({"faultyTransports", "dev.pleach.verification.contracts.FaultyConnections#all"})
   @Tag("long")
-  void wrongTransport_isToldWhichRuleItBreaks(
-      String rule, String what, UnaryOperator<Transport> wrong) {
-    making = wrong;
+  void faultyTransport_failsTheViolatedRule(
+      String rule, String expectedMessage, UnaryOperator<Transport> faultyDecorator) {
+    decorator = faultyDecorator;
     // The suite must detect a visible fault without waiting, so only the cases that need a timeout
     // get a short one.
-    patience = what.startsWith(SILENCE) ? Duration.ofSeconds(1) : Duration.ofHours(1);
+    timeout = expectedMessage.startsWith(SILENCE) ? Duration.ofSeconds(1) : Duration.ofHours(1);
     assertThat(SuiteRun.of(Suite.class, rule).failures())
         .singleElement(STRING)
         .matches("T\\d: (?s).*")
-        .contains(what);
+        .contains(expectedMessage);
   }
 
   /** Waits eight seconds for a call that never returns. */
   @Test
   @Tag("long")
-  void transportThatBlocksItsCaller_isToldWhere() {
-    making = transport -> new EndsChanged(transport, WrongConnections.BlocksTheCaller::new);
-    patience = Duration.ofHours(1);
+  void blockingTransport_failsWithTheBlockedMethod() {
+    decorator =
+        transport -> new WrapsConnections(transport, FaultyConnections.BlocksTheCaller::new);
+    timeout = Duration.ofHours(1);
     assertThat(SuiteRun.of(Suite.class, "t4_1").failures())
         .singleElement(STRING)
         .contains("BlocksTheCaller.send, which waits at ", "has not returned for ");
   }
 
   @Test
-  void rightTransport_passesAllTheseRules() {
-    making = right -> new EndsChanged(right, ForwardingConnection::new);
-    patience = Duration.ofSeconds(60);
-    Stream.concat(wrongTransports(), WrongConnections.all())
+  void correctTransport_passesAllRules() {
+    decorator = correct -> new WrapsConnections(correct, ForwardingConnection::new);
+    timeout = Duration.ofSeconds(60);
+    Stream.concat(faultyTransports(), FaultyConnections.all())
         .map(transport -> (String) transport.get()[0])
         .distinct()
         .forEach(rule -> assertThat(SuiteRun.of(Suite.class, rule).failures()).isEmpty());
   }
 
-  interface EndMaker {
-    ForwardingConnection make(Connection inner);
+  interface ConnectionWrapper {
+    ForwardingConnection wrap(Connection inner);
   }
 
-  static final class EndsChanged extends ForwardingTransport {
-    private final EndMaker maker;
+  static final class WrapsConnections extends ForwardingTransport {
+    private final ConnectionWrapper wrapper;
 
-    EndsChanged(Transport inner, EndMaker maker) {
+    WrapsConnections(Transport inner, ConnectionWrapper wrapper) {
       super(inner);
-      this.maker = maker;
+      this.wrapper = wrapper;
     }
 
     @Override
     ConnectionListener connected(Connection connection) {
-      ForwardingConnection end = maker.make(connection);
-      end.hearer = super.connected(end);
+      ForwardingConnection end = wrapper.wrap(connection);
+      end.listener = super.connected(end);
       return end;
     }
   }
 
-  private static final class BothDialled extends ForwardingTransport {
-    BothDialled(Transport inner) {
+  private static final class AlwaysClaimsToBeDialler extends ForwardingTransport {
+    AlwaysClaimsToBeDialler(Transport inner) {
       super(inner);
     }
 
@@ -156,15 +162,15 @@ class WrongTransportsTest {
               return true;
             }
           };
-      end.hearer = super.connected(end);
+      end.listener = super.connected(end);
       return end;
     }
   }
 
-  private static final class ReportsAgain extends ForwardingTransport {
+  private static final class ReportsConnectionsAgain extends ForwardingTransport {
     private final List<Connection> reported = new ArrayList<>();
 
-    ReportsAgain(Transport inner) {
+    ReportsConnectionsAgain(Transport inner) {
       super(inner);
     }
 
@@ -181,10 +187,10 @@ class WrongTransportsTest {
     }
   }
 
-  private static final class TakesAnyPeer extends ForwardingTransport {
+  private static final class IgnoresPeerId extends ForwardingTransport {
     private static final List<PeerAddress> KNOWN = new ArrayList<>();
 
-    TakesAnyPeer(Transport inner) {
+    IgnoresPeerId(Transport inner) {
       super(inner);
     }
 
@@ -196,12 +202,12 @@ class WrongTransportsTest {
 
     @Override
     public CompletionStage<PeerId> dial(PeerAddress address) {
-      String place = address.text().substring(0, address.text().indexOf("/p2p/"));
-      Optional<PeerAddress> there =
+      String location = address.text().substring(0, address.text().indexOf("/p2p/"));
+      Optional<PeerAddress> knownAddress =
           KNOWN.stream()
-              .filter(known -> known.text().startsWith(place + "/p2p/"))
+              .filter(known -> known.text().startsWith(location + "/p2p/"))
               .reduce((first, second) -> second);
-      return super.dial(there.orElse(address));
+      return super.dial(knownAddress.orElse(address));
     }
   }
 
@@ -270,8 +276,8 @@ class WrongTransportsTest {
     }
   }
 
-  private static final class LeavesOpen extends ForwardingTransport {
-    LeavesOpen(Transport inner) {
+  private static final class IgnoresClose extends ForwardingTransport {
+    IgnoresClose(Transport inner) {
       super(inner);
     }
 
@@ -279,8 +285,8 @@ class WrongTransportsTest {
     public void close() {}
   }
 
-  private static final class SaysItIsThere extends ForwardingTransport {
-    SaysItIsThere(Transport inner) {
+  private static final class CompletesDialEarly extends ForwardingTransport {
+    CompletesDialEarly(Transport inner) {
       super(inner);
     }
 
@@ -292,8 +298,8 @@ class WrongTransportsTest {
     }
   }
 
-  private static final class HidesTheAddress extends ForwardingTransport {
-    HidesTheAddress(Transport inner) {
+  private static final class OmitsAddressFromError extends ForwardingTransport {
+    OmitsAddressFromError(Transport inner) {
       super(inner);
     }
 
@@ -303,10 +309,10 @@ class WrongTransportsTest {
     }
   }
 
-  private static final class ServesOne extends ForwardingTransport {
+  private static final class ServesOnePeer extends ForwardingTransport {
     private final Set<PeerAddress> served = new HashSet<>();
 
-    ServesOne(Transport inner) {
+    ServesOnePeer(Transport inner) {
       super(inner);
     }
 
@@ -319,10 +325,10 @@ class WrongTransportsTest {
     }
   }
 
-  private static final class GoesOnDialling extends ForwardingTransport {
+  private static final class DialsAfterClose extends ForwardingTransport {
     private boolean closed;
 
-    GoesOnDialling(Transport inner) {
+    DialsAfterClose(Transport inner) {
       super(inner);
     }
 
@@ -338,10 +344,10 @@ class WrongTransportsTest {
     }
   }
 
-  private static final class ClosesOnce extends ForwardingTransport {
+  private static final class ThrowsOnSecondClose extends ForwardingTransport {
     private boolean closed;
 
-    ClosesOnce(Transport inner) {
+    ThrowsOnSecondClose(Transport inner) {
       super(inner);
     }
 

@@ -19,14 +19,14 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the contract suite for schedulers detects deliberately faulty schedulers. */
-class WrongSchedulersTest {
+class FaultySchedulersTest {
   private static final ScheduledExecutorService THREADS = Executors.newScheduledThreadPool(4);
-  private static Supplier<Scheduler> making = Right::new;
+  private static Supplier<Scheduler> factory = CorrectScheduler::new;
 
   static final class Suite extends SchedulerTck {
     @Override
     protected Scheduler create() {
-      return making.get();
+      return factory.get();
     }
   }
 
@@ -35,7 +35,7 @@ class WrongSchedulersTest {
     THREADS.shutdownNow();
   }
 
-  private static class Right implements Scheduler {
+  private static class CorrectScheduler implements Scheduler {
     final Scheduler inner = SerialScheduler.over(THREADS);
 
     @Override
@@ -49,7 +49,7 @@ class WrongSchedulersTest {
     }
   }
 
-  private static final class RunsOnManyThreads extends Right {
+  private static final class RunsOnManyThreads extends CorrectScheduler {
     @Override
     public void run(Runnable task) {
       THREADS.execute(task);
@@ -57,39 +57,39 @@ class WrongSchedulersTest {
   }
 
   /** A scheduler that postpones the hundredth task until the end. */
-  private static final class SwapsTasks extends Right {
-    private static final int HANDED_IN_BY_THE_TEST = 8_000;
-    private final List<Runnable> kept = new ArrayList<>();
-    private int handedIn;
+  private static final class SwapsTasks extends CorrectScheduler {
+    private static final int TASKS_IN_THE_TEST = 8_000;
+    private final List<Runnable> postponed = new ArrayList<>();
+    private int submitted;
 
     @Override
     public synchronized void run(Runnable task) {
-      if (++handedIn == 100) {
-        kept.add(task);
+      if (++submitted == 100) {
+        postponed.add(task);
       } else {
         inner.run(task);
       }
-      if (handedIn == HANDED_IN_BY_THE_TEST) {
-        kept.forEach(inner::run);
+      if (submitted == TASKS_IN_THE_TEST) {
+        postponed.forEach(inner::run);
       }
     }
   }
 
-  private static final class RunsAtOnce extends Right {
+  private static final class RunsInline extends CorrectScheduler {
     @Override
     public synchronized void run(Runnable task) {
       task.run();
     }
   }
 
-  private static final class KnowsNoDelay extends Right {
+  private static final class IgnoresDelay extends CorrectScheduler {
     @Override
     public Cancellation runAfter(Duration delay, Runnable task) {
       return inner.runAfter(Duration.ZERO, task);
     }
   }
 
-  private static final class CannotCancel extends Right {
+  private static final class CannotCancel extends CorrectScheduler {
     @Override
     public Cancellation runAfter(Duration delay, Runnable task) {
       Cancellation unused = inner.runAfter(delay, task);
@@ -97,26 +97,28 @@ class WrongSchedulersTest {
     }
   }
 
-  static Stream<Arguments> wrongSchedulers() {
+  static Stream<Arguments> faultySchedulers() {
     return Stream.of(
-        wrong("c1_1", RunsOnManyThreads::new, "a second began while one was running"),
-        wrong("c1_2", SwapsTasks::new, " of a thread ran where "),
-        wrong("c1_3", RunsAtOnce::new, "should be [outer, inner] and is [inner, outer]"),
-        wrong("c2_1", KnowsNoDelay::new, "a task with a delay of 200 ms ran after "),
-        wrong("c2_2", CannotCancel::new, "a task ran that had been cancelled"));
+        faulty("c1_1", RunsOnManyThreads::new, "a second began while one was running"),
+        faulty("c1_2", SwapsTasks::new, " of a thread ran where "),
+        faulty("c1_3", RunsInline::new, "should be [outer, inner] and is [inner, outer]"),
+        faulty("c2_1", IgnoresDelay::new, "a task with a delay of 200 ms ran after "),
+        faulty("c2_2", CannotCancel::new, "a task ran that had been cancelled"));
   }
 
-  private static Arguments wrong(String rule, Supplier<Scheduler> wrong, String what) {
-    return Arguments.of(rule, what, wrong);
+  private static Arguments faulty(
+      String rule, Supplier<Scheduler> faultyFactory, String expectedMessage) {
+    return Arguments.of(rule, expectedMessage, faultyFactory);
   }
 
   @ParameterizedTest(name = "{0}: {1}")
-  @MethodSource("wrongSchedulers")
-  void wrongScheduler_isToldWhichRuleItBreaks(String rule, String what, Supplier<Scheduler> wrong) {
-    making = wrong;
+  @MethodSource("faultySchedulers")
+  void faultyScheduler_failsTheViolatedRule(
+      String rule, String expectedMessage, Supplier<Scheduler> faultyFactory) {
+    factory = faultyFactory;
     assertThat(SuiteRun.of(Suite.class, rule).failures())
         .singleElement(STRING)
         .matches("C\\d: (?s).*")
-        .contains(what);
+        .contains(expectedMessage);
   }
 }

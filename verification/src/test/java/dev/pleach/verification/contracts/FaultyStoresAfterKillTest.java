@@ -19,32 +19,32 @@ import org.junit.jupiter.api.Test;
  * created again in the child process.
  */
 @Tag("integration")
-class WrongAfterKillTest {
-  static final class Forgets extends StoreTck {
+class FaultyStoresAfterKillTest {
+  static final class NonDurableSuite extends StoreTck {
     @Override
     protected Store open(Path place) {
-      return new RightStore();
+      return new CorrectStore();
     }
   }
 
-  static final class WritesInTwoSteps extends StoreTck {
+  static final class NonAtomicSuite extends StoreTck {
     @Override
     protected Store open(Path place) {
-      return new TwoSteps(RocksStores.open(RocksStoreOptions.of(place)));
+      return new NonAtomicStore(RocksStores.open(RocksStoreOptions.of(place)));
     }
   }
 
   @Test
-  void storeThatForgets_isToldWhatIsMissing() {
-    assertThat(SuiteRun.of(Forgets.class, "s1").failures())
+  void nonDurableStore_failsWithTheMissingUpdate() {
+    assertThat(SuiteRun.of(NonDurableSuite.class, "s1").failures())
         .singleElement(STRING)
         .startsWith("S2: When commit returns Committed, the batch survives a crash of the process")
         .contains("update 1 of ");
   }
 
   @Test
-  void storeThatIsKilledBetweenTwoSteps_isToldWhatIsTorn() {
-    assertThat(SuiteRun.of(WritesInTwoSteps.class, "s1").failures())
+  void nonAtomicStore_failsWithThePartialUpdate() {
+    assertThat(SuiteRun.of(NonAtomicSuite.class, "s1").failures())
         .singleElement(STRING)
         .startsWith(
             "S1: A batch is atomic: after a crash at any moment it is stored completely or not at all")
@@ -55,10 +55,10 @@ class WrongAfterKillTest {
    * A store that halts its process in the seventh commit, after writing the blocks and before
    * writing the rest.
    */
-  private static final class TwoSteps extends RightStore {
+  private static final class NonAtomicStore extends CorrectStore {
     private int commits;
 
-    TwoSteps(Store inner) {
+    NonAtomicStore(Store inner) {
       super(inner);
     }
 

@@ -24,21 +24,21 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the contract suite for broadcasters detects deliberately faulty broadcasters. */
-class WrongBroadcastersTest {
+class FaultyBroadcastersTest {
   private static final ExecutorService THREADS = Executors.newCachedThreadPool();
-  private static BiFunction<Broadcaster, PeerId, Broadcaster> making = (inner, self) -> inner;
+  private static BiFunction<Broadcaster, PeerId, Broadcaster> factory = (inner, self) -> inner;
 
   static final class Suite extends BroadcasterTck {
     private final InMemNetwork network = InMemNetwork.on(THREADS);
 
     @Override
     protected Transport create(SigningKey key) {
-      Transport right = network.transport(key);
-      Broadcaster made = making.apply(right.broadcaster().orElseThrow(), right.self());
-      return new ForwardingTransport(right) {
+      Transport correct = network.transport(key);
+      Broadcaster broadcaster = factory.apply(correct.broadcaster().orElseThrow(), correct.self());
+      return new ForwardingTransport(correct) {
         @Override
         public Optional<Broadcaster> broadcaster() {
-          return Optional.of(made);
+          return Optional.of(broadcaster);
         }
       };
     }
@@ -62,10 +62,10 @@ class WrongBroadcastersTest {
 
     @Override
     public Subscription subscribe(Topic topic, Listener listener) {
-      return inner.subscribe(topic, (from, message) -> hear(listener, from, message));
+      return inner.subscribe(topic, (from, message) -> deliver(listener, from, message));
     }
 
-    void hear(Listener listener, PeerId from, byte[] message) {
+    void deliver(Listener listener, PeerId from, byte[] message) {
       listener.message(from, message);
     }
 
@@ -75,57 +75,57 @@ class WrongBroadcastersTest {
     }
   }
 
-  private static final class HearsTwice extends Forwarding {
-    HearsTwice(Broadcaster inner, PeerId self) {
+  private static final class DeliversTwice extends Forwarding {
+    DeliversTwice(Broadcaster inner, PeerId self) {
       super(inner);
     }
 
     @Override
-    void hear(Listener listener, PeerId from, byte[] message) {
+    void deliver(Listener listener, PeerId from, byte[] message) {
       listener.message(from, message.clone());
       listener.message(from, message);
     }
   }
 
-  private static final class CutsOff extends Forwarding {
-    CutsOff(Broadcaster inner, PeerId self) {
+  private static final class TruncatesMessages extends Forwarding {
+    TruncatesMessages(Broadcaster inner, PeerId self) {
       super(inner);
     }
 
     @Override
-    void hear(Listener listener, PeerId from, byte[] message) {
+    void deliver(Listener listener, PeerId from, byte[] message) {
       byte[] cut = Arrays.copyOf(message, Math.min(message.length, 1_024));
       listener.message(from, Arrays.copyOf(cut, message.length));
     }
   }
 
-  private static final class NamesTheReceiver extends Forwarding {
+  private static final class ReportsReceiverAsSender extends Forwarding {
     private final PeerId self;
 
-    NamesTheReceiver(Broadcaster inner, PeerId self) {
+    ReportsReceiverAsSender(Broadcaster inner, PeerId self) {
       super(inner);
       this.self = self;
     }
 
     @Override
-    void hear(Listener listener, PeerId from, byte[] message) {
+    void deliver(Listener listener, PeerId from, byte[] message) {
       listener.message(self, message);
     }
   }
 
-  private static final class HearsAtOnce extends Forwarding {
-    HearsAtOnce(Broadcaster inner, PeerId self) {
+  private static final class DeliversConcurrently extends Forwarding {
+    DeliversConcurrently(Broadcaster inner, PeerId self) {
       super(inner);
     }
 
     @Override
-    void hear(Listener listener, PeerId from, byte[] message) {
+    void deliver(Listener listener, PeerId from, byte[] message) {
       THREADS.execute(() -> listener.message(from, message));
     }
   }
 
-  private static final class KnowsOneTopic extends Forwarding {
-    KnowsOneTopic(Broadcaster inner, PeerId self) {
+  private static final class IgnoresTopics extends Forwarding {
+    IgnoresTopics(Broadcaster inner, PeerId self) {
       super(inner);
     }
 
@@ -152,8 +152,8 @@ class WrongBroadcastersTest {
     }
   }
 
-  private static final class TakesAnyLength extends Forwarding {
-    TakesAnyLength(Broadcaster inner, PeerId self) {
+  private static final class AcceptsAnyLength extends Forwarding {
+    AcceptsAnyLength(Broadcaster inner, PeerId self) {
       super(inner);
     }
 
@@ -165,38 +165,46 @@ class WrongBroadcastersTest {
     }
   }
 
-  static Stream<Arguments> wrongBroadcasters() {
+  static Stream<Arguments> faultyBroadcasters() {
     return Stream.of(
-        wrong("b1_1", "B1: The subscribers of a topic receive its messages: ", KnowsOneTopic::new),
-        wrong("b1_2", "B1: A message arrives intact", CutsOff::new),
-        wrong("b1_4", "B1: A message reaches each listener at most once", HearsTwice::new),
-        wrong("b2_1", "B2: A peer does not receive its own messages", NamesTheReceiver::new),
-        wrong(
+        faulty("b1_1", "B1: The subscribers of a topic receive its messages: ", IgnoresTopics::new),
+        faulty("b1_2", "B1: A message arrives intact", TruncatesMessages::new),
+        faulty("b1_4", "B1: A message reaches each listener at most once", DeliversTwice::new),
+        faulty(
+            "b2_1", "B2: A peer does not receive its own messages", ReportsReceiverAsSender::new),
+        faulty(
             "b3_1",
             "B3: A listener is not called after close of its subscription",
             NeverCloses::new),
-        wrong("b3_2", "B3: Calls to one listener are serial", HearsAtOnce::new),
-        wrong("b4_1", "should throw IllegalArgumentException and does not", TakesAnyLength::new));
+        faulty("b3_2", "B3: Calls to one listener are serial", DeliversConcurrently::new),
+        faulty(
+            "b4_1", "should throw IllegalArgumentException and does not", AcceptsAnyLength::new));
   }
 
-  private static Arguments wrong(
-      String rule, String what, BiFunction<Broadcaster, PeerId, Broadcaster> wrong) {
-    return Arguments.of(rule, what, wrong);
+  private static Arguments faulty(
+      String rule,
+      String expectedMessage,
+      BiFunction<Broadcaster, PeerId, Broadcaster> faultyFactory) {
+    return Arguments.of(rule, expectedMessage, faultyFactory);
   }
 
   @ParameterizedTest(name = "{0}: {1}")
-  @MethodSource("wrongBroadcasters")
-  void wrongBroadcaster_isToldWhichRuleItBreaks(
-      String rule, String what, BiFunction<Broadcaster, PeerId, Broadcaster> wrong) {
-    making = wrong;
-    assertThat(SuiteRun.of(Suite.class, rule).failures()).singleElement(STRING).contains(what);
+  @MethodSource("faultyBroadcasters")
+  void faultyBroadcaster_failsTheViolatedRule(
+      String rule,
+      String expectedMessage,
+      BiFunction<Broadcaster, PeerId, Broadcaster> faultyFactory) {
+    factory = faultyFactory;
+    assertThat(SuiteRun.of(Suite.class, rule).failures())
+        .singleElement(STRING)
+        .contains(expectedMessage);
   }
 
   /** Waits for the suite's timeout of eight seconds. */
   @Test
   @Tag("long")
-  void broadcasterThatReachesNobody_isMissed() {
-    making =
+  void broadcasterThatDropsMessages_failsAfterTimeout() {
+    factory =
         (inner, self) ->
             new Forwarding(inner) {
               @Override
@@ -209,8 +217,8 @@ class WrongBroadcastersTest {
   }
 
   @Test
-  void rightBroadcaster_passes() {
-    making = (inner, self) -> new Forwarding(inner);
+  void correctBroadcaster_passes() {
+    factory = (inner, self) -> new Forwarding(inner);
     for (String rule : new String[] {"b1", "b2", "b3", "b4"}) {
       assertThat(SuiteRun.of(Suite.class, rule).failures()).isEmpty();
     }

@@ -1,6 +1,6 @@
 package dev.pleach.verification.contracts;
 
-import static dev.pleach.verification.contracts.WrongTransportsTest.SILENCE;
+import static dev.pleach.verification.contracts.FaultyTransportsTest.SILENCE;
 
 import dev.pleach.port.Connection;
 import java.util.ArrayDeque;
@@ -17,37 +17,41 @@ import org.junit.jupiter.params.provider.Arguments;
  * Provides deliberately faulty connections, each with the rule that it violates and the expected
  * failure message.
  */
-final class WrongConnections {
-  private WrongConnections() {}
+final class FaultyConnections {
+  private FaultyConnections() {}
 
   static Stream<Arguments> all() {
     return Stream.of(
-        wrongEnds("t2_1", LosesOneFrame::new, "frame 100 is missing, 101 arrived"),
-        wrongEnds("t2_1", CutsLongFrames::new, " bytes but arrived with 65000"),
-        wrongEnds("t2_1", FlipsBits::new, " arrived corrupted, from byte 7 on"),
-        wrongEnds("t2_2", CutsLongFrames::new, "frame 2 had 65536 bytes but arrived with 65000"),
-        wrongEnds("t2_3", TakesEveryLength::new, "send of an empty frame should throw Illegal"),
-        wrongEnds("t2_3", ClosesAtLongFrames::new, "the connection ended"),
-        wrongEnds("t2_4", SwapsFrames::new, "frame 1000 is missing, 1001 arrived"),
-        wrongEnds("t2_4", SendsTwice::new, "frame 1000 arrived again instead of frame 1001"),
-        wrongEnds("t2_4", LosesTheLast::new, SILENCE + "frame after 9999 of 10000"),
-        wrongEnds("t3_1", LosesTheFirst::new, "frame 1 is missing, 2 arrived"),
-        wrongEnds("t3_2", ClosesTwice::new, "closed was called after closed"),
-        wrongEnds("t3_2", NeverCloses::new, SILENCE + "call of closed at the end that closes"),
-        wrongEnds("t3_3", CallsAfterClosed::new, "writable was called after closed"),
-        wrongEnds("t3_4", CallsOnManyThreads::new, "frame was called while frame was running"),
-        wrongEnds("t2_2", CallsInside::new, "writable was called while frame was running"),
-        wrongEnds("t3_5", ThrowsAfterItsEnd::new, "threw java.lang.IllegalStateException: ended"),
-        wrongEnds("t4_1", NeverBlocks::new, "bytes of which none was consumed"),
-        wrongEnds("t4_1", NeverWritable::new, SILENCE + "call of writable for the blocked sender"),
-        wrongEnds("t4_1", DropsWhileBlocked::new, SILENCE + "frame after "),
-        wrongEnds("t4_2", BuffersAll::new, SILENCE + "call of closed at the end that closes"),
-        wrongEnds("t4_3", BlocksForAll::new, SILENCE + "call of writable for the sender"));
+        faulty("t2_1", LosesOneFrame::new, "frame 100 is missing, 101 arrived"),
+        faulty("t2_1", TruncatesLongFrames::new, " bytes but arrived with 65000"),
+        faulty("t2_1", FlipsBits::new, " arrived corrupted, from byte 7 on"),
+        faulty("t2_2", TruncatesLongFrames::new, "frame 2 had 65536 bytes but arrived with 65000"),
+        faulty("t2_3", AcceptsAnyLength::new, "send of an empty frame should throw Illegal"),
+        faulty("t2_3", ClosesAtLongFrames::new, "the connection ended"),
+        faulty("t2_4", SwapsFrames::new, "frame 1000 is missing, 1001 arrived"),
+        faulty("t2_4", SendsTwice::new, "frame 1000 arrived again instead of frame 1001"),
+        faulty("t2_4", LosesLastFrame::new, SILENCE + "frame after 9999 of 10000"),
+        faulty("t3_1", LosesFirstFrame::new, "frame 1 is missing, 2 arrived"),
+        faulty("t3_2", ClosesTwice::new, "closed was called after closed"),
+        faulty("t3_2", NeverCloses::new, SILENCE + "call of closed at the end that closes"),
+        faulty("t3_3", CallsAfterClosed::new, "writable was called after closed"),
+        faulty("t3_4", CallsOnManyThreads::new, "frame was called while frame was running"),
+        faulty(
+            "t2_2", CallsListenerReentrantly::new, "writable was called while frame was running"),
+        faulty("t3_5", ThrowsAfterClose::new, "threw java.lang.IllegalStateException: ended"),
+        faulty("t4_1", NeverBlocks::new, "bytes of which none was consumed"),
+        faulty("t4_1", NeverWritable::new, SILENCE + "call of writable for the blocked sender"),
+        faulty("t4_1", DropsWhileBlocked::new, SILENCE + "frame after "),
+        faulty("t4_2", BuffersWithoutLimit::new, SILENCE + "call of closed at the end that closes"),
+        faulty("t4_3", BlocksAllConnections::new, SILENCE + "call of writable for the sender"));
   }
 
-  private static Arguments wrongEnds(String rule, WrongTransportsTest.EndMaker maker, String what) {
-    return WrongTransportsTest.wrong(
-        rule, transport -> new WrongTransportsTest.EndsChanged(transport, maker), what);
+  private static Arguments faulty(
+      String rule, FaultyTransportsTest.ConnectionWrapper factory, String expectedMessage) {
+    return FaultyTransportsTest.faulty(
+        rule,
+        transport -> new FaultyTransportsTest.WrapsConnections(transport, factory),
+        expectedMessage);
   }
 
   private static final class LosesOneFrame extends ForwardingConnection {
@@ -63,8 +67,8 @@ final class WrongConnections {
     }
   }
 
-  private static final class CutsLongFrames extends ForwardingConnection {
-    CutsLongFrames(Connection inner) {
+  private static final class TruncatesLongFrames extends ForwardingConnection {
+    TruncatesLongFrames(Connection inner) {
       super(inner);
     }
 
@@ -74,8 +78,8 @@ final class WrongConnections {
     }
   }
 
-  private static final class TakesEveryLength extends ForwardingConnection {
-    TakesEveryLength(Connection inner) {
+  private static final class AcceptsAnyLength extends ForwardingConnection {
+    AcceptsAnyLength(Connection inner) {
       super(inner);
     }
 
@@ -86,7 +90,7 @@ final class WrongConnections {
   }
 
   private static final class SwapsFrames extends ForwardingConnection {
-    private Optional<byte[]> held = Optional.empty();
+    private Optional<byte[]> delayed = Optional.empty();
     private int sent;
 
     SwapsFrames(Connection inner) {
@@ -96,12 +100,12 @@ final class WrongConnections {
     @Override
     public boolean send(byte[] frame) {
       if (++sent == 1_000) {
-        held = Optional.of(frame);
+        delayed = Optional.of(frame);
         return true;
       }
       boolean isWritable = super.send(frame);
-      Optional<byte[]> late = held;
-      held = Optional.empty();
+      Optional<byte[]> late = delayed;
+      delayed = Optional.empty();
       return late.isEmpty() ? isWritable : super.send(late.get());
     }
   }
@@ -122,10 +126,10 @@ final class WrongConnections {
     }
   }
 
-  private static final class LosesTheFirst extends ForwardingConnection {
+  private static final class LosesFirstFrame extends ForwardingConnection {
     private boolean lost;
 
-    LosesTheFirst(Connection inner) {
+    LosesFirstFrame(Connection inner) {
       super(inner);
     }
 
@@ -171,8 +175,8 @@ final class WrongConnections {
     }
   }
 
-  private static final class CallsInside extends ForwardingConnection {
-    CallsInside(Connection inner) {
+  private static final class CallsListenerReentrantly extends ForwardingConnection {
+    CallsListenerReentrantly(Connection inner) {
       super(inner);
     }
 
@@ -213,11 +217,11 @@ final class WrongConnections {
     public void writable() {}
   }
 
-  private static final class BuffersAll extends ForwardingConnection {
+  private static final class BuffersWithoutLimit extends ForwardingConnection {
     private final Queue<byte[]> buffer = new ArrayDeque<>();
     private boolean isBlocked;
 
-    BuffersAll(Connection inner) {
+    BuffersWithoutLimit(Connection inner) {
       super(inner);
     }
 
@@ -260,10 +264,10 @@ final class WrongConnections {
     }
   }
 
-  private static final class LosesTheLast extends ForwardingConnection {
+  private static final class LosesLastFrame extends ForwardingConnection {
     private int sent;
 
-    LosesTheLast(Connection inner) {
+    LosesLastFrame(Connection inner) {
       super(inner);
     }
 
@@ -291,10 +295,10 @@ final class WrongConnections {
     }
   }
 
-  private static final class ThrowsAfterItsEnd extends ForwardingConnection {
+  private static final class ThrowsAfterClose extends ForwardingConnection {
     private volatile boolean ended;
 
-    ThrowsAfterItsEnd(Connection inner) {
+    ThrowsAfterClose(Connection inner) {
       super(inner);
     }
 
@@ -336,10 +340,10 @@ final class WrongConnections {
   }
 
   /** A connection on which one blocked receiver blocks the senders of all connections. */
-  private static final class BlocksForAll extends ForwardingConnection {
-    private static volatile Optional<BlocksForAll> blocked = Optional.empty();
+  private static final class BlocksAllConnections extends ForwardingConnection {
+    private static volatile Optional<BlocksAllConnections> blocked = Optional.empty();
 
-    BlocksForAll(Connection inner) {
+    BlocksAllConnections(Connection inner) {
       super(inner);
     }
 

@@ -18,14 +18,14 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /** Forwards all calls to a correct store. Faulty stores override the method that they get wrong. */
-class RightStore implements ForwardingStore {
+class CorrectStore implements ForwardingStore {
   final Store inner;
 
-  RightStore() {
+  CorrectStore() {
     this(InMemStore.create());
   }
 
-  RightStore(Store inner) {
+  CorrectStore(Store inner) {
     this.inner = inner;
   }
 
@@ -77,7 +77,7 @@ class RightStore implements ForwardingStore {
 
       @Override
       public void forEach(Consumer<? super StoredBlock> visitor) {
-        RightStore.this.blocks(visitor);
+        CorrectStore.this.blocks(visitor);
       }
     };
   }
@@ -92,7 +92,7 @@ class RightStore implements ForwardingStore {
 
       @Override
       public void forEach(BiConsumer<? super DocumentId, ? super Frontier> visitor) {
-        RightStore.this.heads(visitor);
+        CorrectStore.this.heads(visitor);
       }
     };
   }
@@ -111,7 +111,7 @@ class RightStore implements ForwardingStore {
           byte[] prefix,
           byte[] from,
           BiPredicate<? super byte[], ? super byte[]> visitor) {
-        RightStore.this.scan(index, prefix, from, visitor);
+        CorrectStore.this.scan(index, prefix, from, visitor);
       }
     };
   }
@@ -126,7 +126,7 @@ class RightStore implements ForwardingStore {
 
       @Override
       public void forEach(String prefix, BiConsumer<? super String, ? super byte[]> visitor) {
-        RightStore.this.states(prefix, visitor);
+        CorrectStore.this.states(prefix, visitor);
       }
     };
   }
