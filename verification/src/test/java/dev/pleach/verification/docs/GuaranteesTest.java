@@ -13,23 +13,23 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that each row of docs/GUARANTEES.md refers to existing tests. */
 class GuaranteesTest {
-  private static final Pattern HOLDER = Pattern.compile("`([a-z0-9-]+)/(\\w+)\\.(\\w+)`");
+  private static final Pattern TEST_REFERENCE = Pattern.compile("`([a-z0-9-]+)/(\\w+)\\.(\\w+)`");
 
   @Test
-  void everyGuarantee_namesTestsThatThereAre() throws IOException {
+  void everyGuarantee_refersToExistingTests() throws IOException {
     List<String> rows =
         Files.readAllLines(Repository.root().resolve("docs/GUARANTEES.md")).stream()
             .filter(line -> line.startsWith("| ") && !line.startsWith("| guarantee "))
             .toList();
     assertThat(rows).isNotEmpty();
     for (String row : rows) {
-      List<MatchResult> holders = HOLDER.matcher(row).results().toList();
-      assertThat(holders).as(row).isNotEmpty();
-      for (MatchResult holder : holders) {
-        assertThat(source(holder.group(1), holder.group(2)))
-            .as(holder.group())
+      List<MatchResult> references = TEST_REFERENCE.matcher(row).results().toList();
+      assertThat(references).as(row).isNotEmpty();
+      for (MatchResult reference : references) {
+        assertThat(source(reference.group(1), reference.group(2)))
+            .as(reference.group())
             .containsPattern("@(Test|ParameterizedTest|Property)\\b")
-            .contains(" void " + holder.group(3) + "(");
+            .contains(" void " + reference.group(3) + "(");
       }
     }
   }

@@ -55,22 +55,22 @@ class JarsTest {
       value = OS.LINUX,
       architectures = "amd64",
       disabledReason = "native libraries differ in size")
-  void theTableOfModulesSaysWhatEachBrings() throws IOException {
+  void readmeModuleTable_matchesJarCountsAndSizes() throws IOException {
     TreeMap<String, Jars> measured = new TreeMap<>();
     for (Path module : Repository.publishedModules()) {
       measured.put(artifact(module), Jars.of(files(module.resolve("target"))));
     }
 
-    Page readme = new Page("README.md");
+    DocPage readme = new DocPage("README.md");
     assertThat(ROW.matcher(readme.text()).results().map(row -> row.group(2)))
         .containsExactlyInAnyOrderElementsOf(measured.keySet());
-    readme.mustRead(
+    readme.assertOrUpdate(
         ROW.matcher(readme.text())
             .replaceAll(row -> Matcher.quoteReplacement(row(row, measured.get(row.group(2))))));
   }
 
   @Test
-  void theOneDependencyBringsAtMost25Megabytes() throws IOException {
+  void starterWithDependencies_isSmallerThan25Megabytes() throws IOException {
     assertThat(Jars.of(files(Repository.root().resolve("starter/target"))).megabytes())
         .isLessThan(25);
   }
@@ -84,8 +84,8 @@ class JarsTest {
   }
 
   private static String row(MatchResult row, Jars measured) {
-    Jars said = new Jars(Integer.parseInt(row.group(3)), Double.parseDouble(row.group(4)));
-    return said.isNear(measured) ? row.group() : row.group(1) + measured + " |";
+    Jars documented = new Jars(Integer.parseInt(row.group(3)), Double.parseDouble(row.group(4)));
+    return documented.isNear(measured) ? row.group() : row.group(1) + measured + " |";
   }
 
   /**
@@ -93,7 +93,7 @@ class JarsTest {
    * from the BOM.
    */
   @Test
-  void theBomNamesWhatIsPublished() throws IOException {
+  void bom_listsExactlyThePublishedModules() throws IOException {
     String bom = Files.readString(Repository.root().resolve("bom/pom.xml"));
 
     assertThat(
@@ -106,17 +106,17 @@ class JarsTest {
   }
 
   @Test
-  void everyJarNamesItsLicenceVersionAndModule() throws IOException {
+  void everyJar_hasLicenceVersionAndModuleName() throws IOException {
     for (Path module : Repository.publishedModules()) {
-      Path packed = files(module.resolve("target")).get(0);
-      try (JarFile jar = new JarFile(packed.toFile())) {
-        assertThat(jar.getEntry("META-INF/LICENSE")).as("licence in " + packed).isNotNull();
+      Path moduleJar = files(module.resolve("target")).get(0);
+      try (JarFile jar = new JarFile(moduleJar.toFile())) {
+        assertThat(jar.getEntry("META-INF/LICENSE")).as("licence in " + moduleJar).isNotNull();
         assertThat(jar.getManifest().getMainAttributes().getValue("Implementation-Version"))
-            .as("version in " + packed)
+            .as("version in " + moduleJar)
             .isNotBlank();
       }
-      assertThat(ModuleFinder.of(packed).findAll())
-          .as("module in " + packed)
+      assertThat(ModuleFinder.of(moduleJar).findAll())
+          .as("module in " + moduleJar)
           .singleElement()
           .extracting(found -> found.descriptor().name(), as(InstanceOfAssertFactories.STRING))
           .matches("dev\\.pleach(\\..+)?");
@@ -131,7 +131,7 @@ class JarsTest {
     Path list = target.resolve("runtime-classpath");
     assumeThat(list).as("written by the package phase").isRegularFile();
     List<Path> files = new ArrayList<>();
-    files.add(packed(target));
+    files.add(moduleJar(target));
     for (String name : Files.readString(list).strip().split(File.pathSeparator, -1)) {
       files.add(Path.of(name));
     }
@@ -140,7 +140,7 @@ class JarsTest {
   }
 
   /** Returns the jar of the module, or the newest jar if several versions were built. */
-  private static Path packed(Path target) throws IOException {
+  private static Path moduleJar(Path target) throws IOException {
     try (Stream<Path> files = Files.list(target)) {
       return files
           .filter(file -> file.toString().endsWith(".jar"))

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the package diagrams in docs/ARCHITECTURE.md match the compiled classes. */
-class RoomsTest {
+class PackageDiagramTest {
   private static final String BEGIN = "<!-- made by RoomsTest -->\n";
   private static final String END = "<!-- end -->\n";
 
@@ -33,33 +33,34 @@ class RoomsTest {
   }
 
   @Test
-  void theManualShowsTheRoomsAsTheyAre() {
-    StringBuilder pictures = new StringBuilder();
+  void architectureDoc_diagrams_matchTheCompiledClasses() {
+    StringBuilder diagrams = new StringBuilder();
     MODULES.forEach(
         (module, root) -> {
           Path classes = Repository.root().resolve(module).resolve("target/classes");
-          Rooms rooms = Rooms.below(root, read(classes));
-          assertThat(rooms.circles()).as("cycles in " + module).isEmpty();
-          pictures.append("\n**").append(module).append("**\n\n").append(rooms.picture());
+          PackageGraph graph = PackageGraph.below(root, read(classes));
+          assertThat(graph.nodesInCycles()).as("cycles in " + module).isEmpty();
+          diagrams.append("\n**").append(module).append("**\n\n").append(graph.toMermaid());
         });
-    Page page = new Page("docs/ARCHITECTURE.md");
+    DocPage page = new DocPage("docs/ARCHITECTURE.md");
     String text = page.text();
     int from = text.indexOf(BEGIN) + BEGIN.length();
     assertThat(text).contains(BEGIN, END);
-    page.mustRead(text.substring(0, from) + pictures + "\n" + text.substring(text.indexOf(END)));
+    page.assertOrUpdate(
+        text.substring(0, from) + diagrams + "\n" + text.substring(text.indexOf(END)));
   }
 
   @Test
-  void aCircleOfPackagesIsFound() {
+  void packageCycle_isDetected() {
     String root = "dev.pleach.verification.architecture.broken.packagecycle.dag";
     Path classes =
         Repository.root()
             .resolve("verification/target/test-classes")
             .resolve(root.replace('.', '/'));
 
-    Rooms rooms = Rooms.below(root, read(classes));
+    PackageGraph graph = PackageGraph.below(root, read(classes));
 
-    assertThat(rooms.circles()).containsExactly("dag", "walk");
+    assertThat(graph.nodesInCycles()).containsExactly("dag", "walk");
   }
 
   /** Imports only the given classes. Resolving their dependencies would take most of the time. */

@@ -18,59 +18,60 @@ import java.util.stream.Stream;
  *
  * <p>An internal package may use its own API package, so those dependencies are omitted.
  */
-final class Rooms {
+final class PackageGraph {
   private final String root;
   private final Map<String, Set<String>> uses = new TreeMap<>();
 
-  private Rooms(String root) {
+  private PackageGraph(String root) {
     this.root = root;
   }
 
   /** Builds the graph of the packages at and below a root, such as {@code dev.pleach.replica}. */
-  static Rooms below(String root, Collection<JavaClass> all) {
-    Set<JavaClass> own =
+  static PackageGraph below(String root, Collection<JavaClass> all) {
+    Set<JavaClass> moduleClasses =
         all.stream()
             .filter(type -> (type.getPackageName() + ".").startsWith(root + "."))
             .filter(type -> !type.getSimpleName().endsWith("-info"))
             .collect(Collectors.toSet());
-    Rooms rooms = new Rooms(root);
-    Map<JavaClass, String> names = own.stream().collect(Collectors.toMap(t -> t, rooms::room));
-    for (JavaClass type : own) {
-      String room = names.get(type);
-      Set<String> used = rooms.uses.computeIfAbsent(room, name -> new TreeSet<>());
+    PackageGraph graph = new PackageGraph(root);
+    Map<JavaClass, String> names =
+        moduleClasses.stream().collect(Collectors.toMap(t -> t, graph::nodeName));
+    for (JavaClass type : moduleClasses) {
+      String node = names.get(type);
+      Set<String> used = graph.uses.computeIfAbsent(node, name -> new TreeSet<>());
       targets(type)
-          .filter(target -> own.contains(target) && !isInternalTo(type, target))
+          .filter(target -> moduleClasses.contains(target) && !isInternalTo(type, target))
           .map(names::get)
           .forEach(used::add);
-      used.remove(room);
+      used.remove(node);
     }
-    return rooms;
+    return graph;
   }
 
   /** Returns the graph as a Mermaid diagram. Edges that are implied transitively are omitted. */
-  String picture() {
+  String toMermaid() {
     StringBuilder text = new StringBuilder("```mermaid\nflowchart TD\n");
     uses.keySet().stream()
-        .filter(room -> !room.contains("internal."))
-        .forEach(room -> text.append("  ").append(id(room)).append("([" + room + "])\n"));
+        .filter(node -> !node.contains("internal."))
+        .forEach(node -> text.append("  ").append(id(node)).append("([" + node + "])\n"));
     uses.forEach(
-        (room, used) -> {
+        (node, used) -> {
           String direct =
               used.stream()
                   .filter(target -> used.stream().noneMatch(via -> reaches(via, target)))
-                  .map(Rooms::id)
+                  .map(PackageGraph::id)
                   .collect(Collectors.joining(" & "));
           if (!direct.isEmpty()) {
-            text.append("  ").append(id(room)).append(" --> ").append(direct).append('\n');
+            text.append("  ").append(id(node)).append(" --> ").append(direct).append('\n');
           }
         });
     return text.append("```\n").toString();
   }
 
   /** Returns the nodes that are part of a cycle. */
-  Set<String> circles() {
+  Set<String> nodesInCycles() {
     return uses.keySet().stream()
-        .filter(room -> reaches(room, room))
+        .filter(node -> reaches(node, node))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
@@ -78,25 +79,25 @@ final class Rooms {
     Set<String> seen = new HashSet<>();
     Deque<String> next = new ArrayDeque<>(uses.get(from));
     while (!next.isEmpty()) {
-      String room = next.pop();
-      if (room.equals(to)) {
+      String node = next.pop();
+      if (node.equals(to)) {
         return true;
       }
-      if (seen.add(room)) {
-        next.addAll(uses.get(room));
+      if (seen.add(node)) {
+        next.addAll(uses.get(node));
       }
     }
     return false;
   }
 
-  private String room(JavaClass type) {
+  private String nodeName(JavaClass type) {
     return type.getPackageName().equals(root)
         ? root.substring(root.lastIndexOf('.') + 1)
         : type.getPackageName().substring(root.length() + 1);
   }
 
-  private static String id(String room) {
-    return room.substring(room.lastIndexOf('.') + 1);
+  private static String id(String node) {
+    return node.substring(node.lastIndexOf('.') + 1);
   }
 
   private static Stream<JavaClass> targets(JavaClass type) {

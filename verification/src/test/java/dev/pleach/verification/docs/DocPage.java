@@ -11,7 +11,7 @@ import java.util.Arrays;
  * A documentation page with generated sections. If such a section is out of date, a test fails and
  * prints the expected text. With {@code -Dpleach.docs.encode}, the test updates the page instead.
  */
-record Page(String name) {
+record DocPage(String name) {
   private static final String COMMAND =
       "./mvnw -pl verification -am -Dtest='dev/pleach/verification/docs/*'"
           + " -Dsurefire.failIfNoSpecifiedTests=false -Dpleach.docs.encode package";
@@ -25,14 +25,18 @@ record Page(String name) {
   }
 
   /** Asserts that the page has the expected text, or updates the page if writing is enabled. */
-  void mustRead(String expected) {
+  void assertOrUpdate(String expected) {
     String found = text();
     if (found.equals(expected)) {
       return;
     }
     if (System.getProperty("pleach.docs.encode") == null) {
       throw new AssertionError(
-          name + " is out of date. " + COMMAND + " regenerates it:\n\n" + changed(found, expected));
+          name
+              + " is out of date. "
+              + COMMAND
+              + " regenerates it:\n\n"
+              + changedLines(found, expected));
     }
     try {
       Files.writeString(path(), expected);
@@ -45,19 +49,19 @@ record Page(String name) {
    * Returns the lines of the new text, without the prefix and suffix that it shares with the old
    * text.
    */
-  private static String changed(String found, String expected) {
+  private static String changedLines(String found, String expected) {
     String[] old = found.split("\n", -1);
     String[] fresh = expected.split("\n", -1);
     int from = 0;
     while (from < Math.min(old.length, fresh.length) && old[from].equals(fresh[from])) {
       from++;
     }
-    int kept = 0;
-    while (kept < Math.min(old.length, fresh.length) - from
-        && old[old.length - 1 - kept].equals(fresh[fresh.length - 1 - kept])) {
-      kept++;
+    int commonSuffix = 0;
+    while (commonSuffix < Math.min(old.length, fresh.length) - from
+        && old[old.length - 1 - commonSuffix].equals(fresh[fresh.length - 1 - commonSuffix])) {
+      commonSuffix++;
     }
-    return String.join("\n", Arrays.copyOfRange(fresh, from, fresh.length - kept));
+    return String.join("\n", Arrays.copyOfRange(fresh, from, fresh.length - commonSuffix));
   }
 
   private Path path() {

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that each Java code block in the documentation is part of a compiled source file. A comment
  * above the block names that file.
  */
-class CodeOnPagesTest {
+class DocumentationCodeTest {
   private static final Pattern CODE =
       Pattern.compile("(?:<!-- (\\S+) -->\n)?```java\n(.*?)```", Pattern.DOTALL);
 
@@ -39,28 +39,28 @@ class CodeOnPagesTest {
         "TRANSPORT.md",
         "TYPES.md"
       })
-  void code_isPartOfItsSource(String page) throws IOException {
+  void codeBlock_isPartOfItsSourceFile(String page) throws IOException {
     String text = Files.readString(Repository.root().resolve("docs").resolve(page));
     List<MatchResult> blocks = CODE.matcher(text).results().toList();
     assertThat(blocks).isNotEmpty();
     for (MatchResult block : blocks) {
       assertThat(block.group(1)).as("the source of %s", block.group(2)).isNotNull();
       String source = Files.readString(Repository.root().resolve(block.group(1)));
-      assertThat(squeezed(source)).contains(squeezed(block.group(2)));
+      assertThat(withoutWhitespace(source)).contains(withoutWhitespace(block.group(2)));
     }
   }
 
   @Test
-  void theFirstProgramOfTheReadme_isTheFirstExample() throws IOException {
+  void firstReadmeProgram_matchesTheFirstExample() throws IOException {
     MatchResult first =
-        CODE.matcher(new Page("README.md").text()).results().findFirst().orElseThrow();
+        CODE.matcher(new DocPage("README.md").text()).results().findFirst().orElseThrow();
 
-    assertThat(squeezed(Files.readString(Repository.root().resolve(first.group(1)))))
-        .contains(squeezed(first.group(2)));
+    assertThat(withoutWhitespace(Files.readString(Repository.root().resolve(first.group(1)))))
+        .contains(withoutWhitespace(first.group(2)));
   }
 
   /** Removes all whitespace, because formatters break lines differently. */
-  private static String squeezed(String code) {
+  private static String withoutWhitespace(String code) {
     return code.replaceAll("\\s+", "");
   }
 }
