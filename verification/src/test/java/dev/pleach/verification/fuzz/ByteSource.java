@@ -3,19 +3,19 @@ package dev.pleach.verification.fuzz;
 /** Reads small choices from fuzzer input. Returns zeros once the input is exhausted. */
 public final class ByteSource {
   private final byte[] bytes;
-  private int at;
+  private int position;
 
   public ByteSource(byte[] bytes) {
     this.bytes = bytes;
   }
 
   public boolean isEmpty() {
-    return at >= bytes.length;
+    return position >= bytes.length;
   }
 
   /** Returns a number below the bound, which must be at most 256. */
   public int below(int bound) {
-    return isEmpty() ? 0 : (bytes[at++] & 0xff) % bound;
+    return isEmpty() ? 0 : (bytes[position++] & 0xff) % bound;
   }
 
   public boolean flag() {
@@ -24,10 +24,10 @@ public final class ByteSource {
 
   /** Returns the next {@code count} bytes, or the remaining bytes if fewer are left. */
   public byte[] take(int count) {
-    int length = Math.min(count, Math.max(0, bytes.length - at));
+    int length = Math.min(count, Math.max(0, bytes.length - position));
     byte[] taken = new byte[length];
-    System.arraycopy(bytes, Math.min(at, bytes.length), taken, 0, length);
-    at += length;
+    System.arraycopy(bytes, Math.min(position, bytes.length), taken, 0, length);
+    position += length;
     return taken;
   }
 

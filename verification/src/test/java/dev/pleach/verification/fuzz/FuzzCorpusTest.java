@@ -17,7 +17,7 @@ class FuzzCorpusTest {
 
   @ParameterizedTest
   @EnumSource
-  void keptInputs_areTakenOrRefused(FuzzTarget target) {
+  void savedInputs_areAcceptedOrRejected(FuzzTarget target) {
     FuzzCorpus.of(target).forEach(target::run);
     target.run(new byte[0]);
   }
@@ -25,7 +25,7 @@ class FuzzCorpusTest {
   @ParameterizedTest
   @EnumSource
   @Tag("long")
-  void inputsNearThem_areTakenOrRefused(FuzzTarget target) {
+  void mutatedInputs_areAcceptedOrRejected(FuzzTarget target) {
     Random random = new Random(SEED);
     List<byte[]> corpus = FuzzCorpus.of(target);
     for (int i = 0; i < MUTANTS; i++) {

@@ -28,7 +28,7 @@ class FuzzRunTest {
 
   @ParameterizedTest
   @EnumSource
-  void runsEndWithoutAFinding(FuzzTarget target) throws IOException, InterruptedException {
+  void fuzzing_findsNoFailure(FuzzTarget target) throws IOException, InterruptedException {
     String name = target.name().toLowerCase(Locale.ROOT);
     Path folder = Files.createDirectories(Path.of("target", "fuzz", name));
     Path corpus = Files.createDirectories(folder.resolve("corpus"));

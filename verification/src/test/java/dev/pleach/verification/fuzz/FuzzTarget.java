@@ -48,11 +48,11 @@ import java.util.function.Supplier;
  * that satisfies an invariant. Any other outcome is a bug.
  */
 enum FuzzTarget {
-  DAG_CBOR(FuzzTarget::dagCbor, FuzzTarget::someValues),
+  DAG_CBOR(FuzzTarget::dagCbor, FuzzTarget::sampleValues),
   CID(
       FuzzTarget::cid,
       () -> List.of(Cid.ofRaw(new byte[1]).bytes(), utf8(Cid.ofRaw(new byte[1]).toString()))),
-  BLOCK(FuzzTarget::block, () -> List.of(aBlock().bytes())),
+  BLOCK(FuzzTarget::block, () -> List.of(sampleBlock().bytes())),
   PAYLOAD(
       FuzzTarget::payload,
       () -> hex("0101000161", "00020102", "00000301010140c0030100", "0001030000")),
@@ -63,7 +63,7 @@ enum FuzzTarget {
   PACK(SyncDecoders::pack, SyncDecoders::packs),
   CAR(
       FuzzTarget::car,
-      () -> List.of(anArchive(InMemStore.create()), anArchive(FuzzedPeer.sampleStore()))),
+      () -> List.of(sampleArchive(InMemStore.create()), sampleArchive(FuzzedPeer.sampleStore()))),
   MULTIADDR(
       WireDecoders::multiaddr,
       () ->
@@ -182,33 +182,33 @@ enum FuzzTarget {
 
   private static void query(byte[] data) {
     String json = new String(data, StandardCharsets.UTF_8);
-    refusing(
+    allowRejection(
         () -> {
           Document document = Document.parse(json);
           require(
               Document.parse(document.toString()).equals(document),
               "the document does not round-trip");
         });
-    refusing(
+    allowRejection(
         () ->
             require(
                 !Filter.parse(Document.parse(json)).toString().isEmpty(),
                 "the filter has an empty string form"));
-    refusing(
+    allowRejection(
         () -> {
           boolean unused = Filter.parse(Document.parse(json)).matches(SAMPLE);
         });
-    refusing(
+    allowRejection(
         () -> {
           Update unused = Update.parse(Document.parse(json));
         });
-    refusing(
+    allowRejection(
         () -> {
           Sort unused = Sort.parse(json);
         });
   }
 
-  private static void refusing(Runnable action) {
+  private static void allowRejection(Runnable action) {
     try {
       action.run();
     } catch (InvalidJsonException | InvalidQueryException | InvalidDocumentException e) {
@@ -218,7 +218,7 @@ enum FuzzTarget {
 
   // ---- seeds ----
 
-  private static List<byte[]> someValues() {
+  private static List<byte[]> sampleValues() {
     return List.of(
         DagCbor.encode(Value.of(Map.of("a", Value.of(1), "bb", Value.of(List.of(Value.NULL))))),
         DagCbor.encode(Value.of(Cid.ofRaw(new byte[1]))),
@@ -226,13 +226,13 @@ enum FuzzTarget {
         DagCbor.encode(Value.of("äöü")));
   }
 
-  private static Block aBlock() {
+  private static Block sampleBlock() {
     AuthorId author = AuthorId.of(Digest.sha256(new byte[1]).bytes());
     DocumentId document = DocumentId.of(Digest.sha256(new byte[2]).bytes());
     return Block.append(author, document, Optional.empty(), List.of(), 1, new byte[] {1, 0, 97});
   }
 
-  private static byte[] anArchive(Store store) {
+  private static byte[] sampleArchive(Store store) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try {
       StoreExport.Report unused =
@@ -269,9 +269,9 @@ enum FuzzTarget {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  private static void require(boolean isSo, String otherwise) {
-    if (!isSo) {
-      throw new AssertionError(otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new AssertionError(message);
     }
   }
 }

@@ -30,16 +30,16 @@ final class FuzzedMemberLog {
   private final MemberLog log;
   private final Keyring keys = new Keyring(KEY);
   private final MemberEntries entries;
-  private Block top;
+  private Block head;
 
   private FuzzedMemberLog() {
     Random random = new Random(1);
-    Founding founding = MemberEntries.found(KEY, OWNER, "owner", random::nextBytes);
-    log = new MemberLog(founding.database());
-    entries = new MemberEntries(founding.database(), KEY, OWNER, keys, random::nextBytes);
-    top = block(List.of(), founding.entry());
-    add(top);
-    add(block(List.of(top), invite(1)));
+    Founding genesis = MemberEntries.found(KEY, OWNER, "owner", random::nextBytes);
+    log = new MemberLog(genesis.database());
+    entries = new MemberEntries(genesis.database(), KEY, OWNER, keys, random::nextBytes);
+    head = block(List.of(), genesis.entry());
+    add(head);
+    add(block(List.of(head), invite(1)));
   }
 
   private static Block block(List<Block> parents, byte[] entry) {
@@ -49,7 +49,7 @@ final class FuzzedMemberLog {
   private void add(Block block) {
     log.add(block);
     keys.read(log);
-    top = block;
+    head = block;
   }
 
   private byte[] invite(int number) {
@@ -64,7 +64,7 @@ final class FuzzedMemberLog {
     if (data.length > Block.PAYLOAD_BYTES_MAX) {
       return;
     }
-    Block block = block(List.of(fuzzed.top), data);
+    Block block = block(List.of(fuzzed.head), data);
     if (fuzzed.log.refusal(block).isEmpty()) {
       fuzzed.add(block);
       boolean hasOwner =
@@ -79,7 +79,7 @@ final class FuzzedMemberLog {
   static List<byte[]> entries() {
     FuzzedMemberLog fuzzed = new FuzzedMemberLog();
     MemberEntries entries = fuzzed.entries;
-    Cid guest = fuzzed.top.cid();
+    Cid guest = fuzzed.head.cid();
     Map<ScopeId, List<Cid>> seen = Map.of(ScopeId.of(new byte[32]), List.of(guest));
     return List.of(
         entries.author(),
