@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests how relayed peers establish a direct connection. All nodes use loopback, which some tests
- * treat as a public address. {@code HomesTest} in the verification module tests with real routers.
+ * treat as a public address. {@code NatTraversalTest} in the verification module tests with real
+ * routers.
  */
 @Timeout(180)
 @Tag("integration")

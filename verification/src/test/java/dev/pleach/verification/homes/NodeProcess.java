@@ -13,10 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs a {@link Resident}, or a program with the same command protocol, as a process on a simulated
- * host.
+ * Runs a {@link ScriptedNode}, or a program with the same command protocol, as a process on a
+ * simulated host.
  */
-final class Guest implements AutoCloseable {
+final class NodeProcess implements AutoCloseable {
   private final Process process;
   private final BufferedReader out;
   private final BufferedWriter in;
@@ -26,12 +26,13 @@ final class Guest implements AutoCloseable {
    * Starts a node that listens on the given addresses. {@code role} is {@code relay} or {@code
    * peer}.
    */
-  Guest(Internet internet, String host, String role, String... listen) throws IOException {
-    this(internet, host, Resident.class, role, listen);
+  NodeProcess(VirtualInternet network, String host, String role, String... listen)
+      throws IOException {
+    this(network, host, ScriptedNode.class, role, listen);
   }
 
   /** Starts another program that uses the same command protocol. */
-  Guest(Internet internet, String host, Class<?> program, String role, String... listen)
+  NodeProcess(VirtualInternet network, String host, Class<?> program, String role, String... listen)
       throws IOException {
     List<String> java = new ArrayList<>();
     java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -40,7 +41,7 @@ final class Guest implements AutoCloseable {
     java.add(role);
     java.addAll(List.of(listen));
     this.process =
-        new ProcessBuilder(internet.on(host, java))
+        new ProcessBuilder(network.commandOn(host, java))
             .redirectError(ProcessBuilder.Redirect.to(log.toFile()))
             .start();
     this.out = process.inputReader(StandardCharsets.UTF_8);
@@ -48,18 +49,18 @@ final class Guest implements AutoCloseable {
   }
 
   /** Sends a command and returns the response. */
-  String ask(String command) throws IOException {
-    tell(command);
-    return answer();
+  String request(String command) throws IOException {
+    send(command);
+    return readResponse();
   }
 
-  /** Sends a command without waiting. Read the response later with {@link #answer}. */
-  void tell(String command) throws IOException {
+  /** Sends a command without waiting. Read the response later with {@link #readResponse}. */
+  void send(String command) throws IOException {
     in.write(command + "\n");
     in.flush();
   }
 
-  String answer() throws IOException {
+  String readResponse() throws IOException {
     String line = out.readLine();
     assertThat(line).as("the response of a running node").isNotNull();
     return line;
@@ -67,7 +68,7 @@ final class Guest implements AutoCloseable {
 
   /** Returns the node's relayed address, or its first address if it has no relayed address. */
   String address() throws IOException {
-    List<String> all = List.of(ask("addresses").split(" "));
+    List<String> all = List.of(request("addresses").split(" "));
     return all.stream().filter(a -> a.contains("/p2p-circuit")).findFirst().orElse(all.get(0));
   }
 

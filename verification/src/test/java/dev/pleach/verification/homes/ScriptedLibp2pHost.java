@@ -21,10 +21,10 @@ import java.util.stream.Stream;
 /**
  * Runs only Pleach's libp2p host, without the document layer, for tests with peers that do not sync
  * documents. The arguments are {@code peer ADDRESS…}. The program uses the same command protocol as
- * {@link Resident}.
+ * {@link ScriptedNode}.
  */
-final class Stranger {
-  private Stranger() {}
+final class ScriptedLibp2pHost {
+  private ScriptedLibp2pHost() {}
 
   public static void main(String[] arguments) throws IOException, WireFault {
     SigningKey key = SigningKey.ofSeed(new byte[32]);
@@ -45,15 +45,15 @@ final class Stranger {
           });
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         String[] words = line.split(" ");
-        System.out.println(answer(host, new PeerId(key.publicKey()), words));
+        System.out.println(execute(host, new PeerId(key.publicKey()), words));
       }
     }
   }
 
-  private static String answer(Switch host, PeerId self, String[] words) throws WireFault {
+  private static String execute(Switch host, PeerId self, String[] words) throws WireFault {
     return switch (words[0]) {
       case "id" -> self.toString();
-      case "await-reserved" -> String.valueOf(Resident.until(host::isReserved));
+      case "await-reserved" -> String.valueOf(ScriptedNode.until(host::isReserved));
       case "dial" -> {
         Multiaddr address = Multiaddr.parse(words[1]);
         yield host.dial(address, peer(address)).join().name();
@@ -61,7 +61,8 @@ final class Stranger {
       case "await-direct" -> {
         PeerId peer = peer(Multiaddr.parse("/ip4/0.0.0.0/tcp/1/p2p/" + words[1])).orElseThrow();
         yield String.valueOf(
-            Resident.until(() -> host.link(peer).filter(link -> !link.isRelayed()).isPresent()));
+            ScriptedNode.until(
+                () -> host.link(peer).filter(link -> !link.isRelayed()).isPresent()));
       }
       default -> throw new IllegalArgumentException(words[0]);
     };

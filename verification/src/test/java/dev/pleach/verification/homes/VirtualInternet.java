@@ -18,19 +18,19 @@ import java.util.Optional;
  * public. The network has its own namespaces, which are removed when it is closed, so no traffic
  * escapes and nothing is left behind.
  */
-final class Internet implements AutoCloseable {
+final class VirtualInternet implements AutoCloseable {
   private static final Path SCRIPT =
       Repository.root().resolve("verification/src/test/resources/homes/network.sh");
 
   /** The process that keeps the namespaces alive. It exits at the end of its input. */
   private final Process holder;
 
-  private Internet(Process holder) {
+  private VirtualInternet(Process holder) {
     this.holder = holder;
   }
 
   /** Builds the network, or skips the test with a message that names the missing requirement. */
-  static Internet orSkip() throws IOException {
+  static VirtualInternet createOrSkip() throws IOException {
     Process holder;
     try {
       holder =
@@ -52,7 +52,7 @@ final class Internet implements AutoCloseable {
       holder.destroy();
       abort("NAT tests skipped: they need root, ip and nft (Debian: iproute2, nftables): " + line);
     }
-    return new Internet(holder);
+    return new VirtualInternet(holder);
   }
 
   private static String firstLine(Process process) throws IOException {
@@ -61,27 +61,27 @@ final class Internet implements AutoCloseable {
   }
 
   /** Returns a command that runs the given command on a host or router. */
-  List<String> on(String host, List<String> command) {
-    List<String> all = new ArrayList<>(inside());
+  List<String> commandOn(String host, List<String> command) {
+    List<String> all = new ArrayList<>(enterNamespaces());
     all.addAll(List.of("ip", "netns", "exec", host));
     all.addAll(command);
     return all;
   }
 
-  private List<String> inside() {
+  private List<String> enterNamespaces() {
     return List.of("nsenter", "--target", String.valueOf(holder.pid()), "--net", "--mount");
   }
 
   /** Configures the router of a home network as one of the kinds that {@code network.sh} lists. */
-  void router(String home, String kind) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(inside());
+  void configureRouter(String home, String kind) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(enterNamespaces());
     command.addAll(List.of("bash", SCRIPT.toString(), "router", "home-" + home, kind));
     run(command);
   }
 
   /** Runs an {@code ip} command for a host. */
   void ip(String host, String arguments) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(inside());
+    List<String> command = new ArrayList<>(enterNamespaces());
     command.addAll(List.of("ip", "-n", host));
     command.addAll(List.of(arguments.split(" ")));
     run(command);
@@ -89,8 +89,8 @@ final class Internet implements AutoCloseable {
 
   private static void run(List<String> command) throws IOException, InterruptedException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as("%s: %s", command, said).isZero();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as("%s: %s", command, output).isZero();
   }
 
   @Override

@@ -35,27 +35,27 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Runs a node that tests start on a host of the {@link Internet} and control with commands. The
- * arguments are {@code relay|peer|neighbour ADDRESS… LIMIT=VALUE…}. A {@code neighbour} discovers
- * other nodes on its local network. The program reads one command per line, and prints one response
- * line for each.
+ * Runs a node that tests start on a host of the {@link VirtualInternet} and control with commands.
+ * The arguments are {@code relay|peer|neighbour ADDRESS… LIMIT=VALUE…}. A {@code neighbour}
+ * discovers other nodes on its local network. The program reads one command per line, and prints
+ * one response line for each.
  */
-final class Resident {
-  static final Duration PATIENCE = Duration.ofSeconds(30);
+final class ScriptedNode {
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Switch host;
   private final Pleach pleach;
   private Optional<Collection> todos = Optional.empty();
 
-  private Resident(Switch host, Pleach pleach) {
+  private ScriptedNode(Switch host, Pleach pleach) {
     this.host = host;
     this.pleach = pleach;
   }
 
   public static void main(String[] arguments) throws IOException {
     KeyStore keys = InMemKeyStore.create();
-    Libp2pOptions usual = options(List.of(arguments).subList(1, arguments.length));
-    Libp2pOptions options = arguments[0].equals("relay") ? usual.asRelay() : usual;
+    Libp2pOptions baseOptions = options(List.of(arguments).subList(1, arguments.length));
+    Libp2pOptions options = arguments[0].equals("relay") ? baseOptions.asRelay() : baseOptions;
     Switch host =
         new Switch(keys.peerKey(), options, Entropy.system(), Ticker.system(), System.err::println);
     Optional<MdnsDiscovery> mdns =
@@ -73,7 +73,7 @@ final class Resident {
                 PleachOptions.builder(store, keys)
                     .transport(new Libp2pTransport(host, options, mdns))
                     .build())) {
-      new Resident(host, pleach).serve();
+      new ScriptedNode(host, pleach).serve();
     }
   }
 
@@ -98,31 +98,32 @@ final class Resident {
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = in.readLine(); line != null; line = in.readLine()) {
       String[] words = line.split(" ");
-      System.out.println(answer(words[0], words[words.length - 1], words));
+      System.out.println(execute(words[0], words[words.length - 1], words));
     }
   }
 
-  private String answer(String command, String about, String[] words) throws IOException {
+  private String execute(String command, String lastArgument, String[] words) throws IOException {
     return switch (command) {
       case "addresses" -> String.join(" ", addresses());
       case "await-address" ->
-          String.valueOf(until(() -> addresses().stream().anyMatch(a -> a.startsWith(about))));
+          String.valueOf(
+              until(() -> addresses().stream().anyMatch(a -> a.startsWith(lastArgument))));
       case "create" -> create();
-      case "join" -> join(about);
+      case "join" -> join(lastArgument);
       case "follow" -> {
-        pleach.replica().addReplicator(new PeerAddress(about));
+        pleach.replica().addReplicator(new PeerAddress(lastArgument));
         yield "done";
       }
       case "write" -> write(words);
       case "await-count" -> {
-        boolean isWhole = until(() -> String.valueOf(count()).equals(about));
-        yield isWhole ? about : String.valueOf(count());
+        boolean isComplete = until(() -> String.valueOf(count()).equals(lastArgument));
+        yield isComplete ? lastArgument : String.valueOf(count());
       }
-      case "read" -> read(about);
-      case "path" -> path(about);
-      case "await-path" -> String.valueOf(until(() -> path(about).equals(words[1])));
+      case "read" -> read(lastArgument);
+      case "path" -> path(lastArgument);
+      case "await-path" -> String.valueOf(until(() -> path(lastArgument).equals(words[1])));
       case "await-reserved" -> String.valueOf(until(host::isReserved));
-      case "dump" -> dump(about);
+      case "dump" -> dump(lastArgument);
       default -> throw new IllegalArgumentException(command);
     };
   }
@@ -139,7 +140,7 @@ final class Resident {
 
   private String join(String address) {
     Database database = pleach.joinDatabase(DatabaseId.parse(address));
-    todos = Optional.of(database.awaitCollection("todos", PATIENCE));
+    todos = Optional.of(database.awaitCollection("todos", TIMEOUT));
     return "done";
   }
 
@@ -157,8 +158,8 @@ final class Resident {
 
   private String read(String id) {
     Collection all = todos.orElseThrow();
-    boolean isThere = until(() -> !all.find(Filter.eq("_id", id)).toList().isEmpty());
-    return isThere ? all.find(Filter.eq("_id", id)).toList().get(0).toString() : "missing";
+    boolean isFound = until(() -> !all.find(Filter.eq("_id", id)).toList().isEmpty());
+    return isFound ? all.find(Filter.eq("_id", id)).toList().get(0).toString() : "missing";
   }
 
   /**
@@ -188,7 +189,7 @@ final class Resident {
   static boolean until(Callable<Boolean> condition) {
     try {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(1))
           .pollInSameThread()

@@ -26,25 +26,25 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("interop")
 @Timeout(300)
-class JsHomesInteropTest {
+class JsNatTraversalInteropTest {
   private static final Path NODE = Repository.root().resolve("target/interop/bin/node");
   private static final Path FIXTURE = Repository.root().resolve("adapters-libp2p/src/test/js");
   private static final Path PEER = FIXTURE.resolve("peer.mjs");
   private static final String CIRCUIT = "/p2p-circuit";
 
   /** Runs {@code peer.mjs} as a process on a simulated host. */
-  private static final class JsGuest implements AutoCloseable {
+  private static final class JsPeerProcess implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private final Process process;
     private final BufferedReader out;
     private final BufferedWriter in;
     final String id;
 
-    JsGuest(Internet internet, String host, String... listen) throws IOException {
+    JsPeerProcess(VirtualInternet network, String host, String... listen) throws IOException {
       List<String> command = new ArrayList<>(List.of(NODE.toString(), PEER.toString()));
       command.addAll(List.of(listen));
       this.process =
-          new ProcessBuilder(internet.on(host, command))
+          new ProcessBuilder(network.commandOn(host, command))
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
       this.out = process.inputReader(StandardCharsets.UTF_8);
@@ -60,7 +60,7 @@ class JsHomesInteropTest {
       return line;
     }
 
-    JsonNode ask(String command, String name, String value) throws IOException {
+    JsonNode request(String command, String name, String value) throws IOException {
       in.write(JSON.writeValueAsString(Map.of("id", "1", "do", command, name, value)) + "\n");
       in.flush();
       return next("id");
@@ -79,38 +79,40 @@ class JsHomesInteropTest {
   }
 
   @Test
-  void weDialJsThroughARelay_andGoOnDirectly() throws Exception {
+  void pleachDialsJsThroughRelay_upgradesToDirect() throws Exception {
     assumeInstalled();
-    try (Internet internet = Internet.orSkip();
-        Guest relay = new Guest(internet, "r", "relay", "/ip4/51.0.0.9/tcp/4001");
-        JsGuest js =
-            new JsGuest(internet, "o", "/ip4/51.0.0.8/tcp/4001", relay.address() + CIRCUIT);
-        Guest ours = new Guest(internet, "a", Stranger.class, "peer")) {
+    try (VirtualInternet network = VirtualInternet.createOrSkip();
+        NodeProcess relay = new NodeProcess(network, "r", "relay", "/ip4/51.0.0.9/tcp/4001");
+        JsPeerProcess js =
+            new JsPeerProcess(network, "o", "/ip4/51.0.0.8/tcp/4001", relay.address() + CIRCUIT);
+        NodeProcess pleachPeer = new NodeProcess(network, "a", ScriptedLibp2pHost.class, "peer")) {
       String address = relay.address() + CIRCUIT + "/p2p/" + js.id;
-      assertThat(ours.ask("dial " + address)).contains(js.id);
-      assertThat(ours.ask("await-direct " + js.id)).isEqualTo("true");
+      assertThat(pleachPeer.request("dial " + address)).contains(js.id);
+      assertThat(pleachPeer.request("await-direct " + js.id)).isEqualTo("true");
     }
   }
 
   @Test
-  void jsDialsUsThroughARelay_andGoesOnDirectly() throws Exception {
+  void jsDialsPleachThroughRelay_upgradesToDirect() throws Exception {
     assumeInstalled();
-    try (Internet internet = Internet.orSkip();
-        Guest relay = new Guest(internet, "r", "relay", "/ip4/51.0.0.9/tcp/4001");
-        Guest ours =
-            new Guest(
-                internet,
+    try (VirtualInternet network = VirtualInternet.createOrSkip();
+        NodeProcess relay = new NodeProcess(network, "r", "relay", "/ip4/51.0.0.9/tcp/4001");
+        NodeProcess pleachPeer =
+            new NodeProcess(
+                network,
                 "o",
-                Stranger.class,
+                ScriptedLibp2pHost.class,
                 "peer",
                 "/ip4/51.0.0.8/tcp/4001",
                 relay.address() + CIRCUIT);
-        JsGuest js = new JsGuest(internet, "a", "/ip4/0.0.0.0/tcp/4001")) {
-      assertThat(ours.ask("await-reserved")).isEqualTo("true");
-      String address = relay.address() + CIRCUIT + "/p2p/" + ours.ask("id");
-      assertThat(js.ask("dial", "addr", address).path("peer").asText()).isEqualTo(ours.ask("id"));
-      assertThat(ours.ask("await-direct " + js.id)).isEqualTo("true");
-      assertThat(js.ask("connections", "peer", ours.ask("id")).path("addrs").toString())
+        JsPeerProcess js = new JsPeerProcess(network, "a", "/ip4/0.0.0.0/tcp/4001")) {
+      assertThat(pleachPeer.request("await-reserved")).isEqualTo("true");
+      String address = relay.address() + CIRCUIT + "/p2p/" + pleachPeer.request("id");
+      assertThat(js.request("dial", "addr", address).path("peer").asText())
+          .isEqualTo(pleachPeer.request("id"));
+      assertThat(pleachPeer.request("await-direct " + js.id)).isEqualTo("true");
+      assertThat(
+              js.request("connections", "peer", pleachPeer.request("id")).path("addrs").toString())
           .contains("/ip4/51.0.0.8/tcp/4001");
     }
   }
