@@ -32,7 +32,7 @@ class CountingLawsTest extends CounterLaws<DocumentState, Payload> {
                 Change.of(
                     Payload.of(
                         deltas.stream()
-                            .map(d -> Documents.value(OpKind.ADD, Value.of(d)).ops().get(0))
+                            .map(d -> TestPayloads.value(OpKind.ADD, Value.of(d)).ops().get(0))
                             .toList())));
   }
 

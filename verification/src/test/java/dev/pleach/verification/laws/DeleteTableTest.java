@@ -24,9 +24,9 @@ import java.util.stream.IntStream;
  */
 class DeleteTableTest extends TableLaws<DocumentState, Payload, Optional<BigInteger>> {
   private static final Payload ADD =
-      Documents.of(
+      TestPayloads.of(
           Op.value(OpKind.ADD, ContainerRef.ROOT.child("n", ContainerType.COUNTER), Value.of(1L)));
-  private static final Payload DELETE = Documents.of(Op.plain(OpKind.CLEAR, ContainerRef.ROOT));
+  private static final Payload DELETE = TestPayloads.of(Op.plain(OpKind.CLEAR, ContainerRef.ROOT));
 
   @Override
   protected Crdt<DocumentState, Payload> crdt() {
@@ -58,27 +58,29 @@ class DeleteTableTest extends TableLaws<DocumentState, Payload, Optional<BigInte
       SmallHistories.Small<Payload> history, int version, int delete, int op) {
     return history.ops().get(delete).equals(DELETE)
         && history.dominates(delete, op)
-        && counts(history, version, delete);
+        && takesEffect(history, version, delete);
   }
 
-  private static boolean counts(SmallHistories.Small<Payload> history, int version, int delete) {
+  private static boolean takesEffect(
+      SmallHistories.Small<Payload> history, int version, int delete) {
     return ops(version)
         .filter(head -> ops(version).noneMatch(later -> history.dominates(later, head)))
         .filter(head -> history.ops().get(head).equals(ADD))
-        .allMatch(write -> countsFor(history, write, delete));
+        .allMatch(write -> takesEffectFor(history, write, delete));
   }
 
   /**
    * Returns true if the past of the write contains an effective delete that is this delete, or that
    * has seen everything this delete has seen.
    */
-  private static boolean countsFor(SmallHistories.Small<Payload> history, int write, int delete) {
+  private static boolean takesEffectFor(
+      SmallHistories.Small<Payload> history, int write, int delete) {
     int past = history.past().get(write);
     int seen = history.past().get(delete);
     return ops(past)
         .filter(other -> history.ops().get(other).equals(DELETE))
         .filter(other -> other == delete || (seen & ~history.past().get(other)) == 0)
-        .anyMatch(other -> counts(history, past, other));
+        .anyMatch(other -> takesEffect(history, past, other));
   }
 
   private static IntStream ops(int version) {

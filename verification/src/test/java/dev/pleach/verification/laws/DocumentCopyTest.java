@@ -40,7 +40,7 @@ class DocumentCopyTest {
         .flatMap(
             root -> {
               DocumentCrdt documents = new DocumentCrdt(root);
-              return Histories.scripts(changes(root), 40).map(script -> played(documents, script));
+              return Histories.scripts(changes(root), 40).map(script -> play(documents, script));
             });
   }
 
@@ -50,35 +50,33 @@ class DocumentCopyTest {
     return Arbitraries.frequencyOf(Tuple.of(4, Edit.edits(root)), Tuple.of(1, raw));
   }
 
-  private static Case played(DocumentCrdt documents, List<Step<DocumentState, Payload>> script) {
+  private static Case play(DocumentCrdt documents, List<Step<DocumentState, Payload>> script) {
     History<Payload> history = new History<>();
     Histories.play(documents, script, Payload::opCount, Payload::bytes).forEach(history::pull);
     return new Case(documents, history);
   }
 
   @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
-  void copy_isEqual_andNeitherSeesWhatTheOtherMerges(
-      @ForAll("cases") Case drawn, @ForAll long seed) {
-    check(drawn, seed);
+  void copy_isEqualAndIndependent(@ForAll("cases") Case testCase, @ForAll long seed) {
+    check(testCase, seed);
   }
 
   @Property(tries = 20)
-  void copyOfALongDocument_isEqual_andNeitherSeesWhatTheOtherMerges(
-      @ForAll DocumentShape shape, @ForAll long seed) {
+  void copy_longDocument_isEqualAndIndependent(@ForAll DocumentShape shape, @ForAll long seed) {
     check(new Case(DocumentCrdt.MAP, shape.history(100, 3, seed)), seed);
   }
 
-  private static void check(Case drawn, long seed) {
+  private static void check(Case testCase, long seed) {
     Random random = new Random(seed);
-    List<Block> blocks = drawn.history().shuffled(random);
+    List<Block> blocks = testCase.history().shuffled(random);
     int first = random.nextInt(blocks.size() + 1);
     int second = first + random.nextInt(blocks.size() - first + 1);
     List<EventGraph<Payload>> graphs =
         Stream.of(first, second, blocks.size())
-            .map(end -> drawn.history().graph(blocks.subList(0, end)))
+            .map(end -> testCase.history().graph(blocks.subList(0, end)))
             .toList();
 
-    DocumentState original = drawn.documents().replay(graphs.get(0));
+    DocumentState original = testCase.documents().replay(graphs.get(0));
     if (random.nextBoolean()) {
       original.snapshot(); // Fills the snapshot cache, which is copied with the rest.
     }
@@ -94,17 +92,18 @@ class DocumentCopyTest {
         .isEqualTo(original);
     for (int step = 1; step < graphs.size(); step++) {
       for (DocumentState state : List.of(copy, original)) {
-        drawn.documents().advance(state, graphs.get(step), graphs.get(step - 1).size());
-        expectReplayed(drawn, state, graphs.get(step));
+        testCase.documents().advance(state, graphs.get(step), graphs.get(step - 1).size());
+        expectReplayed(testCase, state, graphs.get(step));
       }
-      expectReplayed(drawn, untouched, graphs.get(0));
+      expectReplayed(testCase, untouched, graphs.get(0));
     }
-    drawn.documents().advance(untouched, graphs.get(2), graphs.get(0).size());
-    expectReplayed(drawn, untouched, graphs.get(2));
+    testCase.documents().advance(untouched, graphs.get(2), graphs.get(0).size());
+    expectReplayed(testCase, untouched, graphs.get(2));
   }
 
-  private static void expectReplayed(Case drawn, DocumentState state, EventGraph<Payload> graph) {
-    DocumentCrdt documents = drawn.documents();
+  private static void expectReplayed(
+      Case testCase, DocumentState state, EventGraph<Payload> graph) {
+    DocumentCrdt documents = testCase.documents();
     assertThat(documents.canonicalBytes(state))
         .isEqualTo(documents.canonicalBytes(documents.replay(graph)));
   }

@@ -21,13 +21,13 @@ class ListSequenceLawsTest extends SequenceLaws<DocumentState, Payload> {
 
   @Override
   protected Payload insert(int index, List<String> tokens) {
-    return Documents.of(
+    return TestPayloads.of(
         Op.insert(ContainerRef.ROOT, index, tokens.stream().map(Value::of).toList()));
   }
 
   @Override
   protected Payload delete(int index, int count) {
-    return Documents.of(Op.delete(OpKind.DELETE, ContainerRef.ROOT, index, count));
+    return TestPayloads.of(Op.delete(OpKind.DELETE, ContainerRef.ROOT, index, count));
   }
 
   @Override

@@ -22,9 +22,9 @@ import java.util.List;
  */
 class MapTableTest extends TableLaws<DocumentState, Payload, List<Value>> {
   private static final ContainerRef NUMBER = ContainerRef.ROOT.child("k", ContainerType.NUMBER);
-  private static final Payload SET = Documents.of(Op.value(OpKind.SET, NUMBER, Value.of(10)));
-  private static final Payload ADD = Documents.of(Op.value(OpKind.ADD, NUMBER, Value.of(1)));
-  private static final Payload DELETE = Documents.value(OpKind.REMOVE, Value.of("k"));
+  private static final Payload SET = TestPayloads.of(Op.value(OpKind.SET, NUMBER, Value.of(10)));
+  private static final Payload ADD = TestPayloads.of(Op.value(OpKind.ADD, NUMBER, Value.of(1)));
+  private static final Payload DELETE = TestPayloads.value(OpKind.REMOVE, Value.of("k"));
 
   @Override
   protected Crdt<DocumentState, Payload> crdt() {
@@ -57,11 +57,11 @@ class MapTableTest extends TableLaws<DocumentState, Payload, List<Value>> {
   private static List<Integer> live(SmallHistories.Small<Payload> history, Payload kind) {
     List<Integer> live = new ArrayList<>();
     for (int i = 0; i < history.ops().size(); i++) {
-      boolean lives = history.ops().get(i).equals(kind);
+      boolean isLive = history.ops().get(i).equals(kind);
       for (int delete = 0; delete < history.ops().size(); delete++) {
-        lives &= !(history.ops().get(delete).equals(DELETE) && history.dominates(delete, i));
+        isLive &= !(history.ops().get(delete).equals(DELETE) && history.dominates(delete, i));
       }
-      if (lives) {
+      if (isLive) {
         live.add(i);
       }
     }

@@ -26,7 +26,8 @@ class RegisterTableTest extends TableLaws<DocumentState, Payload, List<Value>> {
   @Override
   protected List<Payload> alphabet() {
     return List.of(
-        Documents.value(OpKind.SET, Value.of("a")), Documents.value(OpKind.SET, Value.of("b")));
+        TestPayloads.value(OpKind.SET, Value.of("a")),
+        TestPayloads.value(OpKind.SET, Value.of("b")));
   }
 
   @Override
@@ -38,11 +39,11 @@ class RegisterTableTest extends TableLaws<DocumentState, Payload, List<Value>> {
   protected List<Value> expected(SmallHistories.Small<Payload> history) {
     List<Integer> live = new ArrayList<>();
     for (int write = 0; write < history.ops().size(); write++) {
-      boolean lives = true;
+      boolean isLive = true;
       for (int other = 0; other < history.ops().size(); other++) {
-        lives &= !history.dominates(other, write);
+        isLive &= !history.dominates(other, write);
       }
-      if (lives) {
+      if (isLive) {
         live.add(write);
       }
     }

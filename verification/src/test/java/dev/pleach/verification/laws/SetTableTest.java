@@ -17,8 +17,8 @@ import java.util.List;
  */
 class SetTableTest extends TableLaws<DocumentState, Payload, Value> {
   private static final Value X = Value.of("x");
-  private static final Payload ADD = Documents.value(OpKind.ADD, X);
-  private static final Payload REMOVE = Documents.value(OpKind.REMOVE, X);
+  private static final Payload ADD = TestPayloads.value(OpKind.ADD, X);
+  private static final Payload REMOVE = TestPayloads.value(OpKind.REMOVE, X);
 
   @Override
   protected Crdt<DocumentState, Payload> crdt() {
@@ -39,11 +39,11 @@ class SetTableTest extends TableLaws<DocumentState, Payload, Value> {
   protected Value expected(SmallHistories.Small<Payload> history) {
     List<Payload> ops = history.ops();
     for (int add = 0; add < ops.size(); add++) {
-      boolean lives = ops.get(add).equals(ADD);
+      boolean isLive = ops.get(add).equals(ADD);
       for (int remove = 0; remove < ops.size(); remove++) {
-        lives &= !(ops.get(remove).equals(REMOVE) && history.dominates(remove, add));
+        isLive &= !(ops.get(remove).equals(REMOVE) && history.dominates(remove, add));
       }
-      if (lives) {
+      if (isLive) {
         return Value.of(List.of(X));
       }
     }

@@ -45,20 +45,20 @@ class SkippedLawsTest {
     }
 
     /** Selects either random blocks, or all blocks of one author from a random block onwards. */
-    Set<Cid> some(Random random) {
-      Set<Cid> some = new HashSet<>();
+    Set<Cid> randomBlocks(Random random) {
+      Set<Cid> selected = new HashSet<>();
       boolean isOneAuthor = random.nextBoolean();
       int author = random.nextInt(Histories.REPLICAS_MAX);
       int share = 2 + random.nextInt(8);
-      boolean hasBegun = false;
+      boolean hasStarted = false;
       for (Block block : history.blocks()) {
-        hasBegun |= random.nextInt(share) == 0;
-        boolean isOf = block.author().equals(History.author(author));
-        if (isOneAuthor ? isOf && hasBegun : random.nextInt(share) == 0) {
-          some.add(block.cid());
+        hasStarted |= random.nextInt(share) == 0;
+        boolean isByAuthor = block.author().equals(History.author(author));
+        if (isOneAuthor ? isByAuthor && hasStarted : random.nextInt(share) == 0) {
+          selected.add(block.cid());
         }
       }
-      return some;
+      return selected;
     }
   }
 
@@ -71,7 +71,7 @@ class SkippedLawsTest {
         .flatMap(
             root -> {
               DocumentCrdt documents = new DocumentCrdt(root);
-              return Histories.scripts(changes(root), 40).map(script -> played(documents, script));
+              return Histories.scripts(changes(root), 40).map(script -> play(documents, script));
             });
   }
 
@@ -81,59 +81,63 @@ class SkippedLawsTest {
     return Arbitraries.frequencyOf(Tuple.of(4, Edit.edits(root)), Tuple.of(1, raw));
   }
 
-  private static Case played(DocumentCrdt documents, List<Step<DocumentState, Payload>> script) {
+  private static Case play(DocumentCrdt documents, List<Step<DocumentState, Payload>> script) {
     History<Payload> history = new History<>();
     Histories.play(documents, script, Payload::opCount, Payload::bytes).forEach(history::pull);
     return new Case(documents, history);
   }
 
   @Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-  void neitherNumbersNorBatchesMatter(@ForAll("cases") Case drawn, @ForAll long seed) {
+  void state_isIndependentOfOrderAndBatching(@ForAll("cases") Case testCase, @ForAll long seed) {
     Random random = new Random(seed);
-    Set<Cid> skipped = drawn.some(random);
-    byte[] expected = drawn.bytes(drawn.graph(drawn.history().blocks(), skipped));
-    List<Block> order = drawn.history().shuffled(random);
-    assertThat(drawn.bytes(drawn.graph(order, skipped))).isEqualTo(expected);
+    Set<Cid> skipped = testCase.randomBlocks(random);
+    byte[] expected = testCase.bytes(testCase.graph(testCase.history().blocks(), skipped));
+    List<Block> order = testCase.history().shuffled(random);
+    assertThat(testCase.bytes(testCase.graph(order, skipped))).isEqualTo(expected);
 
     EventGraph<Payload> graph = new EventGraph<>();
-    DocumentState state = drawn.documents().empty();
+    DocumentState state = testCase.documents().empty();
     int from = 0;
     for (Block block : order) {
-      graph.append(block, drawn.history().op(block), !skipped.contains(block.cid()));
+      graph.append(block, testCase.history().op(block), !skipped.contains(block.cid()));
       if (random.nextInt(3) > 0) {
-        state = drawn.documents().advance(state, graph, from);
+        state = testCase.documents().advance(state, graph, from);
         from = graph.size();
         if (random.nextInt(3) == 0) {
-          assertThat(drawn.documents().canonicalBytes(state)).isEqualTo(drawn.bytes(graph));
+          assertThat(testCase.documents().canonicalBytes(state)).isEqualTo(testCase.bytes(graph));
         }
         state = random.nextInt(8) == 0 ? state.copy() : state;
       }
     }
-    state = drawn.documents().advance(state, graph, from);
-    assertThat(drawn.documents().canonicalBytes(state)).isEqualTo(expected);
+    state = testCase.documents().advance(state, graph, from);
+    assertThat(testCase.documents().canonicalBytes(state)).isEqualTo(expected);
   }
 
   @Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-  void whatNobodyBuiltOn_isAsIfItHadNeverBeen(@ForAll("cases") Case drawn, @ForAll long seed) {
-    Set<Cid> skipped = new HashSet<>(drawn.some(new Random(seed)));
-    for (Block block : drawn.history().blocks()) {
+  void skippedBlocksWithoutEffectiveDescendants_equalAbsentBlocks(
+      @ForAll("cases") Case testCase, @ForAll long seed) {
+    Set<Cid> skipped = new HashSet<>(testCase.randomBlocks(new Random(seed)));
+    for (Block block : testCase.history().blocks()) {
       if (block.links().stream().anyMatch(skipped::contains)) {
         skipped.add(block.cid());
       }
     }
     List<Block> others =
-        drawn.history().blocks().stream().filter(block -> !skipped.contains(block.cid())).toList();
-    assertThat(drawn.bytes(drawn.graph(drawn.history().blocks(), skipped)))
-        .isEqualTo(drawn.bytes(drawn.history().graph(others)));
+        testCase.history().blocks().stream()
+            .filter(block -> !skipped.contains(block.cid()))
+            .toList();
+    assertThat(testCase.bytes(testCase.graph(testCase.history().blocks(), skipped)))
+        .isEqualTo(testCase.bytes(testCase.history().graph(others)));
   }
 
   @Property(tries = TRIES / 4, edgeCases = EdgeCasesMode.NONE)
-  void whereNothingCounts_thereIsNothing(@ForAll("cases") Case drawn) {
+  void allBlocksSkipped_documentIsEmpty(@ForAll("cases") Case testCase) {
     Set<Cid> all = new HashSet<>();
-    drawn.history().blocks().forEach(block -> all.add(block.cid()));
-    DocumentState state = drawn.documents().replay(drawn.graph(drawn.history().blocks(), all));
+    testCase.history().blocks().forEach(block -> all.add(block.cid()));
+    DocumentState state =
+        testCase.documents().replay(testCase.graph(testCase.history().blocks(), all));
     assertThat(state.snapshot().exists()).isFalse();
-    assertThat(drawn.documents().canonicalBytes(state))
-        .isEqualTo(drawn.documents().canonicalBytes(drawn.documents().empty()));
+    assertThat(testCase.documents().canonicalBytes(state))
+        .isEqualTo(testCase.documents().canonicalBytes(testCase.documents().empty()));
   }
 }

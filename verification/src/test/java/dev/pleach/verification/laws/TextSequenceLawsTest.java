@@ -21,12 +21,12 @@ class TextSequenceLawsTest extends SequenceLaws<DocumentState, Payload> {
 
   @Override
   protected Payload insert(int index, List<String> tokens) {
-    return Documents.of(Op.insertText(ContainerRef.ROOT, index, String.join("", tokens)));
+    return TestPayloads.of(Op.insertText(ContainerRef.ROOT, index, String.join("", tokens)));
   }
 
   @Override
   protected Payload delete(int index, int count) {
-    return Documents.of(Op.delete(OpKind.DELETE, ContainerRef.ROOT, index, count));
+    return TestPayloads.of(Op.delete(OpKind.DELETE, ContainerRef.ROOT, index, count));
   }
 
   @Override

@@ -7,8 +7,8 @@ import dev.pleach.dag.Value;
 import java.util.List;
 
 /** Creates single-op payloads for tests, mostly on the root container. */
-final class Documents {
-  private Documents() {}
+final class TestPayloads {
+  private TestPayloads() {}
 
   static Payload value(int kind, Value value) {
     return Payload.of(List.of(Op.value(kind, ContainerRef.ROOT, value)));
