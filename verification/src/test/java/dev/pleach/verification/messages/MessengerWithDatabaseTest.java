@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a database and a messenger that share one encrypted store and one peer key, over libp2p.
  */
 @Tag("integration")
-class MessengerBesideDatabaseTest {
+class MessengerWithDatabaseTest {
   private static final long SECONDS_MAX = 60;
   private static final Digest GROUP = Digest.sha256("notices".getBytes(UTF_8));
 
@@ -74,7 +74,7 @@ class MessengerBesideDatabaseTest {
   }
 
   @Test
-  void bothKeepWhatTheyHave_overRestarts(@TempDir Path folder) throws Exception {
+  void messagesAndDocuments_surviveARestart(@TempDir Path folder) throws Exception {
     String address;
     try (Device alice = new Device(folder.resolve("alice"));
         Device bob = new Device(folder.resolve("bob"))) {
@@ -83,7 +83,7 @@ class MessengerBesideDatabaseTest {
       address = database.address();
       Group group = alice.messenger.join(GROUP, Set.of(bob.id()));
       group.send(address.getBytes(UTF_8));
-      assertThat(invited(bob, alice)).isEqualTo(address);
+      assertThat(receiveInvite(bob, alice)).isEqualTo(address);
 
       bob.pleach.replica().addReplicator(alice.pleach.replica().listenAddresses().get(0));
       Collection todos =
@@ -96,13 +96,13 @@ class MessengerBesideDatabaseTest {
     }
     try (Device bob = new Device(folder.resolve("bob"))) {
       assertThat(bob.messenger.groups().get(0).read(0, 10))
-          .extracting(MessengerBesideDatabaseTest::text)
+          .extracting(MessengerWithDatabaseTest::text)
           .containsExactly(address);
       assertThat(bob.pleach.databases().get(0).collection("todos").findById("hedge")).isPresent();
     }
   }
 
-  private static String invited(Device guest, Device host) throws Exception {
+  private static String receiveInvite(Device guest, Device host) throws Exception {
     CompletableFuture<String> invite = new CompletableFuture<>();
     guest
         .messenger
