@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * program would use them. All other tests run on the class path.
  */
 class ModulePathTest {
-  private static final Set<String> OURS =
+  private static final Set<String> PLEACH_MODULES =
       Set.of(
           "dev.pleach.dag",
           "dev.pleach.crdt",
@@ -47,7 +47,7 @@ class ModulePathTest {
 
   // Contains only the jars that these modules require, because one automatic module pulls in all
   // other observable automatic modules.
-  private static final Pattern NEEDED =
+  private static final Pattern REQUIRED_JARS =
       Pattern.compile(
           "(guava|failureaccess|jackson-(core|annotations|databind|dataformat-cbor)|bcprov-jdk18on"
               + "|slf4j-api|jspecify|junit-(jupiter-api|platform-commons)|opentest4j|apiguardian-api"
@@ -58,15 +58,15 @@ class ModulePathTest {
   private static final ModuleFinder MODULES = ModuleFinder.of(modulePath());
 
   @Test
-  void everyModuleResolvesAndLoads() {
-    ModuleLayer layer = layer(OURS);
+  void everyModule_resolvesAndLoads() {
+    ModuleLayer layer = layer(PLEACH_MODULES);
 
-    assertThat(layer.modules().stream().map(Module::getName)).containsAll(OURS);
+    assertThat(layer.modules().stream().map(Module::getName)).containsAll(PLEACH_MODULES);
   }
 
   @Test
-  void whatAModuleExportsCanBeLoadedFromIt() throws ClassNotFoundException {
-    ModuleLayer layer = layer(OURS);
+  void exportedClass_loadsFromItsModule() throws ClassNotFoundException {
+    ModuleLayer layer = layer(PLEACH_MODULES);
 
     Class<?> cid = layer.findLoader("dev.pleach.dag").loadClass("dev.pleach.dag.Cid");
 
@@ -77,27 +77,27 @@ class ModulePathTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"dev.pleach.dag", "dev.pleach.crdt", "dev.pleach.port", "dev.pleach.replica"})
-  void theEngineNeedsNoTestLibrary(String name) {
+  void engineModules_requireNoTestLibrary(String name) {
     assertThat(layer(Set.of(name)).modules().stream().map(Module::getName))
         .noneMatch(module -> module.matches("org\\.junit.*|net\\.jqwik.*|org\\.assertj.*"));
   }
 
   /** Tests that every package with public types is exported, unless the package is internal. */
   @Test
-  void everyPackageWithPublicTypesIsExported() throws IOException {
-    List<String> forgotten = new ArrayList<>();
-    for (ModuleReference reference : ours()) {
+  void everyPackageWithPublicTypes_isExported() throws IOException {
+    List<String> notExported = new ArrayList<>();
+    for (ModuleReference reference : pleachModules()) {
       Set<String> exported =
           reference.descriptor().exports().stream()
               .map(ModuleDescriptor.Exports::source)
               .collect(Collectors.toSet());
       for (String name : publicPackages(reference)) {
         if (!exported.contains(name) && !name.contains(".internal")) {
-          forgotten.add(reference.descriptor().name() + " does not export " + name);
+          notExported.add(reference.descriptor().name() + " does not export " + name);
         }
       }
     }
-    assertThat(forgotten).isEmpty();
+    assertThat(notExported).isEmpty();
   }
 
   /**
@@ -105,8 +105,8 @@ class ModulePathTest {
    * module descriptor for the module path.
    */
   @Test
-  void providersStandInBothPlaces() throws IOException {
-    for (ModuleReference reference : ours()) {
+  void providers_areDeclaredForClassPathAndModulePath() throws IOException {
+    for (ModuleReference reference : pleachModules()) {
       Set<String> declared = new TreeSet<>();
       for (ModuleDescriptor.Provides provides : reference.descriptor().provides()) {
         provides.providers().forEach(type -> declared.add(provides.service() + " " + type));
@@ -117,9 +117,9 @@ class ModulePathTest {
     }
   }
 
-  private static List<ModuleReference> ours() {
+  private static List<ModuleReference> pleachModules() {
     return MODULES.findAll().stream()
-        .filter(reference -> OURS.contains(reference.descriptor().name()))
+        .filter(reference -> PLEACH_MODULES.contains(reference.descriptor().name()))
         .toList();
   }
 
@@ -134,17 +134,20 @@ class ModulePathTest {
     return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
         .map(Path::of)
         .filter(Files::exists)
-        .filter(path -> isOurs(path) || NEEDED.matcher(path.getFileName().toString()).matches())
+        .filter(
+            path ->
+                isPleachModule(path)
+                    || REQUIRED_JARS.matcher(path.getFileName().toString()).matches())
         .toArray(Path[]::new);
   }
 
-  private static boolean isOurs(Path path) {
+  private static boolean isPleachModule(Path path) {
     return ModuleFinder.of(path).findAll().stream()
-        .anyMatch(reference -> OURS.contains(reference.descriptor().name()));
+        .anyMatch(reference -> PLEACH_MODULES.contains(reference.descriptor().name()));
   }
 
   private static Set<String> publicPackages(ModuleReference reference) throws IOException {
-    ClassLoader loader = layer(OURS).findLoader(reference.descriptor().name());
+    ClassLoader loader = layer(PLEACH_MODULES).findLoader(reference.descriptor().name());
     Set<String> packages = new TreeSet<>();
     try (var reader = reference.open();
         Stream<String> names = reader.list()) {
