@@ -86,7 +86,7 @@ record SourceFile(String name, int lines, List<Integer> longLines, List<Method> 
     try {
       for (CompilationUnitTree unit : task.parse()) {
         List<Method> found = new ArrayList<>();
-        unit.accept(new Measure(unit, positions), found);
+        unit.accept(new MethodScanner(unit, positions), found);
         methods.put(unit.getSourceFile().toUri().getPath().substring(1), found);
       }
     } catch (IOException e) {
@@ -109,11 +109,11 @@ record SourceFile(String name, int lines, List<Integer> longLines, List<Method> 
     }
   }
 
-  private static final class Measure extends TreeScanner<Void, List<Method>> {
+  private static final class MethodScanner extends TreeScanner<Void, List<Method>> {
     private final CompilationUnitTree unit;
     private final SourcePositions positions;
 
-    Measure(CompilationUnitTree unit, SourcePositions positions) {
+    MethodScanner(CompilationUnitTree unit, SourcePositions positions) {
       this.unit = unit;
       this.positions = positions;
     }

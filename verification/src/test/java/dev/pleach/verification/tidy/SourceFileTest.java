@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** Tests how {@link SourceFile} measures methods and lines. */
 class SourceFileTest {
   @Test
-  void aMethodIsMeasuredFromItsSignatureToItsBrace() {
+  void methods_areMeasuredFromSignatureToClosingBrace() {
     String text =
         """
         class A {
@@ -29,7 +29,7 @@ class SourceFileTest {
   }
 
   @Test
-  void methodsOfNestedAndAnonymousClassesCountThemselves() {
+  void methods_ofAnonymousClasses_areMeasuredSeparately() {
     String text =
         """
         record A(int x) {
@@ -47,7 +47,7 @@ class SourceFileTest {
   }
 
   @Test
-  void aLongLineIsFoundUnlessItIsAnImportOrALiteral() {
+  void longLines_ignoresImportsAndStringLiterals() {
     String filler = "x".repeat(SourceFile.LINE_COLUMNS_MAX);
 
     assertThat(longLines("class " + filler + " {}")).containsExactly(1);

@@ -16,16 +16,16 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Tests the size limits and the conventions of all Java sources. */
-class TidyTest {
+class SourceStyleTest {
 
   private static final int METHOD_LINES_MAX = 70;
-  private static final Pattern PROMISE = Pattern.compile("\\b(TODO|FIXME|XXX)\\b");
+  private static final Pattern UNFINISHED_WORK_MARKER = Pattern.compile("\\b(TODO|FIXME|XXX)\\b");
 
   private static final Map<String, SourceFile> FILES = new TreeMap<>();
   private static final Map<String, String> TEXTS = new TreeMap<>();
 
   @BeforeAll
-  static void readTheSources() throws IOException {
+  static void readSources() throws IOException {
     for (Path path : Repository.javaSources()) {
       String name = Repository.root().relativize(path).toString().replace('\\', '/');
       TEXTS.put(name, Files.readString(path));
@@ -34,24 +34,24 @@ class TidyTest {
   }
 
   @Test
-  void theSourcesAreFound() {
+  void sources_areFound() {
     assertThat(FILES.keySet()).anyMatch(name -> name.endsWith("/dag/Cid.java"));
     assertThat(FILES.values()).anyMatch(file -> !file.methods().isEmpty());
   }
 
   @Test
-  void noMethodIsTooLong() {
-    List<String> faults = new ArrayList<>();
+  void methods_areWithinTheLineLimit() {
+    List<String> violations = new ArrayList<>();
     for (SourceFile file : FILES.values()) {
       for (SourceFile.Method method : file.methods()) {
-        checkSize(file.name() + "#" + method.name(), method.lines(), METHOD_LINES_MAX, faults);
+        checkSize(file.name() + "#" + method.name(), method.lines(), METHOD_LINES_MAX, violations);
       }
     }
-    assertThat(faults).isEmpty();
+    assertThat(violations).isEmpty();
   }
 
   @Test
-  void noLineIsTooLong() {
+  void lines_areWithinTheColumnLimit() {
     assertThat(
             FILES.values().stream()
                 .filter(file -> !file.longLines().isEmpty())
@@ -60,11 +60,11 @@ class TidyTest {
   }
 
   @Test
-  void nothingIsPromisedForLater() {
+  void sources_containNoUnfinishedWorkMarker() {
     assertThat(
             TEXTS.entrySet().stream()
-                .filter(file -> !file.getKey().endsWith("/TidyTest.java"))
-                .filter(file -> PROMISE.matcher(file.getValue()).find())
+                .filter(file -> !file.getKey().endsWith("/SourceStyleTest.java"))
+                .filter(file -> UNFINISHED_WORK_MARKER.matcher(file.getValue()).find())
                 .map(Map.Entry::getKey))
         .isEmpty();
   }
@@ -74,8 +74,8 @@ class TidyTest {
    * unmarked package.
    */
   @Test
-  void everyPackageOfTheProductIsNullMarked() throws IOException {
-    List<String> faults = new ArrayList<>();
+  void everyProductionPackage_isNullMarked() throws IOException {
+    List<String> violations = new ArrayList<>();
     for (Path module : Repository.modules()) {
       Path base = module.resolve("src/main/java");
       // The benchmarks are not published, and add classes to packages of modules that are marked.
@@ -83,35 +83,35 @@ class TidyTest {
       if (module.endsWith("benchmarks") || module.endsWith("re2j")) {
         continue;
       }
-      if (Files.isDirectory(base) && !marks(base.resolve("module-info.java"))) {
+      if (Files.isDirectory(base) && !isNullMarked(base.resolve("module-info.java"))) {
         try (Stream<Path> folders = Files.walk(base)) {
           folders
-              .filter(TidyTest::holdsSources)
-              .filter(folder -> !standsInForOthers(folder))
-              .filter(folder -> !marks(folder.resolve("package-info.java")))
-              .forEach(folder -> faults.add(Repository.root().relativize(folder).toString()));
+              .filter(SourceStyleTest::containsSources)
+              .filter(folder -> !containsBrowserReplacements(folder))
+              .filter(folder -> !isNullMarked(folder.resolve("package-info.java")))
+              .forEach(folder -> violations.add(Repository.root().relativize(folder).toString()));
         }
       }
     }
-    assertThat(faults).isEmpty();
+    assertThat(violations).isEmpty();
   }
 
   /**
    * Returns true for the browser replacements of JDK and library classes, which must keep the
    * original signatures.
    */
-  private static boolean standsInForOthers(Path folder) {
-    String place = folder.toString().replace('\\', '/');
-    return place.contains("/dev/pleach/browser/instead") || place.contains("/org/teavm/");
+  private static boolean containsBrowserReplacements(Path folder) {
+    String path = folder.toString().replace('\\', '/');
+    return path.contains("/dev/pleach/browser/instead") || path.contains("/org/teavm/");
   }
 
-  private static void checkSize(String name, int size, int max, List<String> faults) {
+  private static void checkSize(String name, int size, int max, List<String> violations) {
     if (size > max) {
-      faults.add(name + " has " + size + " lines; the limit is " + max);
+      violations.add(name + " has " + size + " lines; the limit is " + max);
     }
   }
 
-  private static boolean holdsSources(Path folder) {
+  private static boolean containsSources(Path folder) {
     try (Stream<Path> files = Files.list(folder)) {
       return files.anyMatch(file -> file.toString().endsWith(".java"));
     } catch (IOException e) {
@@ -119,7 +119,7 @@ class TidyTest {
     }
   }
 
-  private static boolean marks(Path info) {
+  private static boolean isNullMarked(Path info) {
     try {
       return Files.isRegularFile(info) && Files.readString(info).contains("@NullMarked");
     } catch (IOException e) {
