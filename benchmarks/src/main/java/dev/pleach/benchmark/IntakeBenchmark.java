@@ -12,7 +12,7 @@ import dev.pleach.dag.sync.Delivery;
 import dev.pleach.dag.sync.PackRecord;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
-import dev.pleach.replica.internal.intake.BlockReceiverFixture;
+import dev.pleach.replica.internal.ingest.BlockReceiverFixture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

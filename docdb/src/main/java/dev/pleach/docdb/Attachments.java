@@ -4,7 +4,7 @@ import dev.pleach.docdb.internal.attachment.AttachmentFetcher;
 import dev.pleach.docdb.internal.attachment.AttachmentReference;
 import dev.pleach.docdb.internal.attachment.AttachmentStream;
 import dev.pleach.docdb.internal.attachment.AttachmentWriter;
-import dev.pleach.docdb.internal.lane.EngineInvoker;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.port.Entropy;
 import dev.pleach.replica.ChunkHold;

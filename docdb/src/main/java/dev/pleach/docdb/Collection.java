@@ -1,6 +1,6 @@
 package dev.pleach.docdb;
 
-import static dev.pleach.docdb.internal.lane.Tasks.start;
+import static dev.pleach.docdb.internal.executor.Tasks.start;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
@@ -9,11 +9,11 @@ import dev.pleach.dag.block.Frontier;
 import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.access.OpenTransaction;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.history.DocumentArchiver;
 import dev.pleach.docdb.internal.history.DocumentEraser;
 import dev.pleach.docdb.internal.history.DocumentHistory;
 import dev.pleach.docdb.internal.history.TextCursors;
-import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.value.DocumentIds;

@@ -2,7 +2,7 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.SigningKey;
 import dev.pleach.docdb.internal.catalog.DefaultAdapters;
-import dev.pleach.docdb.internal.lane.Tasks;
+import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerAddress;

@@ -2,7 +2,7 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.lane.Tasks;
+import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.watch.ChangeEvents;
 import dev.pleach.docdb.internal.write.TypedWriter;
 import java.util.List;

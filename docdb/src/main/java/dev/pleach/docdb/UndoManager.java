@@ -5,7 +5,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.internal.access.CommitLimit;
 import dev.pleach.docdb.internal.access.TransactionRunner;
-import dev.pleach.docdb.internal.lane.EngineInvoker;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.schema.SchemaValidation;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.EditHooks;

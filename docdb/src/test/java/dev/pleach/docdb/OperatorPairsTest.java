@@ -3,7 +3,7 @@ package dev.pleach.docdb;
 import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.internal.lane.Tasks;
+import dev.pleach.docdb.internal.executor.Tasks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

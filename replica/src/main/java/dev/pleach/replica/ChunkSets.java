@@ -1,11 +1,11 @@
 package dev.pleach.replica;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.replica.internal.attachment.AttachmentGc;
+import dev.pleach.replica.internal.attachment.ChunkLease;
 import dev.pleach.replica.internal.chunk.ChunkTable;
-import dev.pleach.replica.internal.ledger.AttachmentGc;
-import dev.pleach.replica.internal.ledger.ChunkLease;
 import dev.pleach.replica.internal.remote.StorageWorker;
-import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

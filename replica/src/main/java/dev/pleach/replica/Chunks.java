@@ -4,7 +4,7 @@ import dev.pleach.dag.Digest;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.remote.StorageWorker;
-import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -4,7 +4,7 @@ import dev.pleach.crdt.DataType;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.engine.Engine;
-import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;

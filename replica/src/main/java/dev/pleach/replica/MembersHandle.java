@@ -13,7 +13,7 @@ import dev.pleach.dag.member.MemberEntries;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.internal.engine.Engine;
-import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

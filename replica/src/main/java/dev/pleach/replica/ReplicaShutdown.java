@@ -3,7 +3,7 @@ package dev.pleach.replica;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.remote.StorageWorker;
-import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;

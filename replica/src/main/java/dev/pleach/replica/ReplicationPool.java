@@ -3,7 +3,7 @@ package dev.pleach.replica;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Topic;
 import dev.pleach.replica.internal.peers.PeerPool;
-import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.concurrent.CompletionStage;
 
 /**

@@ -3,7 +3,7 @@ package dev.pleach.replica;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.peers.RequestExchange;
-import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -2,7 +2,7 @@ package dev.pleach.replica;
 
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.remote.StorageWorker;
-import dev.pleach.replica.internal.turns.Workers;
+import dev.pleach.replica.internal.scheduling.Workers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -2,7 +2,7 @@ package dev.pleach.replica;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.replica.internal.commit.TransactionWorkspace;
-import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,7 @@
 package dev.pleach.replica;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.view.OpenView;
 import java.util.ArrayList;
 import java.util.List;

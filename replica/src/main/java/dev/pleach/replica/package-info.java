@@ -48,11 +48,11 @@
  * <ul>
  *   <li>{@code engine} connects the components.
  *   <li>{@code commit} signs, writes, merges and publishes blocks.
- *   <li>{@code intake} validates the blocks that untrusted peers send.
+ *   <li>{@code ingest} validates the blocks that untrusted peers send.
  *   <li>{@code peers} manages connections, dialling and pools.
- *   <li>{@code turns} runs the engine thread and shares its time among peers.
+ *   <li>{@code scheduling} runs the engine thread and shares its time among peers.
  *   <li>{@code erasure} removes documents and scopes from the store.
- *   <li>{@code chunk} stores and transfers chunks, and {@code ledger} garbage-collects them.
+ *   <li>{@code chunk} stores and transfers chunks, and {@code attachment} garbage-collects them.
  *   <li>{@code scope} presents the joined scopes to sync sessions.
  *   <li>{@code store} maintains the index rows of blocks and tracks corruption.
  *   <li>{@code view} maintains the views.

@@ -19,7 +19,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.archive.ArchiveFormat;
 import dev.pleach.replica.internal.commit.PinnedDocuments;
-import dev.pleach.replica.internal.intake.OrphanFloodDetector;
+import dev.pleach.replica.internal.ingest.OrphanFloodDetector;
 import dev.pleach.replica.internal.peers.AgreedStates;
 import dev.pleach.replica.internal.peers.PeerClocks;
 import dev.pleach.replica.internal.peers.PeerFaultLog;

@@ -9,10 +9,10 @@
  *
  * <p>Under {@code internal}, the package {@code room} contains the transport itself and peer
  * discovery, {@code channel} implements one connection, {@code signal} communicates with signalling
- * servers, {@code lane} contains the event loop, and {@code address} defines the format of room
- * addresses. All of this code also runs in a web page, which supplies its own {@code EventLoop},
- * {@code PeerConnectionProvider} and {@code WebSocketFactory}. The JVM implementations, which use
- * threads and the native library, are in {@code jvm}.
+ * servers, {@code eventloop} contains the event loop, and {@code address} defines the format of
+ * room addresses. All of this code also runs in a web page, which supplies its own {@code
+ * EventLoop}, {@code PeerConnectionProvider} and {@code WebSocketFactory}. The JVM implementations,
+ * which use threads and the native library, are in {@code jvm}.
  */
 @NullMarked
 package dev.pleach.adapter.webrtc;

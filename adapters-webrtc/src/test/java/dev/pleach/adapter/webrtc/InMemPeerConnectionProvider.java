@@ -3,7 +3,7 @@ package dev.pleach.adapter.webrtc;
 import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnectionProvider;
-import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
+import dev.pleach.adapter.webrtc.internal.eventloop.TransportLoop;
 import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
 import dev.pleach.adapter.webrtc.internal.signal.SdpValidator;
 import java.nio.ByteBuffer;

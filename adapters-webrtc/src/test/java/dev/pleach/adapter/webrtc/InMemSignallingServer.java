@@ -1,6 +1,6 @@
 package dev.pleach.adapter.webrtc;
 
-import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
+import dev.pleach.adapter.webrtc.internal.eventloop.TransportLoop;
 import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
 import dev.pleach.adapter.webrtc.internal.signal.WebSocketFactory;

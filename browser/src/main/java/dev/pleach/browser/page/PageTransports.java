@@ -5,7 +5,7 @@ import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
 import dev.pleach.adapter.libp2p.internal.host.Libp2pTransport;
 import dev.pleach.adapter.libp2p.internal.host.Switch;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
-import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
+import dev.pleach.adapter.webrtc.internal.eventloop.TransportLoop;
 import dev.pleach.adapter.webrtc.internal.room.DataChannelTransport;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.Value;

@@ -2,7 +2,7 @@ package dev.pleach.docdb.internal.access;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.docdb.ApiBridge;
-import dev.pleach.docdb.internal.lane.EngineInvoker;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.Replica;

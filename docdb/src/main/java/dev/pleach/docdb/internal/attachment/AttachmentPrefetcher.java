@@ -10,7 +10,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Attachments;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.internal.lane.EngineInvoker;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.CollectionView;
 import dev.pleach.docdb.internal.store.DocumentMaterializer;

@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.attachment;
 
 import dev.pleach.dag.Digest;
-import dev.pleach.docdb.internal.lane.EngineInvoker;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.ChunkUnavailableException;

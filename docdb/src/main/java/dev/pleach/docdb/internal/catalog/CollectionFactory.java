@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.docdb.internal.access.TransactionRunner;
-import dev.pleach.docdb.internal.lane.EngineInvoker;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.docdb.internal.store.OpenResources;

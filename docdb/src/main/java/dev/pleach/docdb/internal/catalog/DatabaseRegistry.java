@@ -7,7 +7,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.UnknownDatabaseException;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
-import dev.pleach.docdb.internal.lane.EngineInvoker;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.store.OpenResources;

@@ -2,7 +2,7 @@ package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
-import dev.pleach.docdb.internal.lane.SequentialRunner;
+import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.docdb.internal.store.OpenResources;

@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.docdb.internal.lane.SequentialRunner;
+import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.port.StateRecord;

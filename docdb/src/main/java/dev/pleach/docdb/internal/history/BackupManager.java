@@ -9,7 +9,7 @@ import dev.pleach.docdb.BackupResult;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.RestoreResult;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
-import dev.pleach.docdb.internal.lane.EngineInvoker;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.replica.Archives;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.NotAllowedException;

@@ -5,7 +5,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.internal.lane.EngineInvoker;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.replica.Archives;
 import dev.pleach.replica.Replica;

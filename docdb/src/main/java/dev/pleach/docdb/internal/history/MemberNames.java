@@ -3,7 +3,7 @@ package dev.pleach.docdb.internal.history;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Member;
-import dev.pleach.docdb.internal.lane.SequentialRunner;
+import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.replica.MembersHandle;
 import java.util.List;
 import java.util.Map;

@@ -9,7 +9,7 @@ import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
-import dev.pleach.docdb.internal.lane.EngineInvoker;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.store.StoreSchema;
 import dev.pleach.port.Batch;

@@ -8,7 +8,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.Watch;
-import dev.pleach.docdb.internal.lane.Tasks;
+import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.replica.NotAllowedException;

@@ -7,7 +7,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.UnknownCollectionException;
-import dev.pleach.docdb.internal.lane.EngineInvoker;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;

@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.store;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.docdb.internal.lane.EngineInvoker;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.View;
 import dev.pleach.replica.ViewRow;

@@ -11,7 +11,7 @@ import dev.pleach.docdb.ResultListener;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.Watch;
 import dev.pleach.docdb.WatchStart;
-import dev.pleach.docdb.internal.lane.EngineInvoker;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.store.RowCursor;
@@ -161,7 +161,7 @@ public final class CollectionObservers {
       observation.reportPage(next);
       if (cursor
           .isExhausted()) { // The scan must end in this task. A commit before the next task would
-                            // be
+        // be
         // neither read nor reported.
         observation.reportPage(List.of());
         done.complete(observation);

@@ -7,7 +7,7 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.ResultChange;
 import dev.pleach.docdb.ResultListener;
 import dev.pleach.docdb.Watch;
-import dev.pleach.docdb.internal.lane.Tasks;
+import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.value.Counts;
 import dev.pleach.port.Scheduler;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
-import dev.pleach.replica.internal.turns.JobRunner;
+import dev.pleach.replica.internal.scheduling.JobRunner;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -4,7 +4,7 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ReplicaPorts;
-import dev.pleach.replica.internal.meeting.AddressBook;
+import dev.pleach.replica.internal.discovery.AddressBook;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -9,7 +9,7 @@ import dev.pleach.port.Transport;
 import dev.pleach.replica.PoolOptions;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Replicator;
-import dev.pleach.replica.internal.meeting.BroadcastDiscovery;
+import dev.pleach.replica.internal.discovery.BroadcastDiscovery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

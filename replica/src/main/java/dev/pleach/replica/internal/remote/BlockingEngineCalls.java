@@ -2,8 +2,8 @@ package dev.pleach.replica.internal.remote;
 
 import dev.pleach.port.Store;
 import dev.pleach.replica.ReplicaClosedException;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;

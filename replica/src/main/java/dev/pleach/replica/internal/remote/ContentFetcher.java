@@ -4,7 +4,7 @@ import dev.pleach.dag.Digest;
 import dev.pleach.port.ContentStore;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StorageException;
-import dev.pleach.replica.internal.turns.Workers;
+import dev.pleach.replica.internal.scheduling.Workers;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;

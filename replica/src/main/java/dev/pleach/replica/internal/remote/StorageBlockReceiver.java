@@ -8,7 +8,7 @@ import dev.pleach.dag.sync.DeliveryResult;
 import dev.pleach.dag.sync.DocumentPacks;
 import dev.pleach.dag.sync.PackRecord;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.internal.intake.BlockReceiver;
+import dev.pleach.replica.internal.ingest.BlockReceiver;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.util.ArrayList;

@@ -17,7 +17,7 @@ import dev.pleach.replica.StoreCheck;
 import dev.pleach.replica.StoreExport;
 import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.StoreLoader;
-import dev.pleach.replica.internal.intake.ReceiverFixture;
+import dev.pleach.replica.internal.ingest.ReceiverFixture;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

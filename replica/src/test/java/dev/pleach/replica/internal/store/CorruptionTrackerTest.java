@@ -29,7 +29,7 @@ import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StoreCheck;
 import dev.pleach.replica.View;
-import dev.pleach.replica.internal.intake.ReceiverFixture;
+import dev.pleach.replica.internal.ingest.ReceiverFixture;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.replica.Histories;
-import dev.pleach.replica.internal.intake.ReceiverFixture;
+import dev.pleach.replica.internal.ingest.ReceiverFixture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

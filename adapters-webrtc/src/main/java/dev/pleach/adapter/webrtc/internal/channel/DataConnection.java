@@ -2,7 +2,7 @@ package dev.pleach.adapter.webrtc.internal.channel;
 
 import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions.Limit;
-import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
+import dev.pleach.adapter.webrtc.internal.eventloop.TransportLoop;
 import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
 import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;

@@ -1,6 +1,6 @@
 package dev.pleach.adapter.webrtc.internal.jvm;
 
-import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
+import dev.pleach.adapter.webrtc.internal.eventloop.TransportLoop;
 import dev.pleach.port.support.CallbackThreads;
 import dev.pleach.port.support.JoinableThreads;
 import java.util.concurrent.CompletableFuture;

@@ -4,7 +4,7 @@ import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions.Limit;
 import dev.pleach.adapter.webrtc.internal.channel.DataConnection;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
-import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
+import dev.pleach.adapter.webrtc.internal.eventloop.TransportLoop;
 import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
 import dev.pleach.adapter.webrtc.internal.signal.SdpValidator;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;

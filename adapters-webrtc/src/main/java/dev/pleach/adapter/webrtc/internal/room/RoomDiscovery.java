@@ -1,7 +1,7 @@
 package dev.pleach.adapter.webrtc.internal.room;
 
 import dev.pleach.adapter.webrtc.internal.address.RoomAddress;
-import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
+import dev.pleach.adapter.webrtc.internal.eventloop.TransportLoop;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerDiscovery;
 import dev.pleach.port.PeerId;

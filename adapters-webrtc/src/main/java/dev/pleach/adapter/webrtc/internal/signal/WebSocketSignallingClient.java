@@ -3,7 +3,7 @@ package dev.pleach.adapter.webrtc.internal.signal;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
 import dev.pleach.adapter.webrtc.WebRtcOptions.Limit;
-import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
+import dev.pleach.adapter.webrtc.internal.eventloop.TransportLoop;
 import dev.pleach.port.Entropy;
 import java.net.URI;
 import java.nio.ByteBuffer;

@@ -1,0 +1,62 @@
+package dev.pleach.docdb.internal.executor;
+
+import dev.pleach.port.Scheduler;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs the failures of tasks that have no caller to report to. */
+public final class Tasks {
+  private static final Logger LOG = LoggerFactory.getLogger(Tasks.class);
+
+  private Tasks() {}
+
+  /** Creates a worker of a scheduler that logs the exceptions of its tasks. */
+  public static Scheduler newWorker(Scheduler parent, String name) {
+    return parent.newWorker(name, Tasks::log);
+  }
+
+  /** Runs a task now, and logs its exception or error instead of throwing. */
+  public static void runAndLogFailure(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException | Error e) {
+      log(e);
+    }
+  }
+
+  private static void log(Throwable failure) {
+    LOG.error("a task failed", failure);
+  }
+
+  /**
+   * Starts asynchronous work. If starting throws an exception, returns a stage that has failed with
+   * that exception.
+   */
+  public static <T> CompletionStage<T> start(Supplier<CompletionStage<T>> work) {
+    try {
+      return work.get();
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** Returns the cause of a failure without the wrapper exceptions that futures add. */
+  public static RuntimeException unwrapped(Throwable failure) {
+    Throwable cause = failure;
+    while ((cause instanceof CompletionException || cause instanceof ExecutionException)
+        && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    if (cause instanceof Error error) {
+      throw error;
+    }
+    return cause instanceof RuntimeException unchecked
+        ? unchecked
+        : new IllegalStateException(cause);
+  }
+}

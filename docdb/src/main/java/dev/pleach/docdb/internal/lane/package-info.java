@@ -1,2 +1,0 @@
-/** Provides the engine thread, and lets other threads submit tasks and wait for the results. */
-package dev.pleach.docdb.internal.lane;

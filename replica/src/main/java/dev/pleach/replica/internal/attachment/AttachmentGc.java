@@ -1,0 +1,343 @@
+package dev.pleach.replica.internal.attachment;
+
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.StoreException;
+import dev.pleach.port.Ticker;
+import dev.pleach.replica.ChunkHold;
+import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.ReplicaClosedException;
+import dev.pleach.replica.ReplicaPorts;
+import dev.pleach.replica.RoomUsage;
+import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.scheduling.BackgroundJob;
+import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Collects unreferenced attachments, and keeps their reference counts up to date, one step per time
+ * slice. A sweep runs a step only when the reference counts reflect every commit.
+ *
+ * <p>Must be used only on the engine thread, except for the methods for leases and {@link
+ * #isErased}.
+ */
+public final class AttachmentGc implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(AttachmentGc.class);
+
+  /**
+   * The delay before the reference counts are updated, so that the changes in this period share one
+   * batch.
+   */
+  private static final Duration UPDATE_DELAY = Duration.ofSeconds(1);
+
+  private static final Duration FIRST_SWEEP_DELAY = Duration.ofMinutes(1);
+  private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(15);
+
+  private record Job(BackgroundJob work, CompletableFuture<Void> done) {}
+
+  private final Scheduler scheduler;
+  private final Ticker ticker;
+  private final ChunkRefCounts refCounts;
+  private final ChunkSetIndex chunkSets;
+  private final ChunkReferrers referrers;
+  private final AttachmentSweeper sweeper;
+  private final boolean hasLimit;
+  private final Set<ChunkLease> leases = ConcurrentHashMap.newKeySet();
+  private final Deque<Job> jobs = new ArrayDeque<>();
+
+  /** The chunk sets that were read since their last use was persisted, most recent last. */
+  private final Set<Digest> recentlyRead = new LinkedHashSet<>();
+
+  private Scheduler.Cancellation nextSweep;
+  private final JobRunner.Handle runner;
+  private boolean isUpdateScheduled;
+  private boolean isEvictionPending;
+  private boolean isClosed;
+
+  /**
+   * Creates and starts the collector. The caller must register it for all subsequent events.
+   *
+   * @param states returns the state of a document in the cheapest available way
+   * @param limit the maximum size of the store in bytes
+   */
+  public AttachmentGc(
+      ReplicaPorts ports,
+      JobRunner jobRunner,
+      LocalStore local,
+      Scopes scopes,
+      HistoryReader histories,
+      Function<DocumentId, Optional<DocumentSnapshot>> states,
+      ChunkSet.Finder finder,
+      OptionalLong limit) {
+    scheduler = ports.scheduler();
+    ticker = ports.ticker();
+    refCounts = new ChunkRefCounts(ports.store(), ticker);
+    chunkSets = new ChunkSetIndex(refCounts, new ChunkTable(ports.store()));
+    referrers = new ChunkReferrers(refCounts, chunkSets, local, scopes, histories, states, finder);
+    sweeper = new AttachmentSweeper(ports.store(), refCounts, chunkSets, leases, limit);
+    hasLimit = limit.isPresent();
+    runner = jobRunner.register(JobRunner.Policy.CONTINUOUS, this::step);
+    nextSweep = scheduler.runAfter(FIRST_SWEEP_DELAY, () -> sweep(true));
+    scheduleUpdate();
+  }
+
+  // ---- events
+
+  @Override
+  public void changed(ChangeEvent change) {
+    switch (change.cause()) {
+      case COMMITTED -> referrers.onCommitted(change.scope(), change.document(), change.added());
+      case ERASED, DISCARDED -> change.documents().forEach(referrers::onChanged);
+      case REPAIRED, REEVALUATED -> referrers.rescan(change.document());
+      case RELEASED,
+          REPLACED -> {} // References are counted in the latest state, whether visible or not.
+    }
+    scheduleUpdate();
+  }
+
+  @Override
+  public void removing(DocumentName document) {
+    referrers.beforeRemoval(document);
+  }
+
+  @Override
+  public void chunksRestored() {
+    referrers.rescanAll();
+    scheduleUpdate();
+  }
+
+  public ChunkLease acquireLease(Digest id, ChunkHold.Purpose purpose) {
+    ChunkLease lease = new ChunkLease(id, purpose, ticker);
+    leases.add(lease);
+    if (purpose == ChunkHold.Purpose.READ) {
+      scheduler.run(
+          () -> {
+            recentlyRead.remove(id);
+            recentlyRead.add(id);
+          });
+    }
+    return lease;
+  }
+
+  public void release(ChunkLease lease) {
+    if (leases.remove(lease) && hasLimit) {
+      scheduler.run(this::scheduleUpdate);
+    }
+  }
+
+  public void put(ChunkLease lease, List<Digest> hashes, List<byte[]> chunks) {
+    lease.renew();
+    chunkSets.put(lease, hashes, chunks);
+    referrers.onChunksStored();
+    scheduleUpdate();
+  }
+
+  // ---- queries and commands
+
+  public RoomUsage usage() {
+    try {
+      referrers.step(); // so that the result includes the caller's latest changes
+    } catch (StoreException e) {
+      LOG.debug("cannot update the disk usage; reporting the previous values", e);
+    }
+    return sweeper.usage();
+  }
+
+  public boolean hasCapacityFor(long bytes) {
+    return sweeper.hasCapacityFor(bytes);
+  }
+
+  public boolean isErased(Digest id) {
+    try {
+      return refCounts.find(id).filter(set -> set.hasAnyFlag(ChunkSetRow.ERASED)).isPresent();
+    } catch (CorruptDataException e) {
+      return false; // an attachment that is corrupt here may still be read from peers
+    }
+  }
+
+  public CompletableFuture<Void> collect() {
+    return submit(
+        BackgroundJob.inOrder(
+            List.of(recheckReferencesJob(), sweeper.deleteUnreferencedJob(true), evictionJob())));
+  }
+
+  public CompletableFuture<Void> erase(ChunkSet set) {
+    ChunkRefCounts.Edit edit = refCounts.edit();
+    edit.rowFor(set.id()).setFlags(ChunkSetRow.ERASED);
+    edit.write();
+    chunkSets.adoptIfStored(set);
+    return submit(() -> !sweeper.deleteSome(set.id()));
+  }
+
+  // ---- steps
+
+  private BackgroundJob recheckReferencesJob() {
+    return BackgroundJob.inOrder(
+        List.of(
+            BackgroundJob.scanning(
+                from -> referrers.recheckPage(ChunkReferrers.REFERENCES_TABLE, from)),
+            BackgroundJob.scanning(
+                from -> referrers.recheckPage(ChunkReferrers.UNREADABLE_TABLE, from))));
+  }
+
+  private BackgroundJob evictionJob() {
+    BackgroundJob work = sweeper.evictionJob();
+    boolean[] isStarted = {false};
+    return () -> {
+      if (!isStarted[0] && sweeper.needsEviction()) {
+        isStarted[0] = true;
+        persistUsage();
+      }
+      return isStarted[0] && work.step();
+    };
+  }
+
+  private void scheduleUpdate() {
+    if (!isUpdateScheduled && !isClosed && (hasLimit || referrers.isBehind())) {
+      isUpdateScheduled = true;
+      var unused = scheduler.runAfter(UPDATE_DELAY, this::update);
+    }
+  }
+
+  private void update() {
+    isUpdateScheduled = false;
+    if (hasLimit && !isEvictionPending) {
+      isEvictionPending = true;
+      var unused = submit(evictionJob()).whenComplete((done, failure) -> isEvictionPending = false);
+    }
+    startIfNeeded();
+  }
+
+  /** Starts a periodic sweep. The first sweep also finds work that a crash has left unfinished. */
+  private void sweep(boolean isFirst) {
+    nextSweep = scheduler.runAfter(SWEEP_INTERVAL, () -> sweep(false));
+    leases.stream().filter(ChunkLease::isExpired).forEach(this::expireLease);
+    BackgroundJob unreferenced = sweeper.deleteUnreferencedJob(false);
+    var unused =
+        submit(
+            BackgroundJob.inOrder(
+                List.of(
+                    isFirst ? recheckReferencesJob() : () -> false,
+                    () ->
+                        (isFirst || refCounts.totals().unreferencedBytes() != 0)
+                            && unreferenced.step(),
+                    () -> {
+                      persistUsage();
+                      return false;
+                    })));
+  }
+
+  /**
+   * Removes an expired lease. A lease for writing stays valid: a locally created attachment that
+   * was never referenced is never deleted, so its writer may take any amount of time.
+   */
+  private void expireLease(ChunkLease lease) {
+    lease.isInvalidated |= lease.purpose != ChunkHold.Purpose.PUT;
+    leases.remove(lease);
+  }
+
+  private CompletableFuture<Void> submit(BackgroundJob work) {
+    if (isClosed) {
+      return CompletableFuture.failedFuture(new ReplicaClosedException());
+    }
+    Job job = new Job(work, new CompletableFuture<>());
+    jobs.add(job);
+    startIfNeeded();
+    return job.done();
+  }
+
+  private boolean isBehind() {
+    return referrers.isBehind() || chunkSets.isAdopting();
+  }
+
+  private boolean hasWork() {
+    return isBehind() || !jobs.isEmpty();
+  }
+
+  private void startIfNeeded() {
+    if (hasWork()) {
+      runner.start();
+    }
+  }
+
+  /** Runs one step. Work that fails is retried with the next commit or sweep. */
+  private boolean step() {
+    try {
+      if (chunkSets.isAdopting()) {
+        chunkSets.adoptSome();
+      } else if (referrers.isBehind()) {
+        referrers.step();
+      }
+      if (!isBehind() && !jobs.isEmpty() && !jobs.element().work().step()) {
+        jobs.removeFirst().done().complete(null);
+      }
+      return hasWork();
+    } catch (StoreException e) {
+      LOG.debug("attachment garbage collection is postponed", e);
+      failJobs(e);
+    } catch (RuntimeException e) {
+      LOG.error("attachment garbage collection is postponed", e);
+      failJobs(e);
+    }
+    return false;
+  }
+
+  private void failJobs(RuntimeException failure) {
+    List<Job> failed = List.copyOf(jobs);
+    jobs.clear();
+    failed.forEach(job -> job.done().completeExceptionally(failure));
+  }
+
+  /**
+   * Persists the values that do not justify a batch of their own: last uses, scan progress and
+   * uptime.
+   */
+  private void persistUsage() {
+    ChunkRefCounts.Totals totals = refCounts.totals();
+    ChunkRefCounts.Edit edit = refCounts.edit();
+    long uses = totals.uses();
+    for (Digest id : recentlyRead) {
+      edit.rowFor(id).lastUse = ++uses;
+    }
+    referrers.progressRecord().ifPresent(edit::add);
+    if (totals.unreferencedBytes() > 0) {
+      edit.forceWrite();
+    } else {
+      edit.write();
+    }
+    recentlyRead.clear();
+  }
+
+  public void close() {
+    isClosed = true;
+    nextSweep.cancel();
+    failJobs(new ReplicaClosedException());
+    try {
+      referrers.step();
+      persistUsage();
+    } catch (StoreException e) {
+      LOG.debug("the next start will scan these documents for attachments", e);
+    }
+  }
+}

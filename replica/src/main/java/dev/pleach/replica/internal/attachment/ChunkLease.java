@@ -1,0 +1,43 @@
+package dev.pleach.replica.internal.attachment;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.port.Ticker;
+import dev.pleach.replica.ChunkHold;
+import java.time.Duration;
+
+/** A lease on a chunk set, for one reader or writer. Thread-safe. */
+public final class ChunkLease {
+  /**
+   * The idle time after which a lease expires, because applications abandon streams without closing
+   * them.
+   */
+  private static final Duration IDLE_MAX = Duration.ofMinutes(10);
+
+  final Digest id;
+  final ChunkHold.Purpose purpose;
+
+  /**
+   * True if chunks that the lease's user has seen here may have been deleted. No more chunks are
+   * then stored under this lease, because a chunk could otherwise be stored without the chunks that
+   * it references.
+   */
+  volatile boolean isInvalidated;
+
+  private final Ticker ticker;
+  private volatile long usedNanos;
+
+  ChunkLease(Digest id, ChunkHold.Purpose purpose, Ticker ticker) {
+    this.id = id;
+    this.purpose = purpose;
+    this.ticker = ticker;
+    this.usedNanos = ticker.nanos();
+  }
+
+  public void renew() {
+    usedNanos = ticker.nanos();
+  }
+
+  boolean isExpired() {
+    return ticker.nanos() - usedNanos > IDLE_MAX.toNanos();
+  }
+}

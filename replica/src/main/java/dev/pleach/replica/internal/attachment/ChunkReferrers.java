@@ -1,0 +1,348 @@
+package dev.pleach.replica.internal.attachment;
+
+import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.StateRecord;
+import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.CommitSequence;
+import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.StoreSchema;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Tracks which documents reference which chunk sets, across all scopes of the store.
+ *
+ * <p>The blocks of a document determine which sets it has ever referenced. Only for documents that
+ * have referenced a set is the state read, to find the current references. If the state cannot be
+ * read, the document is assumed to reference all of those sets. Must be used only on the engine
+ * thread.
+ *
+ * <ul>
+ *   <li>{@code chunk-named}: document (32) id of a set (32) → 1 if the reference is current, else 0
+ *       (1)
+ *   <li>{@code chunk-unread}: document (32) → empty value; the document's blocks could not be read
+ *   <li>state record {@link ChunkTable#REFERENCE_SCAN_RECORD}: the {@link CommitSequence} up to
+ *       which all references are known (8)
+ * </ul>
+ */
+final class ChunkReferrers {
+  static final String REFERENCES_TABLE = StoreSchema.Tables.ATTACHMENT_REFERENCES;
+  static final String UNREADABLE_TABLE = StoreSchema.Tables.UNKNOWN_REFERENCES;
+
+  private static final int ID_BYTES = 32;
+  private static final int DOCUMENTS_PER_STEP = 256;
+  private static final long STEP_MILLIS = 10;
+  private static final int ENTRIES_PER_STEP = 1_024;
+
+  /** The pending scan of one document. */
+  private static final class PendingScan {
+    final Map<Digest, ChunkSet> mentioned = new HashMap<>();
+    boolean needsFullHistory;
+  }
+
+  private final ChunkRefCounts refCounts;
+  private final ChunkSetIndex chunkSets;
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final HistoryReader histories;
+
+  private final Function<DocumentId, Optional<DocumentSnapshot>> states;
+  private final ChunkSet.Finder finder;
+  private final Map<DocumentId, PendingScan> pending = new LinkedHashMap<>();
+
+  /**
+   * The key at which the scan continues over documents that changed while no collector was
+   * listening. Empty once the scan is complete.
+   */
+  private Optional<byte[]> scanCursor;
+
+  private long scannedUpTo;
+  private boolean hasRows;
+  private boolean hasChunks;
+
+  ChunkReferrers(
+      ChunkRefCounts refCounts,
+      ChunkSetIndex chunkSets,
+      LocalStore local,
+      Scopes scopes,
+      HistoryReader histories,
+      Function<DocumentId, Optional<DocumentSnapshot>> states,
+      ChunkSet.Finder finder) {
+    this.refCounts = refCounts;
+    this.chunkSets = chunkSets;
+    this.local = local;
+    this.scopes = scopes;
+    this.histories = histories;
+
+    this.states = states;
+    this.finder = finder;
+    Optional<byte[]> record = local.store().states().get(ChunkTable.REFERENCE_SCAN_RECORD);
+    scannedUpTo = record.map(value -> ByteBuffer.wrap(value).getLong()).orElse(-1L);
+    scanCursor =
+        scannedUpTo == commitSequence() ? Optional.empty() : Optional.of(ChunkRefCounts.EMPTY_KEY);
+    hasRows = refCounts.hasAny(REFERENCES_TABLE);
+    hasChunks = refCounts.hasAny(ChunkTable.CHUNK);
+  }
+
+  private long commitSequence() {
+    return CommitSequence.read(local.store().indexes()).current();
+  }
+
+  /**
+   * Records that the store has chunks. A store without chunks has nothing to delete, so it skips
+   * the scan.
+   */
+  void onChunksStored() {
+    hasChunks = true;
+  }
+
+  /** Schedules a scan of all documents, because chunks with unknown references have been stored. */
+  void rescanAll() {
+    hasChunks = true;
+    scannedUpTo = -1;
+    scanCursor = Optional.of(ChunkRefCounts.EMPTY_KEY);
+  }
+
+  /**
+   * Returns true if the reference counts do not reflect all documents yet. No chunk may be deleted
+   * based on them in that case.
+   */
+  boolean isBehind() {
+    return !pending.isEmpty() || hasChunks && scanCursor.isPresent();
+  }
+
+  void onCommitted(ScopeId scope, DocumentId document, List<SignedBlock> added) {
+    ScopeAccess access = scopes.access(scope);
+    for (SignedBlock block : added) {
+      for (ChunkSet set : finder.in(access.decrypt(block.block()).payload())) {
+        pendingScanOf(document).mentioned.put(set.id(), set);
+        hasRows = true;
+      }
+    }
+    onChanged(document);
+  }
+
+  /**
+   * Records that the state of a document has changed, or that the document was removed from the
+   * store.
+   */
+  void onChanged(DocumentId document) {
+    if (hasRows) {
+      PendingScan unused = pendingScanOf(document);
+    }
+  }
+
+  /**
+   * Reads the references of a document before the document is removed. Otherwise its chunks would
+   * never be deleted.
+   */
+  void beforeRemoval(DocumentName name) {
+    PendingScan known = pending.get(name.documentId());
+    if (hasChunks && (scanCursor.isPresent() || known != null && known.needsFullHistory)) {
+      boolean unused = readHistory(name, pendingScanOf(name.documentId()));
+    }
+  }
+
+  /**
+   * Schedules a scan of a document's entire history, for example because blocks have become
+   * readable.
+   */
+  void rescan(DocumentId document) {
+    pendingScanOf(document).needsFullHistory = true;
+  }
+
+  private PendingScan pendingScanOf(DocumentId document) {
+    return pending.computeIfAbsent(document, any -> new PendingScan());
+  }
+
+  /** Scans some of the pending documents. */
+  void step() {
+    if (!isBehind()) {
+      return;
+    }
+    if (pending.size() < DOCUMENTS_PER_STEP) {
+      scanCursor.filter(any -> hasChunks).ifPresent(this::enqueueChangedPage);
+    }
+    ChunkRefCounts.Edit edit = refCounts.edit();
+    List<DocumentId> scanned = new ArrayList<>();
+    long end = refCounts.currentUptimeMillis() + STEP_MILLIS;
+    for (DocumentId document : pending.keySet().stream().limit(DOCUMENTS_PER_STEP).toList()) {
+      scanDocument(document, pendingScanOf(document), edit);
+      scanned.add(document);
+      if (refCounts.currentUptimeMillis() > end) {
+        break;
+      }
+    }
+    edit.write();
+    scanned.forEach(pending::remove);
+  }
+
+  private void enqueueChangedPage(byte[] from) {
+    List<DocumentId> page = new ArrayList<>();
+    local
+        .rows()
+        .forEachEntry(
+            from,
+            (document, entry) -> {
+              if (entry.lastChange() > scannedUpTo) {
+                rescan(document);
+              }
+              return page.add(document) && page.size() < ENTRIES_PER_STEP;
+            });
+    scanCursor =
+        Optional.of(page)
+            .filter(full -> full.size() == ENTRIES_PER_STEP)
+            .map(full -> full.get(full.size() - 1).bytes())
+            .map(last -> Arrays.copyOf(last, last.length + 1));
+  }
+
+  /**
+   * Schedules a scan for those documents in one page of a table that left the store unnoticed, or
+   * whose scope was joined again. Returns the key at which to continue.
+   */
+  Optional<byte[]> recheckPage(String table, byte[] from) {
+    List<ChunkRefCounts.Row> rows =
+        refCounts.page(table, ChunkRefCounts.EMPTY_KEY, from, ENTRIES_PER_STEP);
+    for (ChunkRefCounts.Row row : rows) {
+      DocumentId document = DocumentId.of(Arrays.copyOf(row.key(), ID_BYTES));
+      Optional<DocumentRows.Entry> entry = local.rows().entry(document);
+      if (entry.isEmpty() || table.equals(UNREADABLE_TABLE) && isJoined(entry.get().name())) {
+        rescan(document);
+      }
+    }
+    return rows.size() < ENTRIES_PER_STEP
+        ? Optional.empty()
+        : Optional.of(rows.get(rows.size() - 1).nextKey());
+  }
+
+  private boolean isJoined(DocumentName name) {
+    return scopes.find(name.scope()).isPresent();
+  }
+
+  /**
+   * Returns the record that lets the next start skip the scan. Returns empty unless all references
+   * are known and the stored record is out of date.
+   */
+  Optional<StateRecord> progressRecord() {
+    if (!hasChunks || isBehind() || chunkSets.isAdopting() || scannedUpTo == commitSequence()) {
+      return Optional.empty();
+    }
+    scannedUpTo = commitSequence();
+    byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(scannedUpTo).array();
+    return Optional.of(StateRecord.put(ChunkTable.REFERENCE_SCAN_RECORD, value));
+  }
+
+  private void scanDocument(DocumentId document, PendingScan scan, ChunkRefCounts.Edit edit) {
+    Optional<DocumentName> name = local.rows().entry(document).map(DocumentRows.Entry::name);
+    if (scan.needsFullHistory) {
+      boolean isRead = name.map(one -> readHistory(one, scan)).orElse(true);
+      if (isRead == refCounts.get(UNREADABLE_TABLE, document.bytes()).isPresent()) {
+        Optional<byte[]> value = isRead ? Optional.empty() : Optional.of(ChunkRefCounts.EMPTY_KEY);
+        edit.add(new IndexRow(UNREADABLE_TABLE, document.bytes(), value));
+      }
+    }
+    Map<Digest, Boolean> before = new HashMap<>();
+    refCounts
+        .page(REFERENCES_TABLE, document.bytes(), ChunkRefCounts.EMPTY_KEY, Integer.MAX_VALUE)
+        .forEach(row -> before.put(ChunkRefCounts.secondId(row.key()), row.value()[0] == 1));
+    Set<Digest> everReferenced = new HashSet<>(before.keySet());
+    everReferenced.addAll(scan.mentioned.keySet());
+    if (everReferenced.isEmpty()) {
+      return;
+    }
+    hasRows = true;
+    scan.mentioned.values().forEach(chunkSets::adoptIfStored);
+    Optional<Set<Digest>> current = name.map(one -> currentReferences(one).orElse(everReferenced));
+    for (Digest id : everReferenced) {
+      Optional<Boolean> oldReference = Optional.ofNullable(before.get(id));
+      Optional<Boolean> newReference = current.map(named -> named.contains(id));
+      if (!oldReference.equals(newReference) || scan.mentioned.containsKey(id)) {
+        updateReference(document, id, oldReference, newReference, edit);
+      }
+    }
+  }
+
+  private void updateReference(
+      DocumentId document,
+      Digest id,
+      Optional<Boolean> oldReference,
+      Optional<Boolean> newReference,
+      ChunkRefCounts.Edit edit) {
+    ChunkSetRow set = edit.rowFor(id);
+    set.setFlags(ChunkSetRow.WAS_REFERENCED);
+    set.everReferencing += count(newReference.isPresent()) - count(oldReference.isPresent());
+    set.referencing += count(newReference.orElse(false)) - count(oldReference.orElse(false));
+    set.idleSinceMillis = refCounts.currentUptimeMillis();
+    byte[] key = ChunkRefCounts.key(document.bytes(), id.bytes());
+    edit.add(
+        new IndexRow(
+            REFERENCES_TABLE, key, newReference.map(names -> new byte[] {(byte) count(names)})));
+  }
+
+  private static int count(boolean isOne) {
+    return isOne ? 1 : 0;
+  }
+
+  /**
+   * Collects the references in a document's history. Returns false if blocks that this device may
+   * have written cannot be read. Blocks that stay encrypted in a joined scope are ignored, because
+   * this device was never able to read them.
+   */
+  private boolean readHistory(DocumentName name, PendingScan scan) {
+    try {
+      boolean isEncrypted = false;
+      for (Block block : histories.read(name.documentId())) {
+        isEncrypted |= block.payloadType() == Block.TYPE_SEALED;
+        finder.in(block.payload()).forEach(set -> scan.mentioned.put(set.id(), set));
+      }
+      return !isEncrypted || isJoined(name);
+    } catch (CorruptDataException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns the sets that a document currently references, or empty if they cannot be determined.
+   * The canonical state also includes the values that lost a conflict.
+   */
+  private Optional<Set<Digest>> currentReferences(DocumentName name) {
+    DocumentId document = name.documentId();
+    if (name.rootType() != ContainerType.MAP.number()
+        || !isJoined(name)
+        || local.corruption().isCorrupt(document)) {
+      return Optional.empty();
+    }
+    try {
+      return states
+          .apply(document)
+          .map(state -> finder.in(state.canonicalBytes()))
+          .map(sets -> sets.stream().map(ChunkSet::id).collect(Collectors.toSet()));
+    } catch (CorruptDataException e) {
+      return Optional.empty();
+    }
+  }
+}

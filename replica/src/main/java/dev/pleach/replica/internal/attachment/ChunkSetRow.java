@@ -1,0 +1,93 @@
+package dev.pleach.replica.internal.attachment;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The flags, reference counts and size of one chunk set. The fields are stored in declaration
+ * order, big-endian. A row is mutable, and is modified only by the {@link ChunkRefCounts.Edit} that
+ * has read it.
+ */
+final class ChunkSetRow {
+  /** Flag: no other device is known to have the set. */
+  static final int LOCAL_ONLY = 1;
+
+  /** Flag: a document has referenced the set at some time. */
+  static final int WAS_REFERENCED = 2;
+
+  /** Flag: the set's chunks were stored before the set was indexed. */
+  static final int ADOPTED = 4;
+
+  /** Flag: the set's chunks are being deleted. */
+  static final int DELETING = 8;
+
+  /** Flag: the set is erased and is never stored here again. */
+  static final int ERASED = 16;
+
+  private static final int BYTES = 1 + 2 * Integer.BYTES + 3 * Long.BYTES;
+
+  private int flags;
+
+  /** The number of stored documents that have ever referenced the set. */
+  int everReferencing;
+
+  /** The number of stored documents that currently reference the set. */
+  int referencing;
+
+  /** The total length of the set's locally stored chunks. */
+  long bytes;
+
+  /** The position of the set in the order of last use; 0 if the set was never read. */
+  long lastUse;
+
+  /** The uptime at which the set was stored or lost its last reference, whichever was later. */
+  long idleSinceMillis;
+
+  static ChunkSetRow read(byte[] value) {
+    ByteBuffer in = ByteBuffer.wrap(value);
+    ChunkSetRow row = new ChunkSetRow();
+    row.flags = in.get();
+    row.everReferencing = in.getInt();
+    row.referencing = in.getInt();
+    row.bytes = in.getLong();
+    row.lastUse = in.getLong();
+    row.idleSinceMillis = in.getLong();
+    return row;
+  }
+
+  byte[] value() {
+    return ByteBuffer.allocate(BYTES)
+        .put((byte) flags)
+        .putInt(everReferencing)
+        .putInt(referencing)
+        .putLong(bytes)
+        .putLong(lastUse)
+        .putLong(idleSinceMillis)
+        .array();
+  }
+
+  boolean hasAnyFlag(int mask) {
+    return (flags & mask) != 0;
+  }
+
+  void setFlags(int mask) {
+    flags |= mask;
+  }
+
+  void clearFlags(int mask) {
+    flags &= ~mask;
+  }
+
+  /** Returns true if the row contains nothing that must be stored. */
+  boolean isEmpty() {
+    return bytes == 0 && everReferencing == 0 && !hasAnyFlag(ERASED | DELETING);
+  }
+
+  long unreferencedBytes() {
+    return referencing == 0 ? bytes : 0;
+  }
+
+  /** Returns the stored bytes that other devices also have. */
+  long fetchedBytes() {
+    return hasAnyFlag(LOCAL_ONLY) ? 0 : bytes;
+  }
+}

@@ -1,0 +1,341 @@
+package dev.pleach.replica.internal.ingest;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Rejection;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.codec.Decoded;
+import dev.pleach.dag.sync.Delivery;
+import dev.pleach.dag.sync.DeliveryResult;
+import dev.pleach.dag.sync.PackRecord;
+import dev.pleach.dag.sync.SessionOutput;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.Direction;
+import dev.pleach.replica.Problem;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.commit.WriteBatch;
+import dev.pleach.replica.internal.peers.PeerLink;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ingests the blocks that a peer delivers: decodes them, authenticates them, validates each block,
+ * and commits the valid ones. Must be used only on the engine thread.
+ */
+public final class BlockReceiver implements PeerLink.BlockSink {
+  private static final Logger LOG = LoggerFactory.getLogger(BlockReceiver.class);
+  private static final String UNSUPPORTED = "unsupported version";
+
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final ReplicaEvents events;
+  private final Committer committer;
+
+  private final Function<ScopeId, Optional<ScopeAccess>> accessOf;
+  private final BlockValidator validator;
+  private final OrphanBuffer orphans;
+  private final UnsignedBlockBuffer unsignedBlocks;
+  private final BufferedSignatures bufferedSignatures;
+  private final OrphanFloodDetector floodDetector = new OrphanFloodDetector();
+
+  public BlockReceiver(
+      LocalStore local,
+      Scopes scopes,
+      ReplicaEvents events,
+      Committer committer,
+      OrphanBuffer orphans,
+      UnsignedBlockBuffer unsignedBlocks,
+      RejectionCache rejectionCache) {
+    this(
+        local,
+        scopes,
+        events,
+        committer,
+        orphans,
+        unsignedBlocks,
+        rejectionCache,
+        scope -> scopes.find(scope).map(joined -> scopes.access(scope)));
+  }
+
+  /**
+   * Creates a receiver that may accept blocks of scopes that are not joined.
+   *
+   * @param accessOf returns the access rules of a scope, or empty if blocks of the scope are not
+   *     accepted
+   */
+  public BlockReceiver(
+      LocalStore local,
+      Scopes scopes,
+      ReplicaEvents events,
+      Committer committer,
+      OrphanBuffer orphans,
+      UnsignedBlockBuffer unsignedBlocks,
+      RejectionCache rejectionCache,
+      Function<ScopeId, Optional<ScopeAccess>> accessOf) {
+    this.accessOf = accessOf;
+    this.local = local;
+    this.scopes = scopes;
+    this.events = events;
+    this.committer = committer;
+
+    this.orphans = orphans;
+    this.unsignedBlocks = unsignedBlocks;
+    this.bufferedSignatures =
+        new BufferedSignatures(orphans, unsignedBlocks, local.signatureBlocks()::contains);
+    this.validator = new BlockValidator(orphans, rejectionCache);
+  }
+
+  /**
+   * Buffers the stored signed descendant blocks again after a restart, because they still wait for
+   * blocks that they depend on.
+   *
+   * @param self the peer whose buffer capacity the blocks use
+   */
+  public void resume(PeerId self) {
+    Map<DocumentId, List<Cid>> descendants = new LinkedHashMap<>();
+    local
+        .rows()
+        .forEachSignatureBlock(
+            (id, cid) -> descendants.computeIfAbsent(id, any -> new ArrayList<>()).add(cid));
+    descendants.forEach((document, cids) -> resume(document, cids, self));
+  }
+
+  private void resume(DocumentId document, List<Cid> cids, PeerId self) {
+    List<SignedBlock> blocks = new ArrayList<>();
+    cids.forEach(cid -> readIfIntact(document, cid).ifPresent(blocks::add));
+    Optional<DocumentName> name = local.rows().entry(document).map(DocumentRows.Entry::name);
+    Optional<ScopeMembership> membership = name.flatMap(n -> scopes.find(n.scope()));
+    if (membership.isPresent()) {
+      blocks.sort(Comparator.comparing(SignedBlock::block, Block.TOPOLOGICAL));
+      Set<Cid> authentic = new HashSet<>();
+      blocks.forEach(signed -> authentic.add(signed.block().cid()));
+      WriteBatch batch = committer.newWriteBatch();
+      batch.addSignatureSource(
+          bufferedSignatures.descendantSearch(self, document, blocks, authentic));
+      ScopeAccess access = scopes.access(membership.get().scopeId());
+      validator.validate(batch, name.orElseThrow(), access, blocks, authentic, self);
+      committer.commit(batch, Optional.of(self));
+    }
+  }
+
+  /** Drops the blocks from a peer that are not durable yet. */
+  public void removePeer(PeerId peer) {
+    orphans.removePeer(peer);
+    unsignedBlocks.removePeer(peer);
+    floodDetector.removePeer(peer);
+  }
+
+  @Override
+  public List<DeliveryResult> receive(List<Delivery> deliveries, PeerId from) {
+    List<DeliveryResult> results = new ArrayList<>();
+    Map<DocumentId, ValidatedDelivery> ready = new LinkedHashMap<>();
+    for (Delivery delivery : deliveries) {
+      if (ready.containsKey(delivery.document())) {
+        results.addAll(
+            store(
+                ready.values(), from)); // the next delivery is validated against the stored result
+        ready.clear();
+      }
+      try {
+        if (local.tombstones().isErased(delivery.scope(), delivery.document())) {
+          results.add(DeliveryResult.stored(delivery.number(), 0)); // erased, so nothing is missing
+          continue;
+        }
+        validate(delivery, from)
+            .ifPresentOrElse(
+                validated -> ready.put(delivery.document(), validated),
+                () -> results.add(DeliveryResult.refused(delivery.number())));
+      } catch (RuntimeException e) {
+        results.add(refuse(delivery, e));
+      }
+    }
+    results.addAll(store(ready.values(), from));
+    results.sort(Comparator.comparingLong(DeliveryResult::number)); // the order of the deliveries
+    return results;
+  }
+
+  /**
+   * Refuses a delivery whose processing failed. Other deliveries are not affected unless the store
+   * has failed.
+   */
+  private DeliveryResult refuse(Delivery delivery, RuntimeException cause) {
+    // A member log adds its entries during validation, and those entries may not have been stored.
+    accessOf.apply(delivery.scope()).ifPresent(ScopeAccess::onWriteFailed);
+    if (cause instanceof CorruptDataException corrupt) {
+      local.corruption().reportSuspect(delivery.document(), corrupt);
+    } else {
+      LOG.error("cannot ingest blocks of {}", delivery.document(), cause);
+    }
+    return DeliveryResult.refused(delivery.number());
+  }
+
+  /** Writes the valid blocks durably with one disk sync. */
+  private List<DeliveryResult> store(Collection<ValidatedDelivery> validated, PeerId from) {
+    try {
+      committer.write(validated.stream().map(ValidatedDelivery::batch).toList(), Optional.of(from));
+      return validated.stream().map(one -> publish(one, from)).toList();
+    } catch (RuntimeException e) {
+      return validated.stream().map(one -> refuse(one.delivery(), e)).toList();
+    } finally {
+      committer.trim();
+    }
+  }
+
+  private DeliveryResult publish(ValidatedDelivery validated, PeerId from) {
+    try {
+      committer.publish(validated.batch(), Optional.of(from));
+      return resultOf(validated, from);
+    } catch (RuntimeException e) {
+      return refuse(validated.delivery(), e);
+    }
+  }
+
+  @Override
+  public List<SessionOutput.PeerFault> drainFaults(PeerId from) {
+    return floodDetector.drainFaults(from);
+  }
+
+  /**
+   * A delivery that has been validated and is ready to be stored.
+   *
+   * @param repaired the number of corrupt local blocks that the delivery has repaired
+   */
+  private record ValidatedDelivery(
+      Delivery delivery,
+      List<Rejection> malformed,
+      int repaired,
+      BlockValidator.Report report,
+      WriteBatch batch) {}
+
+  /**
+   * Validates a delivery. Returns empty if blocks of the document are not accepted here, or cannot
+   * be validated yet.
+   */
+  private Optional<ValidatedDelivery> validate(Delivery delivery, PeerId from) {
+    Optional<ScopeAccess> scopeAccess = accessOf.apply(delivery.scope());
+    WriteBatch validated = committer.newWriteBatch();
+    Optional<DocumentName> name =
+        validated
+            .entry(delivery.document())
+            .map(DocumentRows.Entry::name)
+            .or(delivery::name)
+            .filter(known -> known.scope().equals(delivery.scope()));
+    if (scopeAccess.isEmpty() || name.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Rejection> malformed = new ArrayList<>();
+    List<SignedBlock> received = new ArrayList<>();
+    delivery.records().forEach(record -> decode(record, received, malformed));
+    ScopeAccess access = scopeAccess.get();
+    if (!received.stream().allMatch(one -> access.canValidate(one.block(), from.key()))) {
+      return Optional.empty(); // the delivery is repeated once the member log has arrived
+    }
+    DocumentId document = delivery.document();
+    Set<Cid> authentic =
+        BlockAuthenticator.authenticate(
+            received,
+            bufferedSignatures::isAuthenticated,
+            cid -> findVerified(validated, document, cid));
+    List<SignedBlock> passed =
+        delivery.origin() == Delivery.Origin.PUSH
+            ? received
+            : unsignedBlocks.offer(from, document, received, authentic);
+    List<Cid> repaired = local.corruption().repair(document, passed, authentic);
+    List<SignedBlock> candidates = new ArrayList<>(passed);
+    repaired.forEach(
+        cid -> orphans.takeWaitingFor(cid).forEach(one -> candidates.add(one.block())));
+    candidates
+        .subList(passed.size(), candidates.size())
+        .forEach(one -> authentic.add(one.block().cid()));
+    if (local.corruption().hasUnreadablePack(document)) {
+      candidates.clear(); // the blocks are sent again once the stored blocks are known
+    }
+    validated.addSignatureSource(
+        bufferedSignatures.descendantSearch(from, document, candidates, authentic));
+    BlockValidator.Report report =
+        validator.validate(validated, name.get(), access, candidates, authentic, from);
+    WriteBatch batch = validated.withoutUnauthenticated();
+    committer.prepare(batch);
+    return Optional.of(new ValidatedDelivery(delivery, malformed, repaired.size(), report, batch));
+  }
+
+  private DeliveryResult resultOf(ValidatedDelivery validated, PeerId from) {
+    WriteBatch batch = validated.batch();
+    if (!batch.addedSignatureBlocks().isEmpty()) {
+      orphans.resetEvictionCount(
+          from); // the peer sends signed descendants ahead of their ancestors
+    }
+    floodDetector.recordEvictions(from, orphans.evictionCount(from));
+    List<Rejection> rejected = new ArrayList<>(validated.malformed());
+    validated.report().rejected().stream()
+        .filter(one -> !batch.storesAsSignatureBlock(one))
+        .forEach(rejected::add);
+    if (!rejected.isEmpty()) {
+      events.report(
+          Problem.of(Problem.Kind.BLOCKS_REJECTED, rejected.get(0).reason())
+              .withPeer(from, Direction.PULL)
+              .withDocument(validated.delivery().scope(), validated.delivery().document())
+              .withCount(rejected.size()));
+    }
+    int added = batch.blockCount() - batch.addedSignatureBlocks().size() + validated.repaired();
+    return new DeliveryResult(
+        validated.delivery().number(), added, missing(validated.report()), rejected, false);
+  }
+
+  private static List<Cid> missing(BlockValidator.Report report) {
+    return report.missing().stream().limit(DeliveryResult.MISSING_MAX).toList();
+  }
+
+  /**
+   * Returns the stored or buffered block with a CID. Such a block has already been authenticated.
+   */
+  private Optional<SignedBlock> findVerified(WriteBatch batch, DocumentId document, Cid cid) {
+    Optional<SignedBlock> waiting = orphans.find(cid);
+    return waiting.isPresent()
+            || batch.entry(document).isEmpty()
+            || !local.blocks().contains(document, cid)
+        ? waiting
+        : readIfIntact(document, cid);
+  }
+
+  private Optional<SignedBlock> readIfIntact(DocumentId document, Cid cid) {
+    try {
+      return local.blocks().get(document, cid);
+    } catch (CorruptDataException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static void decode(
+      PackRecord record, List<SignedBlock> blocks, List<Rejection> malformed) {
+    Decoded<Block> decoded = record.block();
+    decoded.value().ifPresent(block -> blocks.add(new SignedBlock(block, record.signature())));
+    decoded.refusal().ifPresent(reason -> malformed.add(toRejection(reason)));
+  }
+
+  private static Rejection toRejection(String reason) {
+    return reason.startsWith(UNSUPPORTED)
+        ? new Rejection.Unsupported(reason)
+        : new Rejection.Malformed(reason);
+  }
+}

@@ -1,0 +1,208 @@
+package dev.pleach.replica.internal.ingest;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.ReplicaOptions;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Buffers authenticated blocks whose parents have not arrived yet.
+ *
+ * <p>The buffer is bounded per peer and in total. A peer that exceeds its own limit loses its
+ * oldest blocks. If the total limit is exceeded, the peer with the most buffered bytes loses its
+ * oldest blocks. Untrusted peers therefore cannot evict or keep out the blocks of an honest peer,
+ * whether they act alone or together. Eviction loses no data: sync compares heads rather than
+ * messages, so dropped blocks are requested again.
+ *
+ * <p>Must be used only on the engine thread.
+ */
+public final class OrphanBuffer {
+  /** A buffered block and its sender. */
+  record Entry(SignedBlock block, PeerId sender) {
+    Cid cid() {
+      return block.block().cid();
+    }
+
+    int bytes() {
+      return block.block().length();
+    }
+  }
+
+  /** Orders peers by their buffered bytes, and then by id, so that eviction is deterministic. */
+  private static final Comparator<Map.Entry<PeerId, Long>> BY_BYTES =
+      Map.Entry.<PeerId, Long>comparingByValue().thenComparing(Map.Entry.comparingByKey());
+
+  private final long bytesMax;
+  private final long peerBytesMax;
+  private final int peerBlocksMax;
+
+  private final Map<Cid, Entry> entries = new HashMap<>();
+  private final Map<Cid, Set<Cid>> childrenByParent = new HashMap<>();
+  private final Map<PeerId, LinkedHashMap<Cid, Entry>> bySender = new HashMap<>();
+  private final Map<PeerId, Long> bytesBySender = new HashMap<>();
+  private final Map<PeerId, Integer> evictionCounts = new HashMap<>();
+  private long bytes;
+
+  public OrphanBuffer(ReplicaOptions options) {
+    bytesMax = options.pendingBytesMax();
+    peerBytesMax = options.pendingPeerBytesMax();
+    peerBlocksMax = options.pendingPeerBlocksMax();
+  }
+
+  boolean contains(Cid cid) {
+    return entries.containsKey(cid);
+  }
+
+  /** Returns the buffered block with a CID, if there is one. */
+  Optional<SignedBlock> find(Cid cid) {
+    return Optional.ofNullable(entries.get(cid)).map(Entry::block);
+  }
+
+  public int blocks() {
+    return entries.size();
+  }
+
+  public long bytes() {
+    return bytes;
+  }
+
+  /** Returns the remaining total capacity in bytes. */
+  long remainingBytes() {
+    return bytesMax - bytes;
+  }
+
+  /** Returns the remaining capacity of a peer in bytes. */
+  long remainingBytesOf(PeerId sender) {
+    return peerBytesMax - bytesBySender.getOrDefault(sender, 0L);
+  }
+
+  /** Buffers a block until one of its missing parents arrives. */
+  void add(SignedBlock block, PeerId sender, List<Cid> missing) {
+    Entry entry = new Entry(block, sender);
+    if (entries.putIfAbsent(entry.cid(), entry) != null) {
+      return;
+    }
+    bySender.computeIfAbsent(sender, key -> new LinkedHashMap<>()).put(entry.cid(), entry);
+    adjustBytes(entry, entry.bytes());
+    missing.forEach(
+        cid ->
+            childrenByParent.computeIfAbsent(cid, key -> new LinkedHashSet<>()).add(entry.cid()));
+    evictIfOverLimit(sender);
+  }
+
+  /** Returns true if buffered blocks wait for the given block. */
+  boolean isAwaited(Cid cid) {
+    return childrenByParent.containsKey(cid);
+  }
+
+  /**
+   * Returns the blocks that wait for the given block. Some of them may also wait for other blocks.
+   */
+  List<SignedBlock> waitingFor(Cid cid) {
+    return childrenByParent.getOrDefault(cid, Set.of()).stream()
+        .flatMap(child -> Optional.ofNullable(entries.get(child)).stream())
+        .map(Entry::block)
+        .toList();
+  }
+
+  /**
+   * Removes and returns the blocks that waited for the given block. Some of them may still lack
+   * other blocks.
+   */
+  List<Entry> takeWaitingFor(Cid cid) {
+    Set<Cid> children = childrenByParent.remove(cid);
+    List<Entry> taken = new ArrayList<>();
+    if (children != null) {
+      for (Cid child : children) {
+        Entry entry = entries.get(child);
+        if (entry != null) {
+          remove(entry);
+          evictionCounts.remove(entry.sender());
+          taken.add(entry);
+        }
+      }
+    }
+    return taken;
+  }
+
+  /**
+   * Returns how many blocks of a peer were evicted since one of its blocks last received a missing
+   * parent.
+   */
+  int evictionCount(PeerId sender) {
+    return evictionCounts.getOrDefault(sender, 0);
+  }
+
+  /** Resets the eviction count of a peer. */
+  void resetEvictionCount(PeerId sender) {
+    evictionCounts.remove(sender);
+  }
+
+  /** Drops all buffered blocks of a peer. */
+  void removePeer(PeerId sender) {
+    evictionCounts.remove(sender);
+    Map<Cid, Entry> ofSender = bySender.get(sender);
+    if (ofSender != null) {
+      List.copyOf(ofSender.values()).forEach(this::remove);
+    }
+  }
+
+  private void evictIfOverLimit(PeerId sender) {
+    while (isOverLimit(sender)) {
+      evictOldest(sender);
+    }
+    while (bytes > bytesMax) {
+      evictOldest(Collections.max(bytesBySender.entrySet(), BY_BYTES).getKey());
+    }
+  }
+
+  private boolean isOverLimit(PeerId sender) {
+    Map<Cid, Entry> ofSender = bySender.get(sender);
+    return ofSender != null
+        && (bytesBySender.getOrDefault(sender, 0L) > peerBytesMax
+            || ofSender.size() > peerBlocksMax);
+  }
+
+  private void evictOldest(PeerId sender) {
+    Map<Cid, Entry> ofSender = bySender.get(sender);
+    if (ofSender == null) {
+      throw new IllegalStateException(
+          "bytes of " + sender + " are counted, but none of its blocks are buffered");
+    }
+    remove(ofSender.values().iterator().next());
+    evictionCounts.merge(sender, 1, Integer::sum);
+  }
+
+  private void remove(Entry entry) {
+    entries.remove(entry.cid());
+    Map<Cid, Entry> ofSender = bySender.get(entry.sender());
+    if (ofSender != null && ofSender.remove(entry.cid()) != null && ofSender.isEmpty()) {
+      bySender.remove(entry.sender());
+    }
+    adjustBytes(entry, -entry.bytes());
+    for (Cid link : entry.block().block().links()) {
+      Set<Cid> children = childrenByParent.get(link);
+      if (children != null && children.remove(entry.cid()) && children.isEmpty()) {
+        childrenByParent.remove(link);
+      }
+    }
+  }
+
+  private void adjustBytes(Entry entry, long delta) {
+    bytes += delta;
+    long ofSender = bytesBySender.merge(entry.sender(), delta, Long::sum);
+    if (ofSender == 0) {
+      bytesBySender.remove(entry.sender());
+    }
+  }
+}

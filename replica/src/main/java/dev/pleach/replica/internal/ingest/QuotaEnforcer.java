@@ -1,0 +1,102 @@
+package dev.pleach.replica.internal.ingest;
+
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.sync.Delivery;
+import dev.pleach.dag.sync.DeliveryResult;
+import dev.pleach.dag.sync.SessionOutput;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.Quota;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.peers.PeerLink;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Refuses deliveries that exceed a {@link Quota} before they reach the block receiver, and reports
+ * added and removed blocks to the quotas. Must be used only on the engine thread.
+ */
+public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(QuotaEnforcer.class);
+
+  private final LocalStore local;
+  private final Scopes scopes;
+
+  private final PeerLink.BlockSink receiver;
+  private Optional<Function<ScopeMembership, Optional<Quota>>> quotas = Optional.empty();
+
+  public QuotaEnforcer(LocalStore local, Scopes scopes, PeerLink.BlockSink receiver) {
+    this.local = local;
+    this.scopes = scopes;
+
+    this.receiver = receiver;
+  }
+
+  public void set(Function<ScopeMembership, Optional<Quota>> quotaByScope) {
+    quotas = Optional.of(quotaByScope);
+  }
+
+  private Optional<Quota> quotaOf(ScopeId scope) {
+    return quotas.flatMap(all -> scopes.find(scope).flatMap(all));
+  }
+
+  @Override
+  public List<DeliveryResult> receive(List<Delivery> deliveries, PeerId from) {
+    if (quotas.isEmpty()) {
+      return receiver.receive(deliveries, from);
+    }
+    List<Delivery> admitted = new ArrayList<>();
+    List<DeliveryResult> results = new ArrayList<>();
+    for (Delivery delivery : deliveries) {
+      if (quotaOf(delivery.scope()).filter(quota -> !quota.admits(blocks(delivery))).isEmpty()) {
+        admitted.add(delivery);
+      } else {
+        results.add(DeliveryResult.refused(delivery.number()));
+      }
+    }
+    results.addAll(admitted.isEmpty() ? List.of() : receiver.receive(admitted, from));
+    results.sort(Comparator.comparingLong(DeliveryResult::number));
+    return results;
+  }
+
+  private static List<Block> blocks(Delivery delivery) {
+    return delivery.records().stream().flatMap(one -> one.block().value().stream()).toList();
+  }
+
+  @Override
+  public List<SessionOutput.PeerFault> drainFaults(PeerId from) {
+    return receiver.drainFaults(from);
+  }
+
+  @Override
+  public void changed(ChangeEvent change) {
+    if (change.cause() == ChangeCause.COMMITTED) {
+      quotaOf(change.scope())
+          .ifPresent(
+              quota -> quota.added(change.added().stream().map(SignedBlock::block).toList()));
+    }
+  }
+
+  @Override
+  public void removing(DocumentName document) {
+    try {
+      quotaOf(document.scope())
+          .ifPresent(quota -> quota.removed(local.blocks().history(document.documentId())));
+    } catch (CorruptDataException e) {
+      LOG.debug("the quota used by a corrupt document is not released", e);
+    }
+  }
+}

@@ -1,0 +1,199 @@
+package dev.pleach.replica.internal.scheduling;
+
+import dev.pleach.port.ForwardingScheduler;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.Ticker;
+import dev.pleach.replica.ReplicaClosedException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs all tasks of the engine on the replica's {@link Scheduler}, one at a time. Thread-safe,
+ * except for {@link #isTimeUp}.
+ *
+ * <p>Every call waits for the running task, so a long job checks {@link #isTimeUp} after each step
+ * and continues in a new task.
+ *
+ * <p>The first {@link Error} that escapes from a task completes {@link #failure}, which stops the
+ * replica. After an {@link OutOfMemoryError}, for example, the state in memory is unknown, and
+ * further writes could corrupt a store that is still intact.
+ */
+public final class EngineExecutor implements ForwardingScheduler {
+  private static final Logger LOG = LoggerFactory.getLogger(EngineExecutor.class);
+
+  /** The time slice of a task. With its last step, a task takes at most 10 ms. */
+  static final long TASK_NANOS = 5_000_000L;
+
+  /** A task that takes longer is logged at debug level. A disk alone may take this long. */
+  private static final long DEBUG_LOG_NANOS = 100_000_000L;
+
+  /** A task that takes longer is logged at info level, because users notice the delay. */
+  private static final long INFO_LOG_NANOS = 3_000_000_000L;
+
+  private static final long INFO_LOG_INTERVAL_NANOS = 10_000_000_000L;
+  private static final Duration CLOSE_CHECK_INTERVAL = Duration.ofSeconds(1);
+
+  private final Scheduler scheduler;
+  private final Ticker ticker;
+  private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+  private volatile @Nullable Thread currentThread;
+  private volatile boolean isOpen = true;
+  private long taskStartNanos;
+  private long lastInfoLogNanos;
+
+  public EngineExecutor(Scheduler scheduler, Ticker ticker) {
+    this.scheduler = scheduler;
+    this.ticker = ticker;
+    this.lastInfoLogNanos = ticker.nanos() - INFO_LOG_INTERVAL_NANOS;
+  }
+
+  @Override
+  public Scheduler inner() {
+    return scheduler;
+  }
+
+  /** Runs a task, also after {@link #close}, because closing itself needs tasks. */
+  @Override
+  public void run(Runnable task) {
+    run(task, task);
+  }
+
+  /** Runs a task, and names the class of {@code origin} in the log if the task is slow. */
+  public void run(Runnable task, Object origin) {
+    scheduler.run(() -> execute(task, origin));
+  }
+
+  @Override
+  public Cancellation runAfter(Duration delay, Runnable task) {
+    return scheduler.runAfter(delay, () -> execute(task, task));
+  }
+
+  /**
+   * Runs a task, and completes with the task's result or exception. Fails with {@link
+   * ReplicaClosedException} if the executor is closed before the task starts.
+   */
+  public <T> CompletionStage<T> call(Supplier<T> task) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    if (!isOpen) {
+      result.completeExceptionally(new ReplicaClosedException());
+      return result;
+    }
+    run(
+        () -> {
+          try {
+            if (!isOpen) {
+              throw new ReplicaClosedException();
+            }
+            result.complete(task.get());
+          } catch (VirtualMachineError e) {
+            result.completeExceptionally(e);
+            throw e;
+          } catch (RuntimeException | Error e) {
+            result.completeExceptionally(e);
+          }
+        },
+        task);
+    return result;
+  }
+
+  /** Runs a task that completes the result, then or later. An exception fails the result. */
+  public <T> CompletableFuture<T> callWithFuture(Consumer<CompletableFuture<T>> task) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    var unused =
+        call(() -> {
+              task.accept(result);
+              return true;
+            })
+            .exceptionally(result::completeExceptionally);
+    return result;
+  }
+
+  /**
+   * Blocks until a result is done. Must not be called from a task.
+   *
+   * @throws ReplicaClosedException if the executor closes first, because its last tasks may not run
+   */
+  public void awaitWhileOpen(CompletableFuture<?> result) throws InterruptedException {
+    while (!await(result, CLOSE_CHECK_INTERVAL)) {
+      if (!isOpen) {
+        throw new ReplicaClosedException();
+      }
+    }
+  }
+
+  /** Returns true if the running task has used its time slice. Only a task may call this method. */
+  public boolean isTimeUp() {
+    return ticker.nanos() - taskStartNanos >= TASK_NANOS;
+  }
+
+  /** Throws {@link IllegalStateException} unless the caller is a task of this executor. */
+  public void assertOnEngineThread() {
+    if (Thread.currentThread() != currentThread) {
+      throw new IllegalStateException(
+          "this method must be called from a task of the engine, such as a listener of the"
+              + " replica");
+    }
+  }
+
+  /** Completes, inside the failed task, with the first error that escapes from a task. */
+  public CompletionStage<Throwable> failure() {
+    return failure.minimalCompletionStage();
+  }
+
+  public boolean isOpen() {
+    return isOpen;
+  }
+
+  /** Makes all further calls fail. */
+  public void close() {
+    isOpen = false;
+  }
+
+  private void execute(Runnable task, Object origin) {
+    Thread outer = currentThread; // A scheduler for tests may run one task inside another.
+    currentThread = Thread.currentThread();
+    try {
+      runTimed(task, origin);
+    } catch (Error e) {
+      failure.complete(e);
+      throw e;
+    } finally {
+      currentThread = outer;
+    }
+  }
+
+  private void runTimed(Runnable task, Object origin) {
+    taskStartNanos = ticker.nanos();
+    try {
+      task.run();
+    } finally {
+      logIfSlow(origin, ticker.nanos());
+    }
+  }
+
+  private void logIfSlow(Object origin, long now) {
+    long nanos = now - taskStartNanos;
+    if (nanos >= INFO_LOG_NANOS && now - lastInfoLogNanos >= INFO_LOG_INTERVAL_NANOS) {
+      lastInfoLogNanos = now;
+      LOG.info(
+          "{} blocked the engine thread for {} ms, and all calls waited meanwhile",
+          name(origin),
+          nanos / 1_000_000);
+    } else if (nanos >= DEBUG_LOG_NANOS) {
+      LOG.debug("{} blocked the engine thread for {} ms", name(origin), nanos / 1_000_000);
+    }
+  }
+
+  /** Returns the name of an object's class, or of the class that contains a lambda. */
+  private static String name(Object origin) {
+    String name = origin.getClass().getName();
+    int end = name.indexOf("$$");
+    return end < 0 ? name : name.substring(0, end);
+  }
+}

@@ -1,0 +1,102 @@
+package dev.pleach.replica.internal.ingest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.sync.Delivery;
+import dev.pleach.dag.sync.DeliveryResult;
+import dev.pleach.dag.sync.PackRecord;
+import dev.pleach.port.Store;
+import dev.pleach.replica.CorruptibleStore;
+import dev.pleach.replica.Histories;
+import dev.pleach.replica.ReplicaOptions;
+import dev.pleach.replica.StoreCheck;
+import dev.pleach.testkit.asserting.FaultyStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Tests that deliveries that arrive together share one disk sync but are otherwise independent. */
+class BatchedDeliveriesTest {
+  private final FaultyStore store = FaultyStore.counting(InMemStore.create());
+  private final List<Delivery> deliveries = new ArrayList<>();
+
+  private void addDelivery(DocumentName name, SignedBlock... blocks) {
+    List<PackRecord> records =
+        List.of(blocks).stream()
+            .map(one -> new PackRecord(one.block().bytes(), one.signature()))
+            .toList();
+    deliveries.add(
+        new Delivery(
+            deliveries.size(),
+            name.scope(),
+            name.documentId(),
+            Optional.of(name),
+            Delivery.Origin.NEW_DOCUMENT,
+            records));
+  }
+
+  private List<DeliveryResult> receiveAll(Store target) {
+    return new ReceiverFixture(target, ReplicaOptions.defaults())
+        .receiver.receive(deliveries, ReceiverFixture.PEER);
+  }
+
+  private static SignedBlock first(DocumentName name) {
+    return new Histories(name).next(1);
+  }
+
+  @Test
+  void receive_differentDocuments_usesOneCommit() {
+    List<DocumentName> names =
+        List.of(Histories.name("a"), Histories.name("b"), Histories.name("c"));
+    names.forEach(name -> addDelivery(name, first(name)));
+    assertThat(receiveAll(store)).extracting(DeliveryResult::added).containsExactly(1, 1, 1);
+    assertThat(store.commits()).isEqualTo(1);
+    assertThat(names).allMatch(name -> !store.heads().heads(name.documentId()).isEmpty());
+    assertThat(StoreCheck.run(store, blocks -> {}).findings()).isEmpty();
+  }
+
+  @Test
+  void receive_sameDocumentTwice_commitsInOrder() {
+    DocumentName name = Histories.name("a");
+    DocumentName other = Histories.name("b");
+    Histories history = new Histories(name);
+    addDelivery(name, history.next(1));
+    addDelivery(other, first(other));
+    addDelivery(name, history.next(1), history.next(2));
+    assertThat(receiveAll(store)).extracting(DeliveryResult::added).containsExactly(1, 1, 2);
+    assertThat(store.commits()).isEqualTo(2);
+    assertThat(StoreCheck.run(store, blocks -> {}).findings()).isEmpty();
+  }
+
+  @Test
+  void receive_oneDocumentCorrupt_storesOtherDeliveries() {
+    DocumentName name = Histories.name("a");
+    Histories history = new Histories(name);
+    SignedBlock old = history.next(1);
+    addDelivery(name, old);
+    CorruptibleStore corrupt = new CorruptibleStore(store);
+    receiveAll(corrupt);
+    corrupt.corrupt(old.block().cid());
+    deliveries.clear();
+    addDelivery(Histories.name("b"), first(Histories.name("b")));
+    addDelivery(name, history.next(1));
+    addDelivery(Histories.name("c"), first(Histories.name("c")));
+    List<DeliveryResult> results = receiveAll(corrupt);
+    assertThat(results).extracting(DeliveryResult::isRefused).containsExactly(false, true, false);
+    assertThat(results).extracting(DeliveryResult::added).containsExactly(1, 0, 1);
+  }
+
+  @Test
+  void receive_storeFails_refusesAllAndStoresNothing() {
+    Store delegate = InMemStore.create();
+    Store failing = FaultyStore.failingAt(1, FaultyStore.Moment.BEFORE_WRITING, delegate);
+    List<DocumentName> names = List.of(Histories.name("a"), Histories.name("b"));
+    names.forEach(name -> addDelivery(name, first(name)));
+    assertThat(receiveAll(failing)).allMatch(DeliveryResult::isRefused).hasSize(2);
+    assertThat(names).allMatch(name -> delegate.heads().heads(name.documentId()).isEmpty());
+  }
+}
