@@ -22,7 +22,7 @@ import { createLibp2p } from 'libp2p'
 const ECHO = '/pleach/test/echo/1'
 const SYNC = '/pleach/sync/1'
 const options = { runOnLimitedConnection: true, maxInboundStreams: 64, maxOutboundStreams: 64 }
-const say = line => process.stdout.encode(JSON.stringify(line) + '\n')
+const say = line => process.stdout.write(JSON.stringify(line) + '\n')
 
 const listen = process.argv.slice(2).filter(argument => argument.startsWith('/'))
 const gossip = {

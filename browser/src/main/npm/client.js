@@ -92,7 +92,7 @@ export class Client {
         if (!this.#observations.has(call.message.observation)) call.reject(new PleachError('Interrupted', INTERRUPTED))
       }
     }
-    if (!isFirst) for (const observation of this.#observations.values()) observation.createDocument()
+    if (!isFirst) for (const observation of this.#observations.values()) observation.begin()
     this.#open.resolve()
   }
 
@@ -124,18 +124,18 @@ export class Client {
     const name = this.name()
     const observation = { failed }
     let pause = PAUSE_MILLIS_MIN
-    observation.createDocument = () => {
+    observation.begin = () => {
       clearTimeout(observation.timer)
       observation.listener = listen(name)
       this.call(call, { ...args, observation: name }, name).catch(e => {
         if (this.#observations.has(name) && isTemporary(e)) {
-          observation.timer = setTimeout(observation.createDocument, pause)
+          observation.timer = setTimeout(observation.begin, pause)
           pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)
         } else if (this.#observations.delete(name)) failed(e)
       })
     }
     this.#observations.set(name, observation)
-    observation.createDocument()
+    observation.begin()
     return () => {
       clearTimeout(observation.timer)
       if (this.#observations.delete(name)) this.call('stopObserving', { observation: name }).catch(() => {})

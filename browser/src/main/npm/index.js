@@ -26,7 +26,7 @@ function passEvents (worker, client) {
   const end = new AbortController()
   const { signal } = end
   addEventListener('online', () => worker.postMessage({ online: true }), { signal })
-  globalThis.onDocument?.addEventListener('visibilitychange', () => document.hidden || client.seen(), { signal })
+  globalThis.document?.addEventListener('visibilitychange', () => document.hidden || client.seen(), { signal })
   return () => end.abort()
 }
 

@@ -8,7 +8,7 @@ const { load } = await import(pathToFileURL(path.join(folder, 'runtime.js')))
 const java = (await load(fs.readFileSync(path.join(folder, 'pleach.wasm')))).exports
 
 function print (run) {
-  run((answer, failure, message) => process.stdout.encode(failure ? `${failure}: ${message}\n` : answer))
+  run((answer, failure, message) => process.stdout.write(failure ? `${failure}: ${message}\n` : answer))
 }
 
 print(callback => java.randomDocuments(1, Number(seeds), Number(edits), callback))

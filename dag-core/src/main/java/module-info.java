@@ -18,7 +18,7 @@ module dev.pleach.dag {
   exports dev.pleach.dag.car;
   exports dev.pleach.dag.codec;
   exports dev.pleach.dag.history;
-  exports dev.pleach.dag.history.internal.encodedLength to
+  exports dev.pleach.dag.history.internal.bytes to
       dev.pleach.crdt;
   exports dev.pleach.dag.member;
   exports dev.pleach.dag.sketch;

@@ -62,7 +62,7 @@ class TreeTest {
 
     boards.updateOne(home, Update.inc("cards.hedge.hours", 2));
     boards.updateOne(home, Update.moveNode("cards", "hedge", TreePlace.before("later")));
-    boards.updateOne(home, Update.unset("cards.schedule")); // with all that is in it
+    boards.updateOne(home, Update.unset("cards.later")); // with all that is in it
 
     assertThat(cards(boards))
         .isEqualTo(parseNodes("[{'_id':'hedge','title':'Cut the hedge','hours':2,'children':[]}]"));

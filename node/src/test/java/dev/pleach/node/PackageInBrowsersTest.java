@@ -121,7 +121,7 @@ class PackageInBrowsersTest {
       tab.run(TestSite.OPEN);
       tab.run(
           """
-          window.encodedLength = new Uint8Array(3000001).map(() => 256 * Math.random())
+          window.bytes = new Uint8Array(3000001).map(() => 256 * Math.random())
           window.photo = await pleach.putAttachment(bytes)
           pleach.close()
           """);
@@ -145,9 +145,7 @@ class PackageInBrowsersTest {
       tab.run(TestSite.OPEN);
       tab.run(site.join(site.nodePort()));
       tab.run("await todos.insertOne({ bytes: new Uint8Array(100000) })");
-      tab.await(
-          "(await todos.find()).map(one => one.encodedLength.length).sort().join()",
-          "100000,100001");
+      tab.await("(await todos.find()).map(one => one.bytes.length).sort().join()", "100000,100001");
       awaitAtNode(site, 2);
     }
   }

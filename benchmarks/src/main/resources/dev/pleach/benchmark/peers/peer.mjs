@@ -8,7 +8,7 @@ const require = createRequire(process.cwd() + '/');
 
 // Standard output is reserved for responses, but some libraries print usage warnings there.
 console.log = console.error;
-const printLine = response => process.stdout.encode(JSON.stringify(response) + '\n');
+const printLine = response => process.stdout.write(JSON.stringify(response) + '\n');
 
 // The writer id of a copy that only reads.
 const READER = 1_000_000;

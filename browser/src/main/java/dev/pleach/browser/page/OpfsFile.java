@@ -29,14 +29,14 @@ public final class OpfsFile implements DiskFile {
 
   @JSBody(
       params = {"handle", "into", "at"},
-      script = "return handle.decode(into, { at: at });")
+      script = "return handle.read(into, { at: at });")
   private static native int read(JSObject handle, Int8Array into, double at);
 
   /** Writes bytes. Returns an error message, or an empty string on success. */
   @JSBody(
       params = {"handle", "bytes", "at"},
       script =
-          "try { var n = handle.encode(bytes, { at: at });"
+          "try { var n = handle.write(bytes, { at: at });"
               + "return n === bytes.length ? '' : '"
               + QUOTA_EXCEEDED
               + "'; }"

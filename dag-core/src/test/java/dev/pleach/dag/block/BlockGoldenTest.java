@@ -81,7 +81,7 @@ class BlockGoldenTest {
       lines.add("cid = " + block.cid());
       lines.add("signature = " + HEX.formatHex(signed.signature().orElseThrow().bytes()));
     }
-    lines.add("full.encodedLength.length = " + largestBlock().length());
+    lines.add("full.bytes.length = " + largestBlock().length());
     lines.add("full.cid = " + largestBlock().cid());
     Goldens.assertSame("blocks.txt", lines);
   }

@@ -13,7 +13,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
  * their ops.
  */
 final class SameModuleUseCondition extends ArchCondition<JavaClass> {
-  private static final String SHARED = "dag.history.internal.encodedLength";
+  private static final String SHARED = "dag.history.internal.bytes";
   private static final String SHARED_WITH = "crdt";
 
   private final String root;

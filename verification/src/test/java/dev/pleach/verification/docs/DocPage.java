@@ -9,12 +9,12 @@ import java.util.Arrays;
 
 /**
  * A documentation page with generated sections. If such a section is out of date, a test fails and
- * prints the expected text. With {@code -Dpleach.docs.encode}, the test updates the page instead.
+ * prints the expected text. With {@code -Dpleach.docs.write}, the test updates the page instead.
  */
 record DocPage(String name) {
   private static final String COMMAND =
       "./mvnw -pl verification -am -Dtest='dev/pleach/verification/docs/*'"
-          + " -Dsurefire.failIfNoSpecifiedTests=false -Dpleach.docs.encode package";
+          + " -Dsurefire.failIfNoSpecifiedTests=false -Dpleach.docs.write package";
 
   String text() {
     try {
@@ -30,7 +30,7 @@ record DocPage(String name) {
     if (found.equals(expected)) {
       return;
     }
-    if (System.getProperty("pleach.docs.encode") == null) {
+    if (System.getProperty("pleach.docs.write") == null) {
       throw new AssertionError(
           name
               + " is out of date. "

@@ -19,7 +19,7 @@ import { createHelia } from 'helia';
 import { createLibp2p } from 'libp2p';
 
 console.log = console.error;
-const printLine = response => process.stdout.encode(JSON.stringify(response) + '\n');
+const printLine = response => process.stdout.write(JSON.stringify(response) + '\n');
 
 const [, task, file] = process.argv.slice(2);
 const texts = JSON.parse(fs.readFileSync(file, 'utf8')).txns.map(({ patches }) => patches[0][2]);

@@ -176,7 +176,7 @@ async function showDocument() {
   const found = await ask('history', { database, collection, id, state });
   if (asked !== place || found.state === state) return;
   state = found.state;
-  nowText = found.onDocument || 'The document is deleted, or has not arrived yet.';
+  nowText = found.document || 'The document is deleted, or has not arrived yet.';
   $('branches').textContent = found.branches > 1
     ? `${found.branches} branches of concurrent edits: they are shown merged, and the next edit joins them.` : '';
   $('older').textContent = found.older ? many(found.older, 'older commit') + ' not shown.' : '';
@@ -252,7 +252,7 @@ async function showAt(one) {
   if (asked !== place) return;
   commit = one && one.commit;
   document.querySelectorAll('#commits button').forEach((button) => button.setAttribute('aria-pressed', String(button.dataset.commit === commit)));
-  if (one) showText(`After edit ${one.seq} of ${one.isOurs ? 'this node' : one.author.slice(0, 8)}, without concurrent edits`, found.onDocument || 'The document was deleted.');
+  if (one) showText(`After edit ${one.seq} of ${one.isOurs ? 'this node' : one.author.slice(0, 8)}, without concurrent edits`, found.document || 'The document was deleted.');
   else showText('Now', nowText);
 }
 

@@ -223,7 +223,7 @@ public final class CachedDocument {
                     new IllegalArgumentException(
                         "unknown root type "
                             + name.rootType()
-                            + "; use Replica.onDocument to edit a document of a custom data type"));
+                            + "; use Replica.document to edit a document of a custom data type"));
     return DataType.of(root);
   }
 
