@@ -40,7 +40,7 @@ public final class Main {
     try (Pleach alice = open(network);
         Pleach bob = open(network);
         Pleach carol = open(network)) {
-      Database garden = alice.createClosedDatabase("Alice");
+      Database garden = alice.createPrivateDatabase("Alice");
       garden.createCollection("plans");
       InviteIssuer invites =
           new InviteIssuer(garden, Map.of(ISSUER + "#bob", Role.WRITE, carolsAccount, Role.READ));

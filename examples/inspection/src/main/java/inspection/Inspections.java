@@ -49,7 +49,7 @@ public final class Inspections {
 
   /** Creates the private database of a firm, which only members can read and write. */
   public static Database createFirm(Pleach pleach, String owner) {
-    Database firm = pleach.createClosedDatabase(owner).setName("firm");
+    Database firm = pleach.createPrivateDatabase(owner).setName("firm");
     firm.createCollection("flats");
     firm.createCollection("defects");
     return firm;
@@ -98,7 +98,7 @@ public final class Inspections {
     String id = defects.documents().nextId();
     LocalDate due = LocalDate.now().plusDays(14);
     Defect defect = new Defect(id, flat, title, new BigDecimal(cost), due, photo);
-    return database.commit(
+    return database.runInTransaction(
         tx -> {
           tx.collection("defects", Defect.class).insertOne(defect);
           if (tx.collection("flats").updateOne(byId(flat), Update.inc("defects", 1)).matchedCount()

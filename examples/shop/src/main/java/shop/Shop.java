@@ -23,7 +23,7 @@ public final class Shop {
 
   /** Records a delivery, and adds its spades to the stock. */
   public void deliver(int count) {
-    database.commit(
+    database.runInTransaction(
         tx -> {
           tx.collection("stock")
               .updateOne(SPADE, Update.inc("count", count), UpdateOptions.upsert());
@@ -34,7 +34,7 @@ public final class Shop {
   /** Records an order if this device has enough spades in stock. */
   public void sell(int count) {
     Filter enough = Filter.and(SPADE, Filter.gte("count", count));
-    database.commit(
+    database.runInTransaction(
         tx -> {
           if (tx.collection("stock").updateOne(enough, Update.inc("count", -count)).matchedCount()
               > 0) {

@@ -35,7 +35,7 @@ public final class ErasureFigures {
       long baselineBytes = printCompactedSize(device, "without the tenth");
 
       fill(database.createCollection("dropped"), documents / 10, i -> true);
-      timed("dropping a collection of a tenth", () -> database.dropCollection("dropped"));
+      timed("dropping a collection of a tenth", () -> database.evictCollection("dropped"));
       printRatio(printCompactedSize(device, "after dropping"), baselineBytes);
 
       timed("inserting the tenth", () -> fill(people, documents, i -> i % 10 == 0));
@@ -45,7 +45,7 @@ public final class ErasureFigures {
       printRatio(printCompactedSize(device, "after erasing"), baselineBytes);
 
       timed("erasing one by its _id", () -> people.eraseById("person1"));
-      timed("purging the history of a tenth", () -> people.forgetHistory(Filter.eq("group", 2)));
+      timed("purging the history of a tenth", () -> people.purgeHistory(Filter.eq("group", 2)));
       printRatio(printCompactedSize(device, "after purging"), baselineBytes);
     }
   }

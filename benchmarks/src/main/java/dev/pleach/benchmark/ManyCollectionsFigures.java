@@ -47,7 +47,7 @@ public final class ManyCollectionsFigures {
     this.server = server;
     this.count = count;
     id =
-        (isPrivate ? server.pleach().createClosedDatabase("") : server.pleach().createDatabase())
+        (isPrivate ? server.pleach().createPrivateDatabase("") : server.pleach().createDatabase())
             .id();
   }
 
@@ -125,7 +125,7 @@ public final class ManyCollectionsFigures {
       String deviceName, Device device, String pattern, int syncedCount) throws Exception {
     Database serverDatabase = server.pleach().database(id);
     Invite invite =
-        serverDatabase.isClosed()
+        serverDatabase.isPrivate()
             ? serverDatabase.members().invite(InviteTerms.of(Role.READ))
             : serverDatabase.invite();
     print(
@@ -179,7 +179,7 @@ public final class ManyCollectionsFigures {
         "phone: asking for one more",
         millis(
             () -> {
-              phoneDatabase.awaitHere(name(SYNCED_COLLECTIONS), Device.TIMEOUT);
+              phoneDatabase.awaitInitialSync(name(SYNCED_COLLECTIONS), Device.TIMEOUT);
               if (phoneDatabase
                   .collection(name(SYNCED_COLLECTIONS))
                   .findById(SYNCED_COLLECTIONS)

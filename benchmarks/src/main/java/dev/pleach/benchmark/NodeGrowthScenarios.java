@@ -128,7 +128,7 @@ final class NodeGrowthScenarios {
 
   static void members(int size, GrowthMeter meter) throws Exception {
     try (Device device = meter.newDevice()) {
-      Database database = device.pleach().createClosedDatabase("Alice");
+      Database database = device.pleach().createPrivateDatabase("Alice");
       database.createCollection(DataGrowthScenarios.NOTES);
       for (int i = 1; i < size; i++) {
         Invite invite = invite(database, meter);

@@ -127,7 +127,7 @@ public final class PrivateDatabaseFigures {
     try (Pleach alice = open(network);
         Pleach bob = open(network)) {
       Database aliceDatabase =
-          isPrivate ? alice.createClosedDatabase("Alice") : alice.createDatabase();
+          isPrivate ? alice.createPrivateDatabase("Alice") : alice.createDatabase();
       Collection todos = aliceDatabase.createCollection("todos");
       System.gc();
       double startSeconds = cpuSeconds();

@@ -85,7 +85,7 @@ public class SimulationBenchmark {
     Database shop = device.pleach().room("the secret of the benchmark's shop");
     shop.createCollection("stock");
     shop.createCollection("orders");
-    shop.commit(
+    shop.runInTransaction(
         tx -> {
           tx.collection("stock")
               .updateOne(

@@ -45,7 +45,7 @@ public final class SoakFigures {
     try (ScratchDirectory scratch = ScratchDirectory.create();
         Device node = Device.overLibp2p(scratch.path().resolve("node"))) {
       Path shared = Files.createDirectories(scratch.path().resolve("shared"));
-      var unused = node.pleach().via("folder:" + shared.toAbsolutePath());
+      var unused = node.pleach().syncThrough("folder:" + shared.toAbsolutePath());
       new SoakFigures(scratch.path(), node).run(minutes);
     }
   }

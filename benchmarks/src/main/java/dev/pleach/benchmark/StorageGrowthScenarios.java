@@ -27,7 +27,7 @@ final class StorageGrowthScenarios {
           device.pleach().database(invite.database()).createCollection(DataGrowthScenarios.NOTES);
       DataGrowthScenarios.insert(notes, 0, documents);
       DataGrowthScenarios.edit(notes, documents * EDITS_EACH, i -> i % documents);
-      StorageSync sync = device.pleach().via(storage);
+      StorageSync sync = device.pleach().syncThrough(storage);
       meter.measureOnce(
           "write all", Growth.WITH_SIZE, () -> sync.sync().toCompletableFuture().join());
       meter.measureOnNewDevice(
@@ -56,7 +56,7 @@ final class StorageGrowthScenarios {
       throws InterruptedException {
     int count = (int) notes.estimatedDocumentCount();
     Document last = notes.findById(count - 1).orElseThrow();
-    device.pleach().via(storage);
+    device.pleach().syncThrough(storage);
     Collection deviceNotes = DataGrowthScenarios.join(device, invite);
     Device.await(() -> deviceNotes.estimatedDocumentCount() == count);
     Device.await(() -> deviceNotes.findById(count - 1).orElseThrow().equals(last));

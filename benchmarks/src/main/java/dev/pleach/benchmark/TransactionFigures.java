@@ -59,7 +59,7 @@ public final class TransactionFigures {
           readerDatabase,
           "whole",
           count,
-          () -> large.commit(tx -> tx.collection("whole").insertMany(documents)));
+          () -> large.runInTransaction(tx -> tx.collection("whole").insertMany(documents)));
     } finally {
       networkExecutor.shutdown();
     }
@@ -84,7 +84,8 @@ public final class TransactionFigures {
     long transactionNanos = 0;
     for (int i = 0; i < TIMED; i++) {
       separateNanos += nanos(() -> booking.accept(accounts));
-      transactionNanos += nanos(() -> database.commit(tx -> booking.accept(tx.collection(name))));
+      transactionNanos +=
+          nanos(() -> database.runInTransaction(tx -> booking.accept(tx.collection(name))));
     }
     System.out.printf(
         Locale.ROOT,

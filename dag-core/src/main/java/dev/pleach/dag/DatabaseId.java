@@ -52,8 +52,18 @@ public final class DatabaseId extends Id32<DatabaseId> implements Comparable<Dat
    * Returns true if the database is private, which means that only its members have access. Returns
    * false if anyone who knows the id has full access.
    */
-  public boolean isClosed() {
+  public boolean isPrivate() {
     return isPrivate;
+  }
+
+  /**
+   * Calls {@link #isPrivate()}.
+   *
+   * @deprecated use {@link #isPrivate()}
+   */
+  @Deprecated
+  public boolean isClosed() {
+    return isPrivate();
   }
 
   /**

@@ -51,7 +51,7 @@ public final class ApiBridge {
     return change.end();
   }
 
-  public static int growth(TextChange change) {
+  public static int lengthDelta(TextChange change) {
     return change.lengthDelta();
   }
 
@@ -69,7 +69,7 @@ public final class ApiBridge {
     return filter.requiredId();
   }
 
-  public static Filter searching(Filter filter, List<FieldPath> paths) {
+  public static Filter withSearchPaths(Filter filter, List<FieldPath> paths) {
     return filter.withSearchPaths(paths);
   }
 
@@ -131,7 +131,7 @@ public final class ApiBridge {
     update.apply(document, isInsert, positions, time);
   }
 
-  public static Set<String> positionNames(Update update) {
+  public static Set<String> arrayFilterNames(Update update) {
     return update.arrayFilterNames();
   }
 
@@ -141,11 +141,11 @@ public final class ApiBridge {
     return mapping.hasField(name);
   }
 
-  public static boolean isOfDocuments(Mapping<?> mapping) {
+  public static boolean mapsPlainDocuments(Mapping<?> mapping) {
     return mapping.mapsPlainDocuments();
   }
 
-  public static Optional<Document> known(Mapping<?> mapping, Document stored) {
+  public static Optional<Document> roundTrip(Mapping<?> mapping, Document stored) {
     return mapping.roundTrip(stored);
   }
 
@@ -153,11 +153,11 @@ public final class ApiBridge {
     return mapping.trees();
   }
 
-  public static <T> Set<String> sets(Mapping<T> mapping, T object) {
+  public static <T> Set<String> setFieldNames(Mapping<T> mapping, T object) {
     return mapping.setFieldNames(object);
   }
 
-  public static <T> Document toWritten(Mapping<T> mapping, T object) {
+  public static <T> Document toDocumentForWrite(Mapping<T> mapping, T object) {
     return mapping.toDocumentForWrite(object);
   }
 
@@ -179,7 +179,7 @@ public final class ApiBridge {
     return attachments.isErased(attachment);
   }
 
-  public static void fetchAhead(
+  public static void prefetch(
       Attachments attachments, Attachment attachment, BooleanSupplier hasSpace) throws IOException {
     attachments.prefetch(attachment, hasSpace);
   }

@@ -150,10 +150,10 @@ public final class Attachments {
 
   /**
    * Permanently deletes the content of an attachment from this device and from the {@linkplain
-   * Pleach#via remote storages}, even if documents still reference the attachment. This device
-   * never reads or stores the content again. Other devices retain their copies until none of their
-   * documents references the attachment, so remove the attachment from the documents too. This
-   * method is idempotent.
+   * Pleach#syncThrough remote storages}, even if documents still reference the attachment. This
+   * device never reads or stores the content again. Other devices retain their copies until none of
+   * their documents references the attachment, so remove the attachment from the documents too.
+   * This method is idempotent.
    *
    * @throws dev.pleach.port.StorageException if a remote storage fails; the local content is
    *     deleted regardless, and another call resumes the deletion in the remote storage
@@ -182,8 +182,18 @@ public final class Attachments {
   }
 
   /** Returns true if the complete content of an attachment is stored on this device. */
-  public boolean isHere(Attachment attachment) {
+  public boolean isLocal(Attachment attachment) {
     return replica.chunks().find(attachment.chunk()).isPresent();
+  }
+
+  /**
+   * Calls {@link #isLocal(Attachment)}.
+   *
+   * @deprecated use {@link #isLocal(Attachment)}
+   */
+  @Deprecated
+  public boolean isHere(Attachment attachment) {
+    return isLocal(attachment);
   }
 
   /**
@@ -232,7 +242,7 @@ public final class Attachments {
     if (isErased(attachment)) {
       throw erasedException(attachment);
     }
-    if (isHere(attachment)) {
+    if (isLocal(attachment)) {
       return;
     }
     executor.requireNotOnEngineThread();

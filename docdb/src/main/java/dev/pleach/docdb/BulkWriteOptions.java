@@ -6,8 +6,8 @@ package dev.pleach.docdb;
  * @param isOrdered if true, each write starts after the previous write has completed, and the first
  *     failure stops the remaining writes; if false, many writes run at once, which is faster, and a
  *     failure does not affect the other writes
- * @param isAtomic whether all writes form one {@linkplain Database#commit transaction}; atomic
- *     writes are always ordered
+ * @param isAtomic whether all writes form one {@linkplain Database#runInTransaction transaction};
+ *     atomic writes are always ordered
  */
 public record BulkWriteOptions(boolean isOrdered, boolean isAtomic) {
   /**

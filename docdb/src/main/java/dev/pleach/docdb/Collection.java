@@ -42,8 +42,8 @@ import java.util.stream.Stream;
  *
  * <p><b>Writing.</b> A write returns once the change is durable on this device. Peers receive the
  * change when they are reachable. Each call is one atomic commit, even if the call changes several
- * documents, unless the method states otherwise. Use a {@linkplain Database#commit transaction} to
- * make several calls atomic. A call that changes nothing writes nothing.
+ * documents, unless the method states otherwise. Use a {@linkplain Database#runInTransaction
+ * transaction} to make several calls atomic. A call that changes nothing writes nothing.
  *
  * <p><b>Asynchronous methods.</b> Most writes have a non-blocking variant whose name ends in {@code
  * Async}. The returned stage completes on the engine thread, so actions that depend on the stage
@@ -648,8 +648,18 @@ public final class Collection {
    *
    * @return the number of matching documents
    */
-  public long forgetHistory(FilterLike filter) {
+  public long purgeHistory(FilterLike filter) {
     return erasing().purgeHistory(Filter.of(filter));
+  }
+
+  /**
+   * Calls {@link #purgeHistory(FilterLike)}.
+   *
+   * @deprecated use {@link #purgeHistory(FilterLike)}
+   */
+  @Deprecated
+  public long forgetHistory(FilterLike filter) {
+    return purgeHistory(filter);
   }
 
   // ---------------------------------------------------------------- indexes
@@ -721,8 +731,18 @@ public final class Collection {
    * Returns the schema violations of this collection: one entry for each document that does not
    * satisfy the schema, in {@code _id} order.
    */
-  public Stream<Misfit> misfits() {
+  public Stream<Misfit> schemaViolations() {
     return await(() -> start(() -> local.schema().violations()));
+  }
+
+  /**
+   * Calls {@link #schemaViolations()}.
+   *
+   * @deprecated use {@link #schemaViolations()}
+   */
+  @Deprecated
+  public Stream<Misfit> misfits() {
+    return schemaViolations();
   }
 
   // ---------------------------------------------------------------- watch, history
@@ -763,29 +783,49 @@ public final class Collection {
 
   /**
    * Exports a document with its complete history, so that another device of this database can
-   * {@linkplain #merge import} the document. Deleted documents can be exported too. The export
-   * contains the references to attachments, but not their content.
+   * {@linkplain #importDocument import} the document. Deleted documents can be exported too. The
+   * export contains the references to attachments, but not their content.
    *
    * <p>An export from a private database is encrypted. An export from a public database can be read
    * by anyone, but grants no access to the database.
    *
    * @throws IllegalArgumentException if no document on this device has ever had the {@code _id}
    */
-  public byte[] save(Object id) {
+  public byte[] exportDocument(Object id) {
     return savedDocuments()
         .exportDocument(DocumentIds.require(ValueConverter.ofNamed(Document.ID, id)));
   }
 
   /**
-   * Imports an {@linkplain #save exported} document, and merges it durably as if a peer had sent
-   * it. Exports can be imported repeatedly and in any order.
+   * Calls {@link #exportDocument(Object)}.
+   *
+   * @deprecated use {@link #exportDocument(Object)}
+   */
+  @Deprecated
+  public byte[] save(Object id) {
+    return exportDocument(id);
+  }
+
+  /**
+   * Imports an {@linkplain #exportDocument exported} document, and merges it durably as if a peer
+   * had sent it. Exports can be imported repeatedly and in any order.
    *
    * @return false if this device already had all commits of the export
    * @throws InvalidArchiveException if the bytes are corrupt, or belong to another collection or
    *     database
    */
-  public boolean merge(byte[] bytes) {
+  public boolean importDocument(byte[] bytes) {
     return savedDocuments().importDocument(bytes);
+  }
+
+  /**
+   * Calls {@link #importDocument(byte[])}.
+   *
+   * @deprecated use {@link #importDocument(byte[])}
+   */
+  @Deprecated
+  public boolean merge(byte[] bytes) {
+    return importDocument(bytes);
   }
 
   /**

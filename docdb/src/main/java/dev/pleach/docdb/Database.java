@@ -47,13 +47,14 @@ import java.util.function.Function;
  * <p><b>Syncing.</b> The names of the collections are stored as documents in the <em>catalogue</em>
  * of the database, which is replicated like any collection. A device that joins the database
  * receives the catalogue first. The device then automatically downloads each listed collection that
- * it is {@linkplain #keep configured to sync}, including collections that are created later. The
- * other collections are known only by name, and are downloaded when they are requested.
+ * it is {@linkplain #setSyncedCollections configured to sync}, including collections that are
+ * created later. The other collections are known only by name, and are downloaded when they are
+ * requested.
  *
  * <p><b>Removing collections.</b> A collection on this device stays stored and synced until it is
- * removed. {@link #dropCollection} evicts a collection from this device only, and deletes the local
- * documents. {@link #dropCollectionEverywhere} makes every device that syncs the catalogue leave
- * the collection. The documents then remain in the stores, and reappear if the collection is
+ * removed. {@link #evictCollection} evicts a collection from this device only, and deletes the
+ * local documents. {@link #dropCollectionEverywhere} makes every device that syncs the catalogue
+ * leave the collection. The documents then remain in the stores, and reappear if the collection is
  * created again.
  *
  * <p>Thread-safe. Blocking methods throw {@link IllegalStateException} if they are called on the
@@ -194,8 +195,18 @@ public final class Database {
    * Returns false if the database is public, which means that its address grants full access. The
    * result is unrelated to {@link Pleach#close}.
    */
+  public boolean isPrivate() {
+    return id.isPrivate();
+  }
+
+  /**
+   * Calls {@link #isPrivate()}.
+   *
+   * @deprecated use {@link #isPrivate()}
+   */
+  @Deprecated
   public boolean isClosed() {
-    return id.isClosed();
+    return isPrivate();
   }
 
   /**
@@ -204,7 +215,7 @@ public final class Database {
    * @throws IllegalStateException if the database is public
    */
   public Members members() {
-    if (!isClosed()) {
+    if (!isPrivate()) {
       throw new IllegalStateException(
           "the database is public: anyone who has its address may read and write; only a"
               + " database that was created as private has members");
@@ -234,7 +245,7 @@ public final class Database {
               scopes.add(readableCatalogue.scope());
               readableCatalogue.localNames().forEach(name -> scopes.add(scope(name).scopeId()));
             });
-    if (isClosed()) {
+    if (isPrivate()) {
       scopes.add(database().commonScope());
       members().scopes().forEach(scopes::add);
     }
@@ -273,7 +284,7 @@ public final class Database {
    * @param name the name of the topic, 1 to 256 characters
    */
   public MessageTopic topic(String name) {
-    return isClosed()
+    return isPrivate()
         ? topics.withBroadcasters(database().broadcasters(topics), name)
         : topics.encrypted(id(), name);
   }
@@ -282,7 +293,7 @@ public final class Database {
    * Returns the sorted names of the collections that {@link #collection} can open. These are the
    * local collections, and the collections that this device does not sync automatically. A
    * collection that is selected for automatic sync is omitted if it was evicted or is {@linkplain
-   * #collectionsLeftOut over the limit}. Returns an empty list while this device cannot read the
+   * #collectionsOverLimit over the limit}. Returns an empty list while this device cannot read the
    * database. The method reads the entire catalogue.
    */
   public List<String> collectionNames() {
@@ -293,8 +304,18 @@ public final class Database {
    * Returns the sorted names of the local collections, including those whose initial sync has not
    * finished.
    */
-  public List<String> collectionsHere() {
+  public List<String> localCollections() {
     return database().catalogueIfReadable().map(Catalogue::localNames).orElse(List.of());
+  }
+
+  /**
+   * Calls {@link #localCollections()}.
+   *
+   * @deprecated use {@link #localCollections()}
+   */
+  @Deprecated
+  public List<String> collectionsHere() {
+    return localCollections();
   }
 
   /**
@@ -311,7 +332,7 @@ public final class Database {
    * patterns. By default, all collections are synced.
    *
    * <p>This method deletes nothing: a local collection stays until it is {@linkplain
-   * #dropCollection evicted}. A collection that was evicted while it matched the patterns is not
+   * #evictCollection evicted}. A collection that was evicted while it matched the patterns is not
    * synced until it is created again.
    *
    * @param patterns up to 256 name patterns, each no longer than a collection name may be. {@code
@@ -320,15 +341,38 @@ public final class Database {
    * @throws IllegalArgumentException if there are too many patterns, or a pattern cannot match any
    *     valid name
    */
-  public void keep(List<String> patterns) {
+  public void setSyncedCollections(List<String> patterns) {
     executor.await(() -> database().setSyncPatterns(new CollectionPatterns(patterns)));
   }
 
-  /** Returns the patterns that select the automatically synced collections. See {@link #keep}. */
-  public List<String> kept() {
+  /**
+   * Calls {@link #setSyncedCollections(List)}.
+   *
+   * @deprecated use {@link #setSyncedCollections(List)}
+   */
+  @Deprecated
+  public void keep(List<String> patterns) {
+    setSyncedCollections(patterns);
+  }
+
+  /**
+   * Returns the patterns that select the automatically synced collections. See {@link
+   * #setSyncedCollections}.
+   */
+  public List<String> syncedCollections() {
     String record = MetadataRecords.syncPatterns(id());
     return MetadataRecords.syncPatterns(record, executor.await(() -> replica.state(record)))
         .patterns();
+  }
+
+  /**
+   * Calls {@link #syncedCollections()}.
+   *
+   * @deprecated use {@link #syncedCollections()}
+   */
+  @Deprecated
+  public List<String> kept() {
+    return syncedCollections();
   }
 
   /**
@@ -337,8 +381,18 @@ public final class Database {
    * already joined stay joined. Once the node is below the limit, creating one of the listed
    * collections joins it.
    */
-  public List<String> collectionsLeftOut() {
+  public List<String> collectionsOverLimit() {
     return database().catalogueIfReadable().map(Catalogue::namesOverLimit).orElse(List.of());
+  }
+
+  /**
+   * Calls {@link #collectionsOverLimit()}.
+   *
+   * @deprecated use {@link #collectionsOverLimit()}
+   */
+  @Deprecated
+  public List<String> collectionsLeftOut() {
+    return collectionsOverLimit();
   }
 
   /**
@@ -363,8 +417,8 @@ public final class Database {
 
   /**
    * Returns an existing collection. If the collection was known only by name, this call makes it a
-   * local collection and starts to download its documents. Use {@link #awaitHere} to wait for the
-   * initial sync.
+   * local collection and starts to download its documents. Use {@link #awaitInitialSync} to wait
+   * for the initial sync.
    *
    * @throws UnknownCollectionException if the name is not in {@link #collectionNames}
    * @throws IllegalStateException if opening the collection would exceed {@link
@@ -415,9 +469,19 @@ public final class Database {
    *
    * @throws TransactionConflictException if the function has run 100 times without committing
    */
-  public TransactionResult commit(Consumer<Transaction> function) {
+  public TransactionResult runInTransaction(Consumer<Transaction> function) {
     return new TransactionResult(
         transactions.commit(open -> function.accept(new Transaction(open, this::collection))));
+  }
+
+  /**
+   * Calls {@link #runInTransaction(Consumer)}.
+   *
+   * @deprecated use {@link #runInTransaction(Consumer)}
+   */
+  @Deprecated
+  public TransactionResult commit(Consumer<Transaction> function) {
+    return runInTransaction(function);
   }
 
   /**
@@ -447,16 +511,36 @@ public final class Database {
    * @return false if the timeout expires first, in which case the sync continues, or if the
    *     collection is evicted or dropped during the wait
    */
-  public boolean awaitHere(String name, Duration timeout) {
-    return executor.await(() -> awaitHereAsync(name, timeout));
+  public boolean awaitInitialSync(String name, Duration timeout) {
+    return executor.await(() -> awaitInitialSyncAsync(name, timeout));
   }
 
   /**
-   * Returns a stage that completes with the result of {@link #awaitHere}, without blocking a
+   * Calls {@link #awaitInitialSync(String, Duration)}.
+   *
+   * @deprecated use {@link #awaitInitialSync(String, Duration)}
+   */
+  @Deprecated
+  public boolean awaitHere(String name, Duration timeout) {
+    return awaitInitialSync(name, timeout);
+  }
+
+  /**
+   * Returns a stage that completes with the result of {@link #awaitInitialSync}, without blocking a
    * thread.
    */
-  public CompletionStage<Boolean> awaitHereAsync(String name, Duration timeout) {
+  public CompletionStage<Boolean> awaitInitialSyncAsync(String name, Duration timeout) {
     return catalogue().awaitInitialSync(name, timeout);
+  }
+
+  /**
+   * Calls {@link #awaitInitialSyncAsync(String, Duration)}.
+   *
+   * @deprecated use {@link #awaitInitialSyncAsync(String, Duration)}
+   */
+  @Deprecated
+  public CompletionStage<Boolean> awaitHereAsync(String name, Duration timeout) {
+    return awaitInitialSyncAsync(name, timeout);
   }
 
   /**
@@ -585,14 +669,24 @@ public final class Database {
    * storage has received are permanently lost.</b>
    *
    * <p>Creating the collection again on this device downloads it again from peers. A collection
-   * that this device does not {@linkplain #keep sync automatically} remains known by name, and is
-   * downloaded again whenever it is requested.
+   * that this device does not {@linkplain #setSyncedCollections sync automatically} remains known
+   * by name, and is downloaded again whenever it is requested.
    *
    * @throws UnknownCollectionException if the collection is unknown on this device, or was already
    *     evicted or dropped
    */
-  public void dropCollection(String name) {
+  public void evictCollection(String name) {
     executor.await(() -> catalogue().evict(name));
+  }
+
+  /**
+   * Calls {@link #evictCollection(String)}.
+   *
+   * @deprecated use {@link #evictCollection(String)}
+   */
+  @Deprecated
+  public void dropCollection(String name) {
+    evictCollection(name);
   }
 
   /**

@@ -48,7 +48,7 @@ public record Invite(
       throw new IllegalArgumentException(
           "an invite contains at most " + PEERS_MAX + " addresses, got " + peers.size());
     }
-    if (secret.isPresent() && !database.isClosed()) {
+    if (secret.isPresent() && !database.isPrivate()) {
       throw new IllegalArgumentException(
           "an invite to a public database cannot have a secret, because the database has"
               + " no members");

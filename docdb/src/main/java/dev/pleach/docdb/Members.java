@@ -160,8 +160,18 @@ public final class Members {
    * Returns the reason why this device has not joined yet although it has accepted an invite, for
    * example that it has not reached a member yet. Returns empty if the device has joined.
    */
-  public Optional<String> trouble() {
+  public Optional<String> joinFailure() {
     return await(members::trouble);
+  }
+
+  /**
+   * Calls {@link #joinFailure()}.
+   *
+   * @deprecated use {@link #joinFailure()}
+   */
+  @Deprecated
+  public Optional<String> trouble() {
+    return joinFailure();
   }
 
   /**
@@ -170,7 +180,7 @@ public final class Members {
    * other members received the write. Revoked writes remain visible on this device, but have no
    * effect on any other device. They take effect again if this device regains write access.
    */
-  public Map<String, List<Value>> ownUncounted() {
+  public Map<String, List<Value>> revokedLocalWrites() {
     Map<ScopeId, List<DocumentId>> found = await(members::ownUncounted);
     Map<String, List<Value>> idsByCollection = new TreeMap<>();
     collectionNamesByScope()
@@ -182,6 +192,16 @@ public final class Members {
               }
             });
     return idsByCollection;
+  }
+
+  /**
+   * Calls {@link #revokedLocalWrites()}.
+   *
+   * @deprecated use {@link #revokedLocalWrites()}
+   */
+  @Deprecated
+  public Map<String, List<Value>> ownUncounted() {
+    return revokedLocalWrites();
   }
 
   private List<Value> ids(String collection, List<DocumentId> documents) {

@@ -292,19 +292,40 @@ public final class Pleach implements AutoCloseable {
    *
    * @param owner the name of the owner, which is visible only to members with read access
    */
-  public Database createClosedDatabase(String owner) {
-    DatabaseId database = executor.await(() -> replica.foundDatabase(owner)).database();
+  public Database createPrivateDatabase(String owner) {
+    DatabaseId database = executor.await(() -> replica.createPrivateDatabase(owner)).database();
     return joinDatabase(database);
+  }
+
+  /**
+   * Calls {@link #createPrivateDatabase(String)}.
+   *
+   * @deprecated use {@link #createPrivateDatabase(String)}
+   */
+  @Deprecated
+  public Database createClosedDatabase(String owner) {
+    return createPrivateDatabase(owner);
   }
 
   /**
    * Durably creates a private database in which each collection is encrypted with its own key. In
    * such a database, a member with the role {@code READ} can be restricted to specific collections.
    * This setting cannot be changed later, and releases that do not support it cannot join the
-   * database. See {@link #createClosedDatabase}.
+   * database. See {@link #createPrivateDatabase}.
    */
+  public Database createPrivateDatabaseWithKeyPerCollection(String owner) {
+    return joinDatabase(
+        executor.await(() -> replica.createPrivateDatabase(owner, true)).database());
+  }
+
+  /**
+   * Calls {@link #createPrivateDatabaseWithKeyPerCollection(String)}.
+   *
+   * @deprecated use {@link #createPrivateDatabaseWithKeyPerCollection(String)}
+   */
+  @Deprecated
   public Database createClosedDatabaseWithKeyPerCollection(String owner) {
-    return joinDatabase(executor.await(() -> replica.foundDatabase(owner, true)).database());
+    return createPrivateDatabaseWithKeyPerCollection(owner);
   }
 
   /**
@@ -366,12 +387,13 @@ public final class Pleach implements AutoCloseable {
    * from the start, so no other collection is downloaded automatically, not even briefly. See
    * {@link #join(Invite, String)}.
    *
-   * @param patterns the patterns that select the synced collections; see {@link Database#keep}
+   * @param patterns the patterns that select the synced collections; see {@link
+   *     Database#setSyncedCollections}
    */
   public Database join(Invite invite, String device, List<String> patterns) {
     if (databases.contains(invite.database())) {
       Database existing = database(invite.database());
-      existing.keep(patterns);
+      existing.setSyncedCollections(patterns);
       existing.release();
     } else {
       executor.await(() -> storeSyncPatterns(invite.database(), new CollectionPatterns(patterns)));
@@ -557,10 +579,20 @@ public final class Pleach implements AutoCloseable {
    *     address
    * @throws dev.pleach.port.StorageException if the storage refuses access
    */
-  public StorageSync via(String address) {
+  public StorageSync syncThrough(String address) {
     RemoteStorage storage = options.storages().apply(address);
     storages.add(storage);
     return replica().via(storage);
+  }
+
+  /**
+   * Calls {@link #syncThrough(String)}.
+   *
+   * @deprecated use {@link #syncThrough(String)}
+   */
+  @Deprecated
+  public StorageSync via(String address) {
+    return syncThrough(address);
   }
 
   /**

@@ -47,7 +47,7 @@ import java.util.stream.Stream;
  * @param entropy the source of randomness for the ids of documents and databases
  * @param replica the limits and timeouts of the engine
  * @param collectionsMax the maximum number of collections that this node joins per database.
- *     Additional collections are not joined (see {@link Database#collectionsLeftOut}), and never
+ *     Additional collections are not joined (see {@link Database#collectionsOverLimit}), and never
  *     displace a joined collection
  * @param findsPeers whether the node discovers the peers of each database over the transports that
  *     support broadcasting, and remembers those peers across restarts; if false, the node dials
@@ -61,7 +61,7 @@ import java.util.stream.Stream;
  * @param roomBytesMax the size limit of the store in bytes; see {@link Builder#roomBytesMax(long)}
  * @param keeps selects, by name, the collections that are synced automatically; see {@link
  *     Builder#keeps(Predicate)}
- * @param storages opens the remote storage at an address, for {@link Pleach#via}
+ * @param storages opens the remote storage at an address, for {@link Pleach#syncThrough}
  */
 public record PleachOptions(
     Store store,
@@ -424,8 +424,8 @@ public record PleachOptions(
      * collections are synced. The other collections are known only by name, and are downloaded when
      * they are requested. A local collection stays until it is evicted.
      *
-     * <p>A name must also match the patterns of {@link Database#keep}. Unlike this predicate,
-     * patterns let the node start without reading every collection name.
+     * <p>A name must also match the patterns of {@link Database#setSyncedCollections}. Unlike this
+     * predicate, patterns let the node start without reading every collection name.
      *
      * @param byName a fast predicate that returns the same result for a name for as long as the
      *     node is open. The predicate may be called on any thread, including the engine thread. If
@@ -496,8 +496,9 @@ public record PleachOptions(
     }
 
     /**
-     * Sets the function with which {@link Pleach#via} opens the storage at an address. The default
-     * is {@link RemoteStorageProvider#openAny}. Pleach closes each storage that the function opens.
+     * Sets the function with which {@link Pleach#syncThrough} opens the storage at an address. The
+     * default is {@link RemoteStorageProvider#openAny}. Pleach closes each storage that the
+     * function opens.
      */
     public Builder storages(Function<String, RemoteStorage> opener) {
       storages = opener;

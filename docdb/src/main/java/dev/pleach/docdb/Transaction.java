@@ -4,9 +4,9 @@ import dev.pleach.docdb.internal.access.OpenTransaction;
 import java.util.function.Function;
 
 /**
- * Provides the collections through which the function of {@link Database#commit} reads and writes
- * in a transaction. The transaction ends when the function returns. Until then, several threads may
- * use this object.
+ * Provides the collections through which the function of {@link Database#runInTransaction} reads
+ * and writes in a transaction. The transaction ends when the function returns. Until then, several
+ * threads may use this object.
  */
 public final class Transaction {
   private final OpenTransaction transaction;

@@ -41,8 +41,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Schema violations.</b> A document cannot be converted if, for example, a field has the
  * wrong type or contains an enum constant that only a newer version of the application knows. Such
- * documents are omitted from queries and watches, and the first one is logged. {@link #misfits}
- * lists them, and {@link #findById} throws {@link InvalidDocumentException} for them.
+ * documents are omitted from queries and watches, and the first one is logged. {@link
+ * #schemaViolations} lists them, and {@link #findById} throws {@link InvalidDocumentException} for
+ * them.
  *
  * <p>Methods otherwise throw the same exceptions as those of {@link Collection}, and the {@code
  * Async} variants fail their stage with those exceptions. Thread-safe.
@@ -130,8 +131,18 @@ public final class TypedCollection<T> {
    * Returns the schema violations: one entry, with the reason, for each document that cannot be
    * converted to the class. The entries are in id order.
    */
-  public Stream<Misfit> misfits() {
+  public Stream<Misfit> schemaViolations() {
     return documents.find().stream().flatMap(document -> findViolation(document).stream());
+  }
+
+  /**
+   * Calls {@link #schemaViolations()}.
+   *
+   * @deprecated use {@link #schemaViolations()}
+   */
+  @Deprecated
+  public Stream<Misfit> misfits() {
+    return schemaViolations();
   }
 
   private Optional<Misfit> findViolation(Document document) {
@@ -150,7 +161,7 @@ public final class TypedCollection<T> {
     } catch (InvalidDocumentException e) {
       if (!isViolationLogged.getAndSet(true)) {
         LOG.warn(
-            "{}: such documents are omitted from results; misfits() lists all of them",
+            "{}: such documents are omitted from results; schemaViolations() lists all of them",
             e.getMessage());
       }
       return Optional.empty();

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 
 /**
  * A query over a {@link TypedCollection}, which works like a {@link Find} but returns objects.
- * Documents that cannot be converted to the class are omitted; {@link TypedCollection#misfits}
- * lists them.
+ * Documents that cannot be converted to the class are omitted; {@link
+ * TypedCollection#schemaViolations} lists them.
  *
  * <p>Immutable and thread-safe.
  *

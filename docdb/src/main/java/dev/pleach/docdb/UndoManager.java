@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * Database#undoManager}. See docs/HISTORY.md.
  *
  * <p><b>Steps.</b> Each undo reverts one step. A step is one write call, one {@linkplain
- * Database#commit transaction}, or all writes since {@link #beginStep}, regardless of the writing
- * thread. The steps are kept in memory until {@link #close}, each with its documents before and
- * after the step. A manager does not record the undo operations of another manager as steps.
+ * Database#runInTransaction transaction}, or all writes since {@link #beginStep}, regardless of the
+ * writing thread. The steps are kept in memory until {@link #close}, each with its documents before
+ * and after the step. A manager does not record the undo operations of another manager as steps.
  *
  * <p><b>Undoing.</b> An undo is a new edit: it is durable, is checked against schemas and access
  * rights, and is synced like any other edit. A step that covers several documents is undone in one

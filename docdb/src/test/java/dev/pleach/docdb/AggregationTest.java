@@ -121,7 +121,7 @@ class AggregationTest {
     database.createCollection("flats");
     defects.insertOne(Document.of("flat", 1, "cost", 5, "done", false));
     List<Document> expected = documents("{'_id':1,'defects':2,'total':12,'flat':[{'_id':1}]}");
-    database.commit(
+    database.runInTransaction(
         tx -> {
           tx.collection("flats").insertOne(Document.of("_id", 1));
           tx.collection("defects").insertOne(Document.of("flat", 1, "cost", 7, "done", false));

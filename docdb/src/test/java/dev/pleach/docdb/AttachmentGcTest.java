@@ -101,7 +101,7 @@ class AttachmentGcTest {
   }
 
   private boolean isLocal(Attachment attachment) {
-    return pleach.attachments().isHere(attachment);
+    return pleach.attachments().isLocal(attachment);
   }
 
   private List<byte[]> keysOf(String index) {
@@ -186,7 +186,7 @@ class AttachmentGcTest {
   @Test
   void attachment_inAPrivateDatabaseThatWasLeft_isRetainedEvenInALegacyStore() throws IOException {
     Attachment photo = attach();
-    Database privateDatabase = pleach.createClosedDatabase("Ann");
+    Database privateDatabase = pleach.createPrivateDatabase("Ann");
     privateDatabase.createCollection("album").insertOne(Document.of("photo", photo));
     pleach.leaveDatabase(privateDatabase.id());
     todos().deleteOne(HEDGE);
@@ -267,7 +267,7 @@ class AttachmentGcTest {
     Attachment first = attach();
     Attachment second = put(pleach);
     todos().updateOne(HEDGE, Update.set("photo", second));
-    todos().forgetHistory(HEDGE);
+    todos().purgeHistory(HEDGE);
     pleach.compact();
     assertThat(isLocal(first)).isFalse();
     advanceAndCollect(DAY);

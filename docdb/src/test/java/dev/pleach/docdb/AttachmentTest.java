@@ -133,9 +133,9 @@ class AttachmentTest {
     assertThat(attachment.mediaType()).isEqualTo("image/jpeg");
     Collection bobTodos = share(attachment);
     assertThat(photo(bobTodos)).isEqualTo(attachment);
-    assertThat(bob.pleach().attachments().isHere(photo(bobTodos))).isFalse();
+    assertThat(bob.pleach().attachments().isLocal(photo(bobTodos))).isFalse();
     assertThat(read(bob, photo(bobTodos))).isEqualTo(bytes);
-    assertThat(bob.pleach().attachments().isHere(photo(bobTodos))).isTrue();
+    assertThat(bob.pleach().attachments().isLocal(photo(bobTodos))).isTrue();
     network.cut(alice.peerId(), bob.peerId());
     assertThat(read(bob, photo(bobTodos))).isEqualTo(bytes);
   }
@@ -174,7 +174,7 @@ class AttachmentTest {
           .hasMessageContaining("image/jpeg, 2580480 bytes")
           .hasMessageContaining("none of the connected peers");
     }
-    assertThat(bobAttachments.isHere(photo(bobTodos))).isFalse();
+    assertThat(bobAttachments.isLocal(photo(bobTodos))).isFalse();
     network.mend(alice.peerId(), bob.peerId());
     bob.replicateWith(alice);
     assertThat(read(bob, photo(bobTodos))).isEqualTo(bytes);
@@ -195,7 +195,7 @@ class AttachmentTest {
     network.mend(alice.peerId(), bob.peerId());
     bob.replicateWith(alice);
     bobAttachments.fetchAsync(photo(bobTodos)).toCompletableFuture().join();
-    assertThat(bobAttachments.isHere(photo(bobTodos))).isTrue();
+    assertThat(bobAttachments.isLocal(photo(bobTodos))).isTrue();
     network.cut(alice.peerId(), bob.peerId());
     assertThat(read(bob, photo(bobTodos))).isEqualTo(bytes);
   }
@@ -236,10 +236,10 @@ class AttachmentTest {
       try (InputStream in = carol.attachments().open(photo)) {
         assertThat(in.readAllBytes()).isEqualTo(bytes);
       }
-      assertThat(carol.attachments().isHere(photo)).isFalse();
+      assertThat(carol.attachments().isLocal(photo)).isFalse();
       isFull.set(false);
       carol.attachments().fetch(photo);
-      assertThat(carol.attachments().isHere(photo)).isTrue();
+      assertThat(carol.attachments().isLocal(photo)).isTrue();
     }
   }
 
@@ -248,7 +248,7 @@ class AttachmentTest {
     Attachment first = put(alice, bytes(3 * CHUNK_BYTES));
     share(first);
     Attachments bobAttachments = bob.restartStoringAttachments().pleach().attachments();
-    await().until(() -> bobAttachments.isHere(first));
+    await().until(() -> bobAttachments.isLocal(first));
     Attachment second = put(alice, bytes(CHUNK_BYTES));
     alice
         .pleach()
@@ -256,7 +256,7 @@ class AttachmentTest {
         .get(0)
         .collection("todos")
         .updateOne(Filter.eq("_id", "hedge"), Update.push("more", Document.of("photo", second)));
-    await().until(() -> bobAttachments.isHere(second));
+    await().until(() -> bobAttachments.isLocal(second));
   }
 
   @Test
@@ -271,9 +271,9 @@ class AttachmentTest {
         });
     Attachments bobAttachments = bob.pleach().attachments();
     assertThat(spaceChecks.await(2, TimeUnit.MINUTES)).isTrue();
-    assertThat(bobAttachments.isHere(photo)).isFalse();
+    assertThat(bobAttachments.isLocal(photo)).isFalse();
     assertThat(read(bob, photo)).isEqualTo(bytes(40 * CHUNK_BYTES));
-    assertThat(bobAttachments.isHere(photo)).isTrue();
+    assertThat(bobAttachments.isLocal(photo)).isTrue();
   }
 
   @Test

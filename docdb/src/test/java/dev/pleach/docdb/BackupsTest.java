@@ -38,7 +38,7 @@ class BackupsTest {
   }
 
   private Database create(boolean isPrivate) {
-    Database database = isPrivate ? pleach.createClosedDatabase("Ann") : pleach.createDatabase();
+    Database database = isPrivate ? pleach.createPrivateDatabase("Ann") : pleach.createDatabase();
     database.createCollection("todos").insertOne(Document.of("_id", "hedge").with("n", 0));
     return database;
   }
@@ -64,7 +64,7 @@ class BackupsTest {
 
     Collection otherCollection = backUpAndRestore(database).collection("todos");
     assertThat(other.attachments().open(photo)).hasBinaryContent(bytes);
-    assertThat(other.attachments().isHere(unreferenced)).isFalse();
+    assertThat(other.attachments().isLocal(unreferenced)).isFalse();
     otherCollection.updateOne(Filter.all(), Update.inc("n", 1));
     BlockingQueue<ChangeEvent> events = new LinkedBlockingQueue<>();
     otherCollection.watch(events::add);
@@ -98,7 +98,7 @@ class BackupsTest {
             () -> {
               for (int i = 0; !isFinished.get(); i++) {
                 int from = i % 399;
-                database.commit(
+                database.runInTransaction(
                     tx -> {
                       tx.collection("accounts")
                           .updateOne(Filter.eq("_id", from), Update.inc("n", -1));
@@ -143,7 +143,7 @@ class BackupsTest {
         CompletableFuture.runAsync(
             () -> {
               for (int i = 0; i < 200 && !isFinished.get(); i++) {
-                todos.forgetHistory(Filter.eq("_id", i));
+                todos.purgeHistory(Filter.eq("_id", i));
               }
             });
     try {
@@ -163,7 +163,7 @@ class BackupsTest {
     Path file = folder.resolve("all.car");
     pleach.backup(file);
     database.collection("todos").eraseById("secret");
-    database.dropCollection("todos");
+    database.evictCollection("todos");
     pleach.restore(file);
     assertThat(database.createCollection("todos").distinct("_id"))
         .containsExactly(Value.of("hedge"));
@@ -175,34 +175,34 @@ class BackupsTest {
     Database database = create(isPrivate);
     Collection todos = database.collection("todos");
     Collection otherTodos = backUpAndRestore(database).collection("todos");
-    byte[] earlierExport = todos.save("hedge");
+    byte[] earlierExport = todos.exportDocument("hedge");
     todos.updateOne(Filter.all(), Update.inc("n", 1));
     otherTodos.updateOne(Filter.all(), Update.inc("n", 2));
 
-    byte[] bytes = todos.save("hedge");
-    otherTodos.merge(bytes);
+    byte[] bytes = todos.exportDocument("hedge");
+    otherTodos.importDocument(bytes);
 
-    assertThat(otherTodos.merge(earlierExport)).isFalse();
-    assertThat(otherTodos.merge(bytes)).isFalse();
-    assertThat(todos.merge(otherTodos.save("hedge"))).isTrue();
+    assertThat(otherTodos.importDocument(earlierExport)).isFalse();
+    assertThat(otherTodos.importDocument(bytes)).isFalse();
+    assertThat(todos.importDocument(otherTodos.exportDocument("hedge"))).isTrue();
     assertThat(todos.find(Filter.eq("n", 3)).toList())
         .hasSize(1)
         .isEqualTo(otherTodos.find().toList());
 
-    todos.forgetHistory(Filter.all());
+    todos.purgeHistory(Filter.all());
     todos.updateOne(Filter.all(), Update.inc("n", 4));
-    otherTodos.merge(todos.save("hedge"));
+    otherTodos.importDocument(todos.exportDocument("hedge"));
     assertThat(otherTodos.find().toList()).isEqualTo(todos.find().toList());
   }
 
   @Test
   void importDocument_corruptOrFromAnotherCollection_throws() {
     Database database = create(false);
-    byte[] bytes = database.collection("todos").save("hedge");
+    byte[] bytes = database.collection("todos").exportDocument("hedge");
     for (Collection wrongCollection :
         List.of(
             database.createCollection("notes"), other.createDatabase().createCollection("todos"))) {
-      assertThatThrownBy(() -> wrongCollection.merge(bytes))
+      assertThatThrownBy(() -> wrongCollection.importDocument(bytes))
           .isInstanceOf(InvalidArchiveException.class)
           .hasMessageContaining("the collection that exported them");
     }
@@ -211,12 +211,13 @@ class BackupsTest {
       byte[] changed = bytes.clone();
       changed[at] ^= 1;
       for (byte[] corrupt : List.of(changed, Arrays.copyOf(bytes, at))) {
-        assertThatThrownBy(() -> otherCollection.merge(corrupt))
+        assertThatThrownBy(() -> otherCollection.importDocument(corrupt))
             .isInstanceOf(InvalidArchiveException.class);
       }
     }
     assertThat(otherCollection.countDocuments()).isZero();
-    assertThat(otherCollection.merge(bytes)).isTrue();
-    assertThatThrownBy(() -> otherCollection.save("none")).hasMessageContaining("no document");
+    assertThat(otherCollection.importDocument(bytes)).isTrue();
+    assertThatThrownBy(() -> otherCollection.exportDocument("none"))
+        .hasMessageContaining("no document");
   }
 }

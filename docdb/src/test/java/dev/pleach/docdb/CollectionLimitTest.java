@@ -62,7 +62,7 @@ class CollectionLimitTest {
     }
     for (int restarts = 0; restarts < 2; restarts++) {
       assertLocalCollectionsExist();
-      assertThat(database().collectionsLeftOut()).isEmpty();
+      assertThat(database().collectionsOverLimit()).isEmpty();
       assertThat(scopeCount()).isEqualTo(scopes);
       alice.restart();
     }
@@ -75,17 +75,17 @@ class CollectionLimitTest {
       Database joined = bob.join(database());
       peerNames.forEach(joined::createCollection);
       alice.replicateWith(bob);
-      await().until(() -> database().collectionsLeftOut().size() == peerNames.size());
+      await().until(() -> database().collectionsOverLimit().size() == peerNames.size());
     }
     for (int restarts = 0; restarts < 2; restarts++) {
       assertLocalCollectionsExist();
-      assertThat(database().collectionsLeftOut()).isEqualTo(peerNames);
+      assertThat(database().collectionsOverLimit()).isEqualTo(peerNames);
       alice.restart();
     }
-    database().dropCollection("m");
+    database().evictCollection("m");
     assertThat(database().createCollection("x").find().toList()).isEmpty();
     assertThat(database().collectionNames()).containsExactly("n", "x");
-    assertThat(database().collectionsLeftOut()).isEqualTo(List.of("a", "b", "c", "d", "y", "z"));
+    assertThat(database().collectionsOverLimit()).isEqualTo(List.of("a", "b", "c", "d", "y", "z"));
   }
 
   @Test

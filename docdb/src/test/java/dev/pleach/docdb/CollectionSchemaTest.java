@@ -137,9 +137,9 @@ class CollectionSchemaTest {
       Document old =
           Document.of("_id", "old", "name", "O", "notes", List.of("a", "b")).with("age", -1);
       people.insertMany(List.of(anna(), old));
-      assertThat(people.misfits()).isEmpty();
+      assertThat(people.schemaViolations()).isEmpty();
       people.setSchema(PERSON);
-      assertThat(people.misfits())
+      assertThat(people.schemaViolations())
           .containsExactly(
               new Misfit(
                   Value.of("old"),
@@ -148,7 +148,7 @@ class CollectionSchemaTest {
       people.updateOne(isOld, Update.set("name", "P"));
       assertRejected(() -> people.updateOne(isOld, Update.set("age", -2)), "got -2");
       people.updateOne(isOld, Update.combine(Update.unset("notes"), Update.set("age", 2)));
-      assertThat(people.misfits()).isEmpty();
+      assertThat(people.schemaViolations()).isEmpty();
     }
   }
 
@@ -158,14 +158,18 @@ class CollectionSchemaTest {
       Collection people = node.pleach().createDatabase().createCollection("people");
       people.insertOne(anna());
       people.setSchema(Document.parse("{\"required\": [\"email\"]}"));
-      assertThat(people.misfits()).hasSize(1);
+      assertThat(people.schemaViolations()).hasSize(1);
       people.setSchema(Document.parse("{\"required\": [\"phone\"]}"));
-      assertThat(people.misfits()).extracting(Misfit::reason).first().asString().contains("phone");
+      assertThat(people.schemaViolations())
+          .extracting(Misfit::reason)
+          .first()
+          .asString()
+          .contains("phone");
       assertThatThrownBy(() -> people.setSchema(Document.of("typ", "object")))
           .isInstanceOf(InvalidQueryException.class);
       assertRejected(() -> people.insertOne(Document.of("a", 1)), "phone");
       people.setSchema(Document.EMPTY);
-      assertThat(people.misfits()).isEmpty();
+      assertThat(people.schemaViolations()).isEmpty();
       assertThat(people.schema()).isEqualTo(Document.EMPTY);
       assertThatCode(() -> people.insertOne(Document.of("a", 1))).doesNotThrowAnyException();
     }
@@ -182,10 +186,10 @@ class CollectionSchemaTest {
       database = node.database(database.id());
       people = database.collection("people");
       assertThat(people.schema()).isEqualTo(PERSON);
-      assertThat(people.misfits()).extracting(Misfit::id).containsExactly(Value.of(1L));
+      assertThat(people.schemaViolations()).extracting(Misfit::id).containsExactly(Value.of(1L));
       Collection reopened = people;
       assertRejected(() -> reopened.insertOne(Document.of("a", 1)), "'a'");
-      database.dropCollection("people");
+      database.evictCollection("people");
       people = database.createCollection("people");
       assertThat(people.schema()).isEqualTo(Document.EMPTY);
       people.insertOne(Document.of("a", 1));
@@ -205,7 +209,7 @@ class CollectionSchemaTest {
       pair.sync(); // also asserts that both peers have equal data
       assertThat(pair.aliceCollection().countDocuments()).isEqualTo(2);
       assertThat(pair.bobCollection().schema()).isEqualTo(Document.EMPTY);
-      assertThat(pair.aliceCollection().misfits())
+      assertThat(pair.aliceCollection().schemaViolations())
           .extracting(Misfit::id)
           .containsExactly(Value.of("bob"));
       pair.bobCollection()
@@ -215,7 +219,7 @@ class CollectionSchemaTest {
       pair.bobCollection().updateOne(Filter.eq("_id", "anna"), Update.set("age", "old"));
       pair.aliceCollection().updateOne(Filter.eq("_id", "anna"), Update.set("born", "1995-01-31"));
       pair.sync();
-      assertThat(pair.aliceCollection().misfits())
+      assertThat(pair.aliceCollection().schemaViolations())
           .containsExactly(
               new Misfit(Value.of("anna"), "'age': expected type integer, got \"old\""));
     }
@@ -233,7 +237,7 @@ class CollectionSchemaTest {
     try (Store store = RocksStores.open(RocksStoreOptions.of(directory));
         Pleach pleach = Pleach.open(PleachOptions.builder(store, keys).build())) {
       Collection people = pleach.databases().get(0).collection("people");
-      assertThat(people.misfits()).extracting(Misfit::id).containsExactly(Value.of(1L));
+      assertThat(people.schemaViolations()).extracting(Misfit::id).containsExactly(Value.of(1L));
       assertRejected(() -> people.insertOne(Document.of("a", 1)), "'a'");
     }
   }

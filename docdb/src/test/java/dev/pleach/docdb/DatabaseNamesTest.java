@@ -41,7 +41,7 @@ class DatabaseNamesTest {
 
   @Test
   void privateDatabase_canBeNamedAndRenamed() {
-    Database privateDatabase = node.pleach().createClosedDatabase("ann");
+    Database privateDatabase = node.pleach().createPrivateDatabase("ann");
     assertThat(privateDatabase.name()).isEmpty();
 
     privateDatabase.setName("flats").setName("houses").setName("houses");

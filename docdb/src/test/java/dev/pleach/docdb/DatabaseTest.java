@@ -53,7 +53,7 @@ class DatabaseTest {
         .isInstanceOf(UnknownCollectionException.class);
     assertThatThrownBy(() -> database.awaitCollection("a", Duration.ofMillis(1)))
         .isInstanceOf(UnknownCollectionException.class);
-    assertThatThrownBy(() -> database.dropCollection("a"))
+    assertThatThrownBy(() -> database.evictCollection("a"))
         .isInstanceOf(UnknownCollectionException.class);
     assertThatThrownBy(() -> node.pleach().database(DatabaseId.of(new byte[32])))
         .isInstanceOf(UnknownDatabaseException.class);
@@ -89,7 +89,7 @@ class DatabaseTest {
     Database database = node.pleach().createDatabase();
     Collection dropped = database.createCollection("a");
     dropped.insertOne(json("{'_id':1}"));
-    database.dropCollection("a");
+    database.evictCollection("a");
     assertThat(database.collectionNames()).isEmpty();
     assertThatThrownBy(() -> dropped.findById(1)).isInstanceOf(UnknownCollectionException.class);
     assertThatThrownBy(() -> dropped.insertOne(json("{}")))

@@ -69,7 +69,7 @@ class ErasingTest {
     people.eraseById("meier");
     people.erase(Filter.eq("invitedBy", "meier"));
     people.updateMany(Filter.eq("friends", "meier"), Update.pull("friends", "meier"));
-    people.forgetHistory(Filter.exists("friends", true));
+    people.purgeHistory(Filter.exists("friends", true));
 
     assertThat(people.find().toList()).containsExactly(json("{'_id':'lund','friends':['berg']}"));
     assertThat(people.history("lund")).hasSize(1);
@@ -153,7 +153,7 @@ class ErasingTest {
     pair.sync();
 
     assertThat(aliceCollection.erase(Filter.lt("_id", 140))).isEqualTo(140);
-    assertThat(aliceCollection.forgetHistory(Filter.all())).isEqualTo(160);
+    assertThat(aliceCollection.purgeHistory(Filter.all())).isEqualTo(160);
     pair.sync();
 
     assertThat(bobCollection.countDocuments()).isEqualTo(160);
@@ -168,7 +168,7 @@ class ErasingTest {
     pair.sync();
     update(bobCollection, "a", "{'$inc':{'n':2},'$push':{'list':2},'$set':{'his':true}}");
 
-    assertThat(aliceCollection.forgetHistory(Filter.all())).isEqualTo(1);
+    assertThat(aliceCollection.purgeHistory(Filter.all())).isEqualTo(1);
     assertThat(aliceCollection.history("a")).hasSize(1);
     update(aliceCollection, "a", "{'$inc':{'n':10}}");
     pair.sync();
@@ -189,7 +189,7 @@ class ErasingTest {
     update(bobCollection, "a", "{'$inc':{'n':100}}");
     for (int i = 0; i < 3; i++) {
       update(aliceCollection, "a", "{'$inc':{'n':1}}");
-      aliceCollection.forgetHistory(Filter.all());
+      aliceCollection.purgeHistory(Filter.all());
     }
     pair.sync();
     assertThat(aliceCollection.findById("a")).contains(json("{'_id':'a','n':103}"));
@@ -199,7 +199,7 @@ class ErasingTest {
   void erase_concurrentWithPurgeHistory_alsoErasesTheNewGeneration() {
     aliceCollection.insertOne(json("{'_id':'a','name':'Meier'}"));
     pair.sync();
-    bobCollection.forgetHistory(Filter.all());
+    bobCollection.purgeHistory(Filter.all());
     DocumentId newGeneration = bobCollection.documentId("a");
     aliceCollection.eraseById("a");
     aliceCollection.insertOne(json("{'_id':'a','name':'Lund'}"));
@@ -221,7 +221,7 @@ class ErasingTest {
         .toCompletableFuture()
         .join();
 
-    aliceCollection.forgetHistory(Filter.all());
+    aliceCollection.purgeHistory(Filter.all());
 
     assertThat(aliceCollection.findById("a")).contains(json("{'_id':'a','n':1}"));
   }
@@ -232,7 +232,7 @@ class ErasingTest {
     pair.sync();
     Eventually.RecordingListener listener = new Eventually.RecordingListener();
     try (Watch watch = bobCollection.watch(listener)) {
-      aliceCollection.forgetHistory(Filter.all());
+      aliceCollection.purgeHistory(Filter.all());
       pair.sync();
       aliceCollection.eraseById("a");
       pair.sync();
@@ -247,7 +247,7 @@ class ErasingTest {
   void schema_afterPurgeHistory_isStillEnforced() {
     aliceCollection.setSchema(json("{'properties':{'n':{'type':'integer'}}}"));
     aliceCollection.insertOne(json("{'_id':'a','n':1}"));
-    aliceCollection.forgetHistory(Filter.all());
+    aliceCollection.purgeHistory(Filter.all());
 
     assertThatThrownBy(() -> update(aliceCollection, "a", "{'$set':{'n':'x'}}"))
         .isInstanceOf(InvalidDocumentException.class);

@@ -159,7 +159,7 @@ class ErasureOnDiskTest {
     assertThat(markersInFiles(folder.resolve("shared"))).isNotEmpty();
 
     people.eraseById(markers.word("_id"));
-    people.forgetHistory(Filter.all());
+    people.purgeHistory(Filter.all());
     database.eraseCollection(markers.word("collection"));
     sync.sync().toCompletableFuture().join();
     offline.start(); // does not open its collection
@@ -188,7 +188,7 @@ class ErasureOnDiskTest {
     Device alice = new Device();
     Device writer = new Device();
     Device relay = new Device();
-    Database database = alice.pleach.createClosedDatabase("Alice");
+    Database database = alice.pleach.createPrivateDatabase("Alice");
     Collection people = database.createCollection("people");
     people.insertOne(Document.of("_id", "meier"));
     database.createCollection("whole").insertOne(Document.of("_id", "any"));
@@ -203,7 +203,7 @@ class ErasureOnDiskTest {
 
     assertThatThrownBy(() -> writerPeople.eraseById("meier"))
         .isInstanceOf(NotAllowedException.class);
-    assertThatThrownBy(() -> writerPeople.forgetHistory(Filter.all()))
+    assertThatThrownBy(() -> writerPeople.purgeHistory(Filter.all()))
         .isInstanceOf(NotAllowedException.class);
     assertThat(writerPeople.history("meier")).hasSize(1);
     people.eraseById("meier");

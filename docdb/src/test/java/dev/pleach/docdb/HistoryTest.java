@@ -22,7 +22,7 @@ class HistoryTest {
   @Test
   void history_reportsTheAuthorAndValueOfEachRevision() {
     try (Node node = Node.isolated()) {
-      Collection defects = node.pleach().createClosedDatabase("Alice").createCollection("defects");
+      Collection defects = node.pleach().createPrivateDatabase("Alice").createCollection("defects");
       defects.insertOne(Document.of("_id", "door", "state", "open"));
       List<Cid> seen = defects.heads("door");
       defects.updateOne(Filter.all(), Update.set("room.floor", 2));

@@ -31,7 +31,7 @@ class LimitedReaderTest {
   private final Node alice = newNode();
   private final Node eve = newNode().restartWithoutRule();
   private final Database ownerDatabase =
-      alice.pleach().createClosedDatabaseWithKeyPerCollection("Alice");
+      alice.pleach().createPrivateDatabaseWithKeyPerCollection("Alice");
   private final Collection jobs = createCollectionWithDocument("jobs");
   private final Collection pay = createCollectionWithDocument("pay");
 
@@ -131,7 +131,7 @@ class LimitedReaderTest {
 
   @Test
   void invite_databaseWithSingleKey_throwsAndNamesRemedy() {
-    Database singleKeyDatabase = alice.pleach().createClosedDatabase("Alice");
+    Database singleKeyDatabase = alice.pleach().createPrivateDatabase("Alice");
     singleKeyDatabase.createCollection("jobs");
     InviteTerms terms = InviteTerms.of(Role.READ).withCollections(List.of("jobs"));
     assertThatThrownBy(() -> singleKeyDatabase.members().invite(terms))
@@ -234,7 +234,7 @@ class LimitedReaderTest {
     jobs.insertOne(document("second").with("n", 1));
     awaitDocument(eveDatabase, "jobs", "second");
     jobs.eraseById("first");
-    jobs.forgetHistory(Filter.eq("_id", "second"));
+    jobs.purgeHistory(Filter.eq("_id", "second"));
     jobs.insertOne(document("first").with("again", true));
     Eventually.contains(eveDatabase.collection("jobs"), document("first").with("again", true));
     Eventually.contains(eveDatabase.collection("jobs"), document("second").with("n", 1));
@@ -243,7 +243,8 @@ class LimitedReaderTest {
     await()
         .until(
             () ->
-                eveDatabase.collectionNames().isEmpty() && eveDatabase.collectionsHere().isEmpty());
+                eveDatabase.collectionNames().isEmpty()
+                    && eveDatabase.localCollections().isEmpty());
   }
 
   @ParameterizedTest
@@ -263,7 +264,7 @@ class LimitedReaderTest {
         .until(
             () ->
                 !eveDatabase.collectionNames().contains("jobs")
-                    && !eveDatabase.collectionsHere().contains("jobs"));
+                    && !eveDatabase.localCollections().contains("jobs"));
 
     ownerDatabase.members().grant("Eve", Role.READ, List.of("jobs"));
     awaitDocument(eveDatabase, "jobs", "anew");
@@ -286,10 +287,11 @@ class LimitedReaderTest {
         eve.pleach().join(invite(Role.READ, "Eve", "jobs", "pay"), "", List.of("jobs"));
     awaitDocument(eveDatabase, "jobs", "first");
     await().until(() -> eveDatabase.collectionNames().size() == 2);
-    assertThat(eveDatabase.collectionsHere()).containsExactly("jobs");
+    assertThat(eveDatabase.localCollections()).containsExactly("jobs");
     awaitDocument(eveDatabase, "pay", "first");
-    eveDatabase.dropCollection("jobs");
-    assertThat(eve.restart().database(ownerDatabase.id()).collectionsHere()).containsExactly("pay");
+    eveDatabase.evictCollection("jobs");
+    assertThat(eve.restart().database(ownerDatabase.id()).localCollections())
+        .containsExactly("pay");
     eve.pleach().leaveDatabase(ownerDatabase.id());
     assertThat(eve.pleach().replica().scopes().toCompletableFuture().join()).isEmpty();
   }

@@ -65,7 +65,7 @@ class LiveResultTest {
     insert(50);
     defects.find().watch(screen);
     screen.nextCall();
-    database.commit(
+    database.runInTransaction(
         tx -> {
           for (int i = 0; i < 50; i++) {
             tx.collection("defects").updateOne(Filter.eq("_id", i), Update.inc("cost", 1));

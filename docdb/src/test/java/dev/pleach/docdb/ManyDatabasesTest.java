@@ -134,8 +134,8 @@ class ManyDatabasesTest {
         aliceData.createCollection("photos"), Document.of("_id", "a", "photo", photo));
 
     advanceTimeUntilLoadedAre(); // The database is not unloaded before the attachment is stored
-                                 // locally.
-    assertThat(host.pleach().attachments().isHere(photo)).isTrue();
+    // locally.
+    assertThat(host.pleach().attachments().isLocal(photo)).isTrue();
     assertThat(host.database(aliceData.id()).collection("photos").findById("a")).isPresent();
   }
 
@@ -166,12 +166,12 @@ class ManyDatabasesTest {
     Node bob = newNode();
     network.cut(alice.peerId(), bob.peerId());
     for (Database aliceData :
-        List.of(alice.pleach().createDatabase(), alice.pleach().createClosedDatabase("Alice"))) {
+        List.of(alice.pleach().createDatabase(), alice.pleach().createPrivateDatabase("Alice"))) {
       assertThat(hostAs("alice", aliceData).name()).isEqualTo("alice");
       Collection todos = aliceData.createCollection("todos");
       insertAndAwaitReplication(todos, documentWithText("a", 1));
       Invite invite =
-          aliceData.isClosed()
+          aliceData.isPrivate()
               ? aliceData.members().invite(InviteTerms.of(Role.WRITE))
               : aliceData.invite();
       advanceTimeUntilLoadedAre();
@@ -182,7 +182,7 @@ class ManyDatabasesTest {
 
       Eventually.contains(todos, documentWithText("b", 1));
       Database hostedDatabase = host.database(aliceData.id());
-      assertThat(hostedDatabase.collectionNames()).hasSize(aliceData.isClosed() ? 0 : 1);
+      assertThat(hostedDatabase.collectionNames()).hasSize(aliceData.isPrivate() ? 0 : 1);
       hostedDatabase.release();
     }
     assertThat(host.pleach().hostedUsers()).extracting(HostedUser::databases).containsExactly(2);
@@ -191,8 +191,8 @@ class ManyDatabasesTest {
   @Test
   void memberLog_unloaded_stillAuthorizesWrites() {
     IntStream.rangeClosed(0, DatabaseRegistry.ALWAYS_LOADED_MAX)
-        .forEach(i -> host.pleach().createClosedDatabase("Host").release());
-    Database hostDatabase = host.pleach().createClosedDatabase("Host");
+        .forEach(i -> host.pleach().createPrivateDatabase("Host").release());
+    Database hostDatabase = host.pleach().createPrivateDatabase("Host");
     Collection todos = hostDatabase.createCollection("todos");
     todos.insertOne(documentWithText("a", 1));
     Invite invite = hostDatabase.members().invite(InviteTerms.of(Role.WRITE));

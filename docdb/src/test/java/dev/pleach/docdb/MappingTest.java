@@ -55,7 +55,7 @@ class MappingTest {
     assertThat(large).containsExactly(rent);
     assertThat(documents.findById("r1")).hasValue(json("{'_id':'r1','sum':900,'parts':[1]}"));
     assertThat(bills.findById(rent.id())).hasValue(rent);
-    assertThat(database.collection("bills", Bill.class).misfits()).hasSize(1);
+    assertThat(database.collection("bills", Bill.class).schemaViolations()).hasSize(1);
     assertThat(bills.deleteById(rent.id()).deletedCount()).isEqualTo(1);
   }
 
@@ -66,7 +66,7 @@ class MappingTest {
         mapping()
             .withConverter(
                 Money.class, String.class, Money::toString, s -> new Money(Long.parseLong(s)));
-    assertThat(documents.as(parsing).misfits().map(Misfit::reason))
+    assertThat(documents.as(parsing).schemaViolations().map(Misfit::reason))
         .singleElement()
         .asString()
         .contains("at 'sum'", "rejected much");
@@ -127,14 +127,14 @@ class MappingTest {
     Bill paid = new Bill(rent.id(), new Money(0), List.of());
     assertThatThrownBy(
             () ->
-                database.commit(
+                database.runInTransaction(
                     tx -> {
                       tx.collection("bills").as(mapping()).insertOne(rent);
                       documents.as(mapping()).replaceOne(paid);
                     }))
         .isInstanceOf(IllegalStateException.class);
     assertThat(documents.countDocuments()).isZero();
-    database.commit(
+    database.runInTransaction(
         tx -> {
           TypedCollection<Bill> bills = tx.collection("bills").as(mapping());
           bills.insertOne(rent);

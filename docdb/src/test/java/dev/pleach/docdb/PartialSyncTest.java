@@ -85,10 +85,10 @@ class PartialSyncTest {
     join("house-5/*");
     Eventually.contains(phoneDatabase().collection("house-5/b"), Document.of("_id", "house-5/b"));
     for (int restarts = 0; restarts < 2; restarts++) {
-      assertThat(phoneDatabase().kept()).containsExactly("house-5/*");
+      assertThat(phoneDatabase().syncedCollections()).containsExactly("house-5/*");
       assertThat(phoneDatabase().collectionNames()).isEqualTo(ALL_NAMES);
-      assertThat(phoneDatabase().collectionsHere()).containsExactly("house-5/a", "house-5/b");
-      assertThat(phoneDatabase().collectionsLeftOut()).isEmpty();
+      assertThat(phoneDatabase().localCollections()).containsExactly("house-5/a", "house-5/b");
+      assertThat(phoneDatabase().collectionsOverLimit()).isEmpty();
       assertThat(phoneDatabase().collectionState("jobs")).isEqualTo(ELSEWHERE);
       assertThat(scopeCount()).isEqualTo(3);
       phone.restart();
@@ -99,9 +99,9 @@ class PartialSyncTest {
   void syncedCollections_mustMatchBothThePredicateAndThePatterns() {
     phone.restartSyncingOnly(name -> name.endsWith("/a") || name.charAt(100) == 'x');
     join("house-5/*", "jobs");
-    assertThat(phoneDatabase().collectionsHere()).containsExactly("house-5/a");
+    assertThat(phoneDatabase().localCollections()).containsExactly("house-5/a");
     phone.restartSyncingOnly(name -> name.equals("jobs"));
-    assertThat(phoneDatabase().collectionsHere()).containsExactly("house-5/a", "jobs");
+    assertThat(phoneDatabase().localCollections()).containsExactly("house-5/a", "jobs");
   }
 
   @Test
@@ -110,11 +110,11 @@ class PartialSyncTest {
     serverDatabase
         .collection("jobs")
         .insertMany(IntStream.range(0, 300).mapToObj(i -> Document.of("_id", i)).toList());
-    assertThat(phoneDatabase().awaitHere("jobs", TIMEOUT)).isTrue();
+    assertThat(phoneDatabase().awaitInitialSync("jobs", TIMEOUT)).isTrue();
     assertThat(phoneDatabase().collection("jobs").countDocuments(Filter.all())).isEqualTo(301);
     goOffline();
-    assertThat(phoneDatabase().collectionsHere()).containsExactly("jobs");
-    assertThat(phoneDatabase().awaitHere("jobs", Duration.ZERO)).isTrue();
+    assertThat(phoneDatabase().localCollections()).containsExactly("jobs");
+    assertThat(phoneDatabase().awaitInitialSync("jobs", Duration.ZERO)).isTrue();
   }
 
   @Test
@@ -124,9 +124,9 @@ class PartialSyncTest {
     serverDatabase.createCollection("later");
     phoneDatabase().awaitCollection("later", TIMEOUT);
     late.insertOne(Document.of("_id", 1));
-    assertThat(phoneDatabase().awaitHere("late", TIMEOUT)).isTrue();
+    assertThat(phoneDatabase().awaitInitialSync("late", TIMEOUT)).isTrue();
     assertThat(phoneDatabase().collection("late").findById(1)).isPresent();
-    assertThat(phoneDatabase().awaitHere("later", TIMEOUT)).isTrue();
+    assertThat(phoneDatabase().awaitInitialSync("later", TIMEOUT)).isTrue();
   }
 
   @Test
@@ -138,48 +138,48 @@ class PartialSyncTest {
     phone.restart();
     assertThat(phoneDatabase().collectionState("jobs")).isEqualTo(ARRIVING);
     assertThat(phoneDatabase().collectionState("new")).isEqualTo(HERE);
-    assertThat(phoneDatabase().awaitHere("jobs", Duration.ofMillis(1))).isFalse();
+    assertThat(phoneDatabase().awaitInitialSync("jobs", Duration.ofMillis(1))).isFalse();
     phone.restart();
     goOnline();
     Eventually.contains(serverDatabase.collection("jobs"), Document.of("_id", "mine"));
     Eventually.contains(serverDatabase.awaitCollection("new", TIMEOUT), Document.of("_id", "mine"));
-    assertThat(phoneDatabase().awaitHere("jobs", TIMEOUT)).isTrue();
+    assertThat(phoneDatabase().awaitInitialSync("jobs", TIMEOUT)).isTrue();
   }
 
   @Test
   void setSyncedCollections_addsCollectionsAndRemovesNone() {
     join("house-5/*");
-    phoneDatabase().keep(List.of("*-6/*"));
-    assertThat(phoneDatabase().collectionsHere()).isEqualTo(ALL_NAMES.subList(0, 3));
-    assertThat(phoneDatabase().awaitHere("house-6/a", TIMEOUT)).isTrue();
+    phoneDatabase().setSyncedCollections(List.of("*-6/*"));
+    assertThat(phoneDatabase().localCollections()).isEqualTo(ALL_NAMES.subList(0, 3));
+    assertThat(phoneDatabase().awaitInitialSync("house-6/a", TIMEOUT)).isTrue();
     assertThat(phoneDatabase().collection("house-6/a").findById("house-6/a")).isPresent();
-    phoneDatabase().keep(List.of("jobs"));
-    assertThat(phone.restart().database(id).collectionsHere()).isEqualTo(ALL_NAMES);
+    phoneDatabase().setSyncedCollections(List.of("jobs"));
+    assertThat(phone.restart().database(id).localCollections()).isEqualTo(ALL_NAMES);
   }
 
   @Test
   void unsyncedCollection_doesNotCountTowardsTheLimitUntilRequested() {
     phone.restartWithCollectionLimit(1);
     join("jobs");
-    assertThat(phoneDatabase().collectionsLeftOut()).isEmpty();
+    assertThat(phoneDatabase().collectionsOverLimit()).isEmpty();
     assertThatThrownBy(() -> phoneDatabase().collection("house-5/a"))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("limit is 1");
-    phoneDatabase().keep(List.of("house-6/*"));
-    assertThat(phoneDatabase().collectionsLeftOut()).containsExactly("house-6/a");
-    phoneDatabase().keep(List.of());
-    assertThat(phoneDatabase().collectionsLeftOut()).isEmpty();
+    phoneDatabase().setSyncedCollections(List.of("house-6/*"));
+    assertThat(phoneDatabase().collectionsOverLimit()).containsExactly("house-6/a");
+    phoneDatabase().setSyncedCollections(List.of());
+    assertThat(phoneDatabase().collectionsOverLimit()).isEmpty();
     assertThat(phoneDatabase().collectionNames()).isEqualTo(ALL_NAMES);
   }
 
   @Test
   void evictCollection_unsyncedCollection_staysListedAndCanBeFetchedAgain() {
     join();
-    assertThat(phoneDatabase().awaitHere("jobs", TIMEOUT)).isTrue();
-    phoneDatabase().dropCollection("jobs");
+    assertThat(phoneDatabase().awaitInitialSync("jobs", TIMEOUT)).isTrue();
+    phoneDatabase().evictCollection("jobs");
     assertThat(phoneDatabase().collectionState("jobs")).isEqualTo(ELSEWHERE);
     assertThat(scopeCount()).isEqualTo(1);
-    assertThat(phoneDatabase().awaitHere("jobs", TIMEOUT)).isTrue();
+    assertThat(phoneDatabase().awaitInitialSync("jobs", TIMEOUT)).isTrue();
     assertThat(phoneDatabase().collection("jobs").findById("jobs")).isPresent();
   }
 
@@ -192,7 +192,7 @@ class PartialSyncTest {
     List<Cid> commits = jobs.insertOne(Document.of("n", 1)).commits();
     String scope = phoneDatabase().scope("mine").scopeId().hex();
     goOffline();
-    phoneDatabase().dropCollection("mine");
+    phoneDatabase().evictCollection("mine");
 
     assertThat(commits).noneMatch(phone.store().blocks()::contains);
     List<String> records = new ArrayList<>();
@@ -210,11 +210,11 @@ class PartialSyncTest {
     Eventually.contains(serverDatabase.collection("jobs"), Document.of("_id", "before"));
     Collection oldHandle = phoneDatabase().collection("jobs");
     CompletableFuture<Void> eviction =
-        CompletableFuture.runAsync(() -> phoneDatabase().dropCollection("jobs"));
-    while (!phoneDatabase().collectionsHere().isEmpty()) {
+        CompletableFuture.runAsync(() -> phoneDatabase().evictCollection("jobs"));
+    while (!phoneDatabase().localCollections().isEmpty()) {
       Thread.onSpinWait();
     }
-    assertThat(phoneDatabase().awaitHere("jobs", TIMEOUT)).isTrue();
+    assertThat(phoneDatabase().awaitInitialSync("jobs", TIMEOUT)).isTrue();
     eviction.join();
 
     assertThatThrownBy(() -> oldHandle.findById("jobs"))
@@ -229,15 +229,15 @@ class PartialSyncTest {
   @Test
   void remoteStorage_providesRequestedCollectionsIncludingOwnEvictedOnes(@TempDir Path folder) {
     network.cut(phone.peerId(), server.peerId());
-    server.pleach().via("folder:" + folder).sync().toCompletableFuture().join();
-    phone.join(serverDatabase).keep(List.of());
-    StorageSync storage = phone.pleach().via("folder:" + folder);
+    server.pleach().syncThrough("folder:" + folder).sync().toCompletableFuture().join();
+    phone.join(serverDatabase).setSyncedCollections(List.of());
+    StorageSync storage = phone.pleach().syncThrough("folder:" + folder);
     phoneDatabase().createCollection("mine").insertOne(Document.of("_id", "mine"));
     storage.sync().toCompletableFuture().join();
-    phoneDatabase().dropCollection("mine");
+    phoneDatabase().evictCollection("mine");
 
     for (String name : List.of("jobs", "mine")) {
-      assertThat(phoneDatabase().awaitHere(name, TIMEOUT)).as(name).isTrue();
+      assertThat(phoneDatabase().awaitInitialSync(name, TIMEOUT)).as(name).isTrue();
       assertThat(phoneDatabase().collection(name).findById(name)).isPresent();
     }
     server.pleach().close();
@@ -259,20 +259,20 @@ class PartialSyncTest {
     phoneDatabase().collection("house-5/a");
     phone.pleach().leaveDatabase(id);
     assertThat(scopeCount()).isZero();
-    assertThat(phone.join(serverDatabase).kept()).containsExactly("*");
-    assertThat(phoneDatabase().collectionsHere()).isEqualTo(ALL_NAMES);
+    assertThat(phone.join(serverDatabase).syncedCollections()).containsExactly("*");
+    assertThat(phoneDatabase().localCollections()).isEqualTo(ALL_NAMES);
     assertThat(phoneDatabase().collectionState("house-5/a")).isEqualTo(HERE);
   }
 
   @Test
   void privateDatabase_joinedWithPatterns_syncsOnlyTheSelectionFromTheStart() {
-    Database privateDatabase = withCollections(server.pleach().createClosedDatabase("ann"));
+    Database privateDatabase = withCollections(server.pleach().createPrivateDatabase("ann"));
     id = privateDatabase.id();
     Invite invite = privateDatabase.members().invite(InviteTerms.of(Role.READ));
     phone.pleach().join(invite, "phone", List.of("jobs")).awaitCollection("jobs", TIMEOUT);
     phoneDatabase().awaitCollection("house-6/a", TIMEOUT);
-    assertThat(phoneDatabase().awaitHere("house-6/a", TIMEOUT)).isTrue();
+    assertThat(phoneDatabase().awaitInitialSync("house-6/a", TIMEOUT)).isTrue();
     assertThat(phoneDatabase().collection("house-6/a").findById("house-6/a")).isPresent();
-    assertThat(phoneDatabase().collectionsHere()).containsExactly("house-6/a", "jobs");
+    assertThat(phoneDatabase().localCollections()).containsExactly("house-6/a", "jobs");
   }
 }

@@ -132,7 +132,7 @@ class PlaintextLeakTest {
 
   private Device joinRelay(Database database, String name, String device) {
     Device relay = new Device();
-    if (database.isClosed()) {
+    if (database.isPrivate()) {
       relay.pleach.join(
           database.members().invite(InviteTerms.of(Role.RELAY).withName(name)), device);
     } else {
@@ -178,7 +178,7 @@ class PlaintextLeakTest {
 
   @Test
   void privateDatabase_isReadableOnlyByItsReaders() throws IOException {
-    Database privateDatabase = alice.pleach.createClosedDatabase(markers.word("owner"));
+    Database privateDatabase = alice.pleach.createPrivateDatabase(markers.word("owner"));
     Device relay =
         joinRelay(privateDatabase, markers.word("relay"), markers.word(RELAY_DEVICE_LABEL));
     Device untrustedPeer = new Device();
@@ -221,7 +221,7 @@ class PlaintextLeakTest {
 
   @Test
   void revokedMember_cannotReadLaterWrites() {
-    Database privateDatabase = alice.pleach.createClosedDatabase("Alice");
+    Database privateDatabase = alice.pleach.createPrivateDatabase("Alice");
     Collection before = privateDatabase.createCollection("before");
     Device relay = joinRelay(privateDatabase, "relay", "relay");
     Device bob = new Device();
@@ -248,7 +248,7 @@ class PlaintextLeakTest {
   @Test
   void readerOfOneCollection_cannotReadOtherCollectionsOrMemberNames() {
     Database privateDatabase =
-        alice.pleach.createClosedDatabaseWithKeyPerCollection(markers.word("owner"));
+        alice.pleach.createPrivateDatabaseWithKeyPerCollection(markers.word("owner"));
     Collection jobs = privateDatabase.createCollection("jobs");
     final Device relay =
         joinRelay(privateDatabase, markers.word("relay"), markers.word(RELAY_DEVICE_LABEL));
@@ -304,7 +304,7 @@ class PlaintextLeakTest {
 
   @Test
   void revokedMember_cannotReadLaterMessages() throws InterruptedException {
-    Database privateDatabase = alice.pleach.createClosedDatabase("Alice");
+    Database privateDatabase = alice.pleach.createPrivateDatabase("Alice");
     privateDatabase.createCollection("before");
     Device bob = new Device();
     Device carol = new Device();

@@ -43,7 +43,7 @@ class PrivateDatabaseTest {
 
   @BeforeEach
   void create() {
-    aliceDatabase = alice.pleach().createClosedDatabase("Alice");
+    aliceDatabase = alice.pleach().createPrivateDatabase("Alice");
     todos = aliceDatabase.createCollection("todos");
     todos.insertOne(json("{'_id':'hedge','title':'water'}"));
   }
@@ -142,8 +142,8 @@ class PrivateDatabaseTest {
     Optional<Duration> oneMillisecond = Optional.of(Duration.ofMillis(1));
     Database joined = join(newNode(), InviteTerms.of(Role.WRITE).withExpires(oneMillisecond));
     await("the invite is refused")
-        .until(() -> joined.members().trouble().orElse("").contains("it is valid until 20"));
-    assertThat(joined.members().trouble()).get().asString().contains("the local time is 20");
+        .until(() -> joined.members().joinFailure().orElse("").contains("it is valid until 20"));
+    assertThat(joined.members().joinFailure()).get().asString().contains("the local time is 20");
   }
 
   @Test
@@ -188,12 +188,14 @@ class PrivateDatabaseTest {
     todos.insertOne(json("{'_id':'news'}"));
     reconnect(alice, bob);
     await("both writes are reported as revoked")
-        .until(() -> joined.members().ownUncounted().getOrDefault("todos", List.of()).size() >= 2);
-    assertThat(joined.members().ownUncounted())
+        .until(
+            () ->
+                joined.members().revokedLocalWrites().getOrDefault("todos", List.of()).size() >= 2);
+    assertThat(joined.members().revokedLocalWrites())
         .hasEntrySatisfying(
             "todos",
             ids -> assertThat(ids).containsExactlyInAnyOrder(Value.of("late"), Value.of("hedge")));
-    assertThat(aliceDatabase.members().ownUncounted()).isEmpty();
+    assertThat(aliceDatabase.members().revokedLocalWrites()).isEmpty();
     assertThat(onBob.find().toList()).extracting(Document::id).hasSize(3);
     Document editedByBob = json("{'_id':'hedge','title':'burn'}");
     assertThat(onBob.findById("hedge")).contains(editedByBob);
@@ -204,13 +206,13 @@ class PrivateDatabaseTest {
     assertThat(todos.findById("hedge")).contains(json("{'_id':'hedge','title':'water'}"));
     assertThatThrownBy(() -> onBob.insertOne(json("{'_id':'more'}")))
         .isInstanceOf(NotAllowedException.class);
-    assertThat(joined.members().trouble()).get().asString().contains("was removed");
+    assertThat(joined.members().joinFailure()).get().asString().contains("was removed");
 
     aliceDatabase.members().grant("Bob", Role.WRITE, List.of());
     Eventually.contains(todos, json("{'_id':'late'}"));
     Eventually.contains(todos, json("{'_id':'hedge','title':'burn'}"));
     Eventually.contains(onBob, json("{'_id':'news'}"));
-    assertThat(joined.members().ownUncounted()).isEmpty();
+    assertThat(joined.members().revokedLocalWrites()).isEmpty();
   }
 
   /**
@@ -265,7 +267,7 @@ class PrivateDatabaseTest {
     Node shop = new Node(network, rule);
     Node clerk = new Node(network, rule);
     nodes.addAll(List.of(shop, clerk));
-    Database database = shop.pleach().createClosedDatabase("Shop");
+    Database database = shop.pleach().createPrivateDatabase("Shop");
     Collection goods = database.createCollection("goods");
     goods.insertOne(json("{'_id':'rose','price':3}"));
     Database joined =

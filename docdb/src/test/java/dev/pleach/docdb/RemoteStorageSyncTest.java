@@ -32,7 +32,7 @@ class RemoteStorageSyncTest {
   private final Node bob = Node.isolated();
 
   private StorageSync syncThroughFolder(Node node) {
-    return node.pleach().via("folder:" + folder.resolve("shared"));
+    return node.pleach().syncThrough("folder:" + folder.resolve("shared"));
   }
 
   private static void shutDown(Node node) {
@@ -100,7 +100,7 @@ class RemoteStorageSyncTest {
     if (usesFolderFromStart) {
       syncThroughFolder(alice);
     }
-    Database aliceDatabase = alice.pleach().createClosedDatabase(markers.word("Alice"));
+    Database aliceDatabase = alice.pleach().createPrivateDatabase(markers.word("Alice"));
     writeMarkers(aliceDatabase);
     Invite invite = aliceDatabase.members().invite(InviteTerms.of(Role.WRITE).withName("Bob"));
     if (!usesFolderFromStart) {

@@ -110,7 +110,7 @@ class SchemaEvolutionTest {
         .isInstanceOf(InvalidDocumentException.class)
         .hasMessageContaining("must undo each other");
     pair.bobCollection().insertOne(json("{'_id':'j','place':'nowhere'}"));
-    assertThat(newJobs.misfits()).hasSize(1);
+    assertThat(newJobs.schemaViolations()).hasSize(1);
   }
 
   record Line(String text, boolean done) {}

@@ -113,7 +113,9 @@ class SchemaProperties {
       }
       long validCount =
           late.stream().filter(one -> schema.validate(one.toValue()).isEmpty()).count();
-      assertThat(collection.misfits()).extracting(Misfit::id).hasSameElementsAs(violatingIds);
+      assertThat(collection.schemaViolations())
+          .extracting(Misfit::id)
+          .hasSameElementsAs(violatingIds);
       assertThat(collection.countDocuments()).isEqualTo(early.size() + validCount);
     }
   }

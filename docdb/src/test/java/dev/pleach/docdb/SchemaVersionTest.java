@@ -47,7 +47,7 @@ class SchemaVersionTest {
       assertThat(jobs.countDocuments()).isZero();
       assertThat(jobs.deletedIds(Filter.all())).isEmpty();
       jobs.createIndex(Index.ascending("name"));
-      assertThat(jobs.misfits()).isEmpty();
+      assertThat(jobs.schemaViolations()).isEmpty();
     }
   }
 
@@ -74,7 +74,7 @@ class SchemaVersionTest {
     InMemNetwork network = InMemNetwork.on(networkExecutor);
     try (Node alice = new Node(network);
         Node eve = new Node(network)) {
-      Database ownerDatabase = alice.pleach().createClosedDatabaseWithKeyPerCollection("Alice");
+      Database ownerDatabase = alice.pleach().createPrivateDatabaseWithKeyPerCollection("Alice");
       Collection jobs = ownerDatabase.createCollection("jobs");
       jobs.insertOne(json("{'_id':1,'name':'tap'}"));
       InviteTerms terms = InviteTerms.of(Role.READ).withCollections(List.of("jobs"));

@@ -68,7 +68,7 @@ class SyncTest {
         .isEqualTo(write.commits());
     atBob.awaitCollection("messages", TIMEOUT);
     WriteResult transactionResult =
-        database.commit(
+        database.runInTransaction(
             tx -> {
               tx.collection("messages").insertOne(Document.of("_id", "m2"));
               tx.collection("messages").deleteOne(Filter.eq("_id", "m0"));
@@ -83,7 +83,7 @@ class SyncTest {
 
   @Test
   void pullOnlyReplicator_sendsMemberLogButNoDocuments() {
-    Database aliceDatabase = alice.pleach().createClosedDatabase("Alice");
+    Database aliceDatabase = alice.pleach().createPrivateDatabase("Alice");
     Collection todos = aliceDatabase.createCollection("todos");
     todos.insertOne(Document.of("_id", "hers"));
     Pleach pleach = bob.pleach();
@@ -104,7 +104,7 @@ class SyncTest {
 
   @Test
   void watchProblems_writeOfRevokedMember_isReported() throws InterruptedException {
-    Database aliceDatabase = alice.pleach().createClosedDatabase("Alice");
+    Database aliceDatabase = alice.pleach().createPrivateDatabase("Alice");
     aliceDatabase.createCollection("todos");
     Pleach pleach = bob.pleach();
     Collection atBob =

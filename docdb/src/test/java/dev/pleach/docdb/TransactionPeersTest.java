@@ -43,7 +43,7 @@ class TransactionPeersTest {
 
   private void commitWhileDisconnected(boolean isPrivate) {
     aliceDatabase =
-        isPrivate ? alice.pleach().createClosedDatabase("alice") : alice.pleach().createDatabase();
+        isPrivate ? alice.pleach().createPrivateDatabase("alice") : alice.pleach().createDatabase();
     aliceDatabase
         .createCollection("old")
         .insertMany(IntStream.range(0, COUNT).mapToObj(i -> Document.of("_id", i)).toList());
@@ -58,7 +58,7 @@ class TransactionPeersTest {
     await().until(() -> joined.awaitCollection("old", timeout).countDocuments() == COUNT);
     await().until(() -> joined.awaitCollection("new", timeout).countDocuments() == 1);
     network.cut(alice.peerId(), bob.peerId());
-    aliceDatabase.commit(
+    aliceDatabase.runInTransaction(
         tx -> {
           tx.collection("old").deleteMany(Filter.all());
           for (int i = 0; i < COUNT; i++) {
@@ -180,7 +180,7 @@ class TransactionPeersTest {
   @Test
   void transaction_deviceSyncsOneCollection_doesNotWaitForOtherCollection() {
     commitWhileDisconnected(false);
-    bob.database(aliceDatabase.id()).dropCollection("old");
+    bob.database(aliceDatabase.id()).evictCollection("old");
 
     reconnect();
 

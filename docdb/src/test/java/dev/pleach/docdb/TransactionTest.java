@@ -37,7 +37,7 @@ class TransactionTest {
   }
 
   private void placeOrder() {
-    database.commit(
+    database.runInTransaction(
         tx -> {
           Filter enough = Filter.and(Filter.eq("_id", "spade"), Filter.gte("count", 1));
           if (tx.collection("stock").updateOne(enough, Update.inc("count", -1)).matchedCount()
@@ -56,7 +56,7 @@ class TransactionTest {
     assertThatThrownBy(this::placeOrder).hasMessage("sold out");
     assertThatThrownBy(
             () ->
-                database.commit(
+                database.runInTransaction(
                     tx -> {
                       tx.collection("orders").deleteMany(Filter.all());
                       assertThat(orders.countDocuments())
@@ -82,7 +82,7 @@ class TransactionTest {
       assertThat(runRandomCalls(other, seed + 1)).isEqualTo(runRandomCalls(plain, seed + 1));
       List<Object> expected = runRandomCalls(plain, seed);
 
-      testDatabase.commit(
+      testDatabase.runInTransaction(
           tx -> assertThat(runRandomCalls(tx.collection("other"), seed)).isEqualTo(expected));
 
       assertThat(other.find().toList()).isEqualTo(plain.find().toList());
@@ -138,7 +138,7 @@ class TransactionTest {
               if (i % 2 == 0) {
                 stock.updateOne(id(1), Update.inc("n", 1));
               } else {
-                database.commit(TransactionTest::readAndAddOne);
+                database.runInTransaction(TransactionTest::readAndAddOne);
               }
             });
 
@@ -159,7 +159,7 @@ class TransactionTest {
         new Thread(
             () -> {
               while (!shouldStop.get()) {
-                database.commit(
+                database.runInTransaction(
                     tx -> {
                       tx.collection("stock").updateOne(id(0), Update.inc("n", 1));
                       tx.collection("stock").updateOne(id(599), Update.inc("n", -1));
@@ -185,7 +185,7 @@ class TransactionTest {
   @Test
   void awaitPeers_resultOfWriteInsideTransaction_returnsFalse() {
     List<WriteResult> results = new ArrayList<>();
-    database.commit(tx -> results.add(tx.collection("stock").insertOne(Document.EMPTY)));
+    database.runInTransaction(tx -> results.add(tx.collection("stock").insertOne(Document.EMPTY)));
 
     assertThat(database.awaitPeers(results.get(0), 1, Duration.ZERO)).isFalse();
   }
@@ -201,7 +201,7 @@ class TransactionTest {
   private int countRuns(Consumer<Collection> function, Update concurrentUpdate) {
     stock.replaceOne(id(1), Document.of("n", 0), UpdateOptions.upsert());
     AtomicInteger runs = new AtomicInteger();
-    database.commit(
+    database.runInTransaction(
         tx -> {
           function.accept(tx.collection("stock"));
           if (runs.incrementAndGet() == 1) {
@@ -232,7 +232,7 @@ class TransactionTest {
 
     assertThatThrownBy(
             () ->
-                database.commit(
+                database.runInTransaction(
                     tx -> {
                       tx.collection("orders")
                           .insertOne(tx.collection("stock").findById(1).orElseThrow());
@@ -246,12 +246,12 @@ class TransactionTest {
   @Test
   void transaction_operationThatCannotBeRolledBack_throws() {
     List<Collection> escapedCollections = new ArrayList<>();
-    database.commit(
+    database.runInTransaction(
         tx -> {
           escapedCollections.add(tx.collection("stock"));
           assertThatThrownBy(() -> stock.insertOne(Document.EMPTY))
               .hasMessageContaining("transaction.collection");
-          assertThatThrownBy(() -> database.commit(inner -> {}))
+          assertThatThrownBy(() -> database.runInTransaction(inner -> {}))
               .hasMessageContaining("do not start another");
           assertThatThrownBy(() -> escapedCollections.get(0).eraseById(1))
               .hasMessageContaining("erasing");
@@ -267,9 +267,9 @@ class TransactionTest {
     stock.setSchema(Document.parse("{\"required\": [\"count\"]}"));
 
     assertThatThrownBy(
-            () -> database.commit(tx -> tx.collection("stock").insertOne(Document.EMPTY)))
+            () -> database.runInTransaction(tx -> tx.collection("stock").insertOne(Document.EMPTY)))
         .isInstanceOf(InvalidDocumentException.class);
-    database.commit(tx -> tx.collection("stock").insertOne(Document.of("count", 1)));
+    database.runInTransaction(tx -> tx.collection("stock").insertOne(Document.of("count", 1)));
 
     assertThat(stock.countDocuments()).isOne();
   }

@@ -295,7 +295,7 @@ class TwoPeersTest {
     aliceDatabase.createCollection("gone");
     reconnect();
     bobDatabase.awaitCollection("gone", TIMEOUT);
-    bobDatabase.dropCollection("todos");
+    bobDatabase.evictCollection("todos");
     aliceDatabase.dropCollectionEverywhere("gone");
     // The catalogue is synced in order, so the collection that is created last becomes visible
     // last.

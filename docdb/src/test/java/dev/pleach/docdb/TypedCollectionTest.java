@@ -247,7 +247,7 @@ class TypedCollectionTest {
       todos.insertOne(hedge);
       assertThat(todos.find().toList()).containsExactly(hedge);
       assertThat(todos.find().first()).hasValue(hedge);
-      assertThat(todos.misfits().map(Misfit::id)).containsExactly(Value.of("a"));
+      assertThat(todos.schemaViolations().map(Misfit::id)).containsExactly(Value.of("a"));
 
       Todo known = new Todo("a", "known", false, null, Priority.LOW, List.of(), null);
       assertThat(todos.replaceOne(known).modifiedCount()).isEqualTo(1);

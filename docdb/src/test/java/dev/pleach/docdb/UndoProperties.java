@@ -38,7 +38,8 @@ class UndoProperties {
           do {
             scenario.add(writer.write(all));
             if (random.nextInt(6) == 0) {
-              database.commit(tx -> scenario.add("tx " + writer.write(tx.collection("c"))));
+              database.runInTransaction(
+                  tx -> scenario.add("tx " + writer.write(tx.collection("c"))));
             }
           } while (visibleState(all).equals(states.get(position)));
           states.subList(++position, states.size()).clear();

@@ -134,7 +134,7 @@ class UndoTest {
     Collection other = database.createCollection("other");
     assertThat(all.canUndo()).as("a new collection").isFalse();
     UndoManager one = database.undoManager("other");
-    database.commit(
+    database.runInTransaction(
         tx -> {
           tx.collection("c").deleteOne(DOCUMENT_A);
           tx.collection("other").insertOne(json("{'_id':'a'}"));
@@ -158,7 +158,7 @@ class UndoTest {
   }
 
   private void commitEntry(String entry) {
-    database.commit(
+    database.runInTransaction(
         tx -> {
           tx.collection("c").insertOne(Document.of("_id", entry));
           tx.collection("c").updateOne(DOCUMENT_A, Update.inc("n", 500));
@@ -194,7 +194,7 @@ class UndoTest {
     UndoManager undo = database.undoManager();
     for (String update :
         List.of("{'$set':{'l.0':{'n':2}}}", "{'$set':{'l.0':[2]}}", "{'$inc':{'l.0':1}}")) {
-      database.commit(
+      database.runInTransaction(
           tx -> {
             tx.collection("c").insertOne(json("{'_id':'a','l':[1,0]}"));
             tx.collection("c").updateOne(DOCUMENT_A, json(update));
@@ -307,7 +307,7 @@ class UndoTest {
     aliceCollection.updateOne(DOCUMENT_A, Update.unset("secret"));
     aliceCollection.deleteOne(Filter.eq("_id", "b"));
     other.deleteMany(Filter.all());
-    aliceCollection.forgetHistory(DOCUMENT_A);
+    aliceCollection.purgeHistory(DOCUMENT_A);
     aliceCollection.eraseById("b");
     database.eraseCollection("other");
     Collection recreated = database.createCollection("other");

@@ -36,7 +36,7 @@ class WriteRuleVersionTest {
   @BeforeEach
   void receiveDocumentFromPeer() {
     try (Node owner = new Node(network)) {
-      Database database = owner.pleach().createClosedDatabase("Owner");
+      Database database = owner.pleach().createPrivateDatabase("Owner");
       id = database.id();
       Collection ownerGoods = database.createCollection("goods");
       ownerGoods.insertOne(Document.of("_id", "rose"));

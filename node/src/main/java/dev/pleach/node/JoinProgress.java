@@ -32,7 +32,7 @@ final class JoinProgress {
 
   private synchronized void report() {
     List<Member> all = members.list();
-    Optional<String> joinFailure = members.trouble();
+    Optional<String> joinFailure = members.joinFailure();
     boolean isJoining = isInvited && !all.isEmpty() && joinFailure.isEmpty();
     String message =
         all.stream()

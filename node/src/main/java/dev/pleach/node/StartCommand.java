@@ -254,7 +254,7 @@ class StartCommand implements Callable<Integer> {
             node.pleach(), databaseName(), invite, () -> node.join(invite, syncedCollections()));
     Log.report(
         Level.INFO,
-        (database.isClosed() ? "looking" : "joined, and looking")
+        (database.isPrivate() ? "looking" : "joined, and looking")
             + " for peers; the data is in '"
             + folder()
             + "', and 'pleach start' can resume from that directory");
@@ -267,7 +267,7 @@ class StartCommand implements Callable<Integer> {
           "the invite contains no peer address: specify a peer with --peer or a remote"
               + " storage with --via, or let a peer dial this node");
     }
-    if (database.isClosed()) {
+    if (database.isPrivate()) {
       JoinProgress.watch(database, invite);
       return;
     }
@@ -279,7 +279,7 @@ class StartCommand implements Callable<Integer> {
                     Log.report(
                         Level.INFO,
                         "up to date; collections: "
-                            + String.join(", ", database.collectionsHere())));
+                            + String.join(", ", database.localCollections())));
   }
 
   private void printStartup(NodeRuntime node) {

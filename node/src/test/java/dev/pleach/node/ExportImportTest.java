@@ -129,7 +129,7 @@ class ExportImportTest {
         withPleach(
             folder.resolve("one"),
             pleach -> {
-              Database database = pleach.createClosedDatabase("Alice");
+              Database database = pleach.createPrivateDatabase("Alice");
               database.createCollection("plans").insertOne(Document.of("_id", "hedge"));
               return database.address();
             });

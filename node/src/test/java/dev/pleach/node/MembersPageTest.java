@@ -30,7 +30,7 @@ class MembersPageTest {
     InMemNetwork network = InMemNetwork.create();
     try (Pleach alice = open(network);
         Pleach bob = open(network)) {
-      Database garden = alice.createClosedDatabase("Alice");
+      Database garden = alice.createPrivateDatabase("Alice");
       garden.createCollection("plans").insertOne(Document.of("_id", "hedge"));
       String link = garden.members().invite(InviteTerms.of(Role.WRITE).withName("Bob")).link();
 

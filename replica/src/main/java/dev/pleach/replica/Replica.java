@@ -253,18 +253,39 @@ public final class Replica implements AutoCloseable {
    *
    * @param name the name of the owner
    */
-  public CompletionStage<MembersHandle> foundDatabase(String name) {
-    return foundDatabase(name, false);
+  public CompletionStage<MembersHandle> createPrivateDatabase(String name) {
+    return createPrivateDatabase(name, false);
   }
 
   /**
-   * Creates a private database like {@link #foundDatabase(String)}. With a key per collection, a
-   * reader can be limited to some of the collections ({@link ReadAccess}).
+   * Calls {@link #createPrivateDatabase(String)}.
+   *
+   * @deprecated use {@link #createPrivateDatabase(String)}
    */
-  public CompletionStage<MembersHandle> foundDatabase(String name, boolean hasKeyPerCollection) {
+  @Deprecated
+  public CompletionStage<MembersHandle> foundDatabase(String name) {
+    return createPrivateDatabase(name);
+  }
+
+  /**
+   * Creates a private database like {@link #createPrivateDatabase(String)}. With a key per
+   * collection, a reader can be limited to some of the collections ({@link ReadAccess}).
+   */
+  public CompletionStage<MembersHandle> createPrivateDatabase(
+      String name, boolean hasKeyPerCollection) {
     return executor
         .call(() -> MembersHandle.createGenesisEntry(ports, authorId(), name, hasKeyPerCollection))
         .thenCompose(genesis -> MembersHandle.writeGenesisEntry(this::members, genesis));
+  }
+
+  /**
+   * Calls {@link #createPrivateDatabase(String, boolean)}.
+   *
+   * @deprecated use {@link #createPrivateDatabase(String, boolean)}
+   */
+  @Deprecated
+  public CompletionStage<MembersHandle> foundDatabase(String name, boolean hasKeyPerCollection) {
+    return createPrivateDatabase(name, hasKeyPerCollection);
   }
 
   /**
@@ -690,8 +711,18 @@ public final class Replica implements AutoCloseable {
    * @param topic a value that only the intended peers know, such as the hash of a secret; the value
    *     is never sent
    */
-  public ReplicationPool meet(Topic topic) {
+  public ReplicationPool discoverPeers(Topic topic) {
     return startPool(topic, engine.links().pools().createBackground(topic));
+  }
+
+  /**
+   * Calls {@link #discoverPeers(Topic)}.
+   *
+   * @deprecated use {@link #discoverPeers(Topic)}
+   */
+  @Deprecated
+  public ReplicationPool meet(Topic topic) {
+    return discoverPeers(topic);
   }
 
   private ReplicationPool startPool(Topic topic, PeerPool pool) {

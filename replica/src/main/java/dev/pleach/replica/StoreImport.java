@@ -155,7 +155,7 @@ public final class StoreImport {
 
   private Report run(ArchiveReader archive) throws IOException {
     ArchiveFormat.Manifest manifest = archive.manifest();
-    manifest.databases().stream().filter(DatabaseId::isClosed).forEach(this::validateMemberLog);
+    manifest.databases().stream().filter(DatabaseId::isPrivate).forEach(this::validateMemberLog);
     while (archive.hasList()) {
       importList(archive.nextList());
       progress.at(archive.blocksRead(), manifest.blocks());

@@ -119,7 +119,7 @@ class LossyDiscoveryTest {
               scheduler.ports(InMemStore.create(), keys, random, transport),
               ReplicaOptions.defaults());
       scheduler.await(replica.join(ScopeMembership.open(secret)));
-      var unused = replica.meet(TOPIC);
+      var unused = replica.discoverPeers(TOPIC);
     }
 
     DocumentName name(int number) {

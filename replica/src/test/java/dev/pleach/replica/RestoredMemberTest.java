@@ -101,7 +101,7 @@ class RestoredMemberTest {
     }
 
     void createDatabase() {
-      members = scheduler.await(replica.foundDatabase("Alice"));
+      members = scheduler.await(replica.createPrivateDatabase("Alice"));
       database = members.database();
       joinTodos();
     }

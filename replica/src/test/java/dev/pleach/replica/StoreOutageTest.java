@@ -52,7 +52,7 @@ class StoreOutageTest {
 
   @Test
   void memberLogWrite_fails_membershipIsUnchanged() {
-    MembersHandle members = alice.await(alice.replica().foundDatabase("Alice"));
+    MembersHandle members = alice.await(alice.replica().createPrivateDatabase("Alice"));
     MemberState before = alice.await(members.state());
     server.startOutageAfter(0, false);
     assertFails(invite(members), StoreException.class);

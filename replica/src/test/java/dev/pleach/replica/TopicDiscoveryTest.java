@@ -55,7 +55,7 @@ class TopicDiscoveryTest {
       replica =
           Replica.open(scheduler.ports(store, keys, random, transport), ReplicaOptions.defaults());
       scheduler.await(replica.join(SCOPE));
-      pool = replica.meet(topic);
+      pool = replica.discoverPeers(topic);
     }
 
     /** Reopens the replica on the same store without a clean shutdown. */
@@ -245,7 +245,7 @@ class TopicDiscoveryTest {
     scheduler.await(bob.replica.stayConnected(alice.address()));
     scheduler.advance(Duration.ofSeconds(1));
     scheduler.await(alice.pool.cancel()); // Otherwise Bob finds Alice at another address.
-    bob.replica.meet(TOPIC);
+    bob.replica.discoverPeers(TOPIC);
     scheduler.advance(Duration.ofSeconds(1));
     bob.restart();
     scheduler.advance(Duration.ofSeconds(5));

@@ -77,7 +77,8 @@ final class PrivateDatabasePeer implements SimulatedPeer {
   }
 
   CompletionStage<?> createDatabase(ScenarioContext context, boolean hasKeyPerCollection) {
-    CompletionStage<MembersHandle> created = replica.foundDatabase("first", hasKeyPerCollection);
+    CompletionStage<MembersHandle> created =
+        replica.createPrivateDatabase("first", hasKeyPerCollection);
     watchMembers(created);
     return created.thenAccept(handle -> context.database = Optional.of(handle.database()));
   }

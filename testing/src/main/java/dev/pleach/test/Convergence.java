@@ -66,7 +66,7 @@ final class Convergence {
   private Optional<String> compareCopies(List<Copy> all) {
     List<Copy> readers = all.stream().filter(copy -> !isExcluded(copy.database())).toList();
     Set<String> names = new TreeSet<>();
-    readers.forEach(copy -> names.addAll(copy.database().collectionsHere()));
+    readers.forEach(copy -> names.addAll(copy.database().localCollections()));
     return names.stream().flatMap(name -> compareCollection(readers, name).stream()).findFirst();
   }
 
@@ -74,7 +74,7 @@ final class Convergence {
    * Returns true if a device knows that it is a relay, or that it was removed from the database.
    */
   private static boolean isExcluded(Database database) {
-    return database.isClosed()
+    return database.isPrivate()
         && database.members().list().stream().anyMatch(Convergence::excludes);
   }
 
@@ -101,7 +101,7 @@ final class Convergence {
   }
 
   private static boolean has(Copy copy, String name) {
-    return copy.database().collectionsHere().contains(name);
+    return copy.database().localCollections().contains(name);
   }
 
   private static CollectionContents contents(Copy copy, String name) {
@@ -115,7 +115,7 @@ final class Convergence {
    */
   private Optional<String> describeMissing(Copy owner, Copy other, String name) {
     Database database = other.database();
-    boolean isMember = !database.isClosed() || database.members().self().isPresent();
+    boolean isMember = !database.isPrivate() || database.members().self().isPresent();
     boolean isByChoice =
         database.collectionNames().contains(name) || (isMember && hasSameMetadata(owner, other));
     return isByChoice
@@ -138,7 +138,7 @@ final class Convergence {
   private Set<ScopeId> metadataScopes(Copy copy) {
     Database database = copy.database();
     Set<ScopeId> scopes = new TreeSet<>(database.scopes());
-    database.collectionsHere().forEach(name -> scopes.remove(database.scope(name).scopeId()));
+    database.localCollections().forEach(name -> scopes.remove(database.scope(name).scopeId()));
     scopes.retainAll(environment.await(copy.device().pleach().replica().scopes()));
     return scopes;
   }

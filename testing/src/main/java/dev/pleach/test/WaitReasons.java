@@ -33,7 +33,7 @@ final class WaitReasons {
     addCount(status.damaged().size(), "document(s) are corrupt");
     addCount(
         environment.await(replica.erasures().awaitedEditions()).size(),
-        "document(s) wait for the replacement that forgetHistory has written");
+        "document(s) wait for the replacement that purgeHistory has written");
     List<DocumentId> awaitingTransactions =
         environment.await(replica.documentsAwaitingTransactions());
     for (Database database : device.pleach().databases()) {
@@ -78,20 +78,20 @@ final class WaitReasons {
   }
 
   private void describeDatabase(Database database, List<DocumentId> awaitingTransactions) {
-    if (database.isClosed()) {
+    if (database.isPrivate()) {
       if (database.members().self().isEmpty()) {
         reasons.add(
             "is not a member of a private database"
-                + database.members().trouble().map(": "::concat).orElse(""));
+                + database.members().joinFailure().map(": "::concat).orElse(""));
       }
       database
           .members()
-          .ownUncounted()
+          .revokedLocalWrites()
           .forEach(
               (name, ids) ->
                   reasons.add("has local edits of " + name + ids + " that peers do not accept"));
     }
-    for (String name : database.collectionsHere()) {
+    for (String name : database.localCollections()) {
       if (database.collectionState(name) == CollectionState.ARRIVING) {
         reasons.add("waits for the collection '" + name + "' to arrive");
       }

@@ -47,7 +47,8 @@ class ApplicationCodeTest {
     add(ann, 10);
     shop(bob);
     UndoManager undo = shop(ann).undoManager();
-    shop(ann).commit(tx -> tx.collection("stock").updateOne(SPADE, Update.inc("count", -3)));
+    shop(ann)
+        .runInTransaction(tx -> tx.collection("stock").updateOne(SPADE, Update.inc("count", -3)));
     assertThat(count(ann)).isEqualTo(7);
     assertThat(undo.undo()).isTrue();
     assertThat(network.elapsed()).isZero();
@@ -67,7 +68,9 @@ class ApplicationCodeTest {
             event -> {
               threads.add(Thread.currentThread());
               var reply =
-                  shop(bob).commit(tx -> tx.collection("replies").insertOne(Document.of("_id", 1)));
+                  shop(bob)
+                      .runInTransaction(
+                          tx -> tx.collection("replies").insertOne(Document.of("_id", 1)));
               assertThat(shop(bob).awaitPeers(reply, 1, Duration.ofSeconds(5))).isTrue();
             });
     add(ann, 1);
@@ -81,9 +84,10 @@ class ApplicationCodeTest {
   @Test
   void listenerThatCommits_doesNotRunInsideAnotherTransaction() {
     List<Long> counts = new ArrayList<>();
-    stock(ann).watch(event -> shop(ann).commit(tx -> counts.add(count(ann))));
+    stock(ann).watch(event -> shop(ann).runInTransaction(tx -> counts.add(count(ann))));
     add(ann, 1);
-    shop(ann).commit(tx -> tx.collection("stock").updateOne(SPADE, Update.inc("count", 1)));
+    shop(ann)
+        .runInTransaction(tx -> tx.collection("stock").updateOne(SPADE, Update.inc("count", 1)));
 
     network.settle();
 
@@ -140,7 +144,7 @@ class ApplicationCodeTest {
 
   @Test
   void members_joinByInvite_andARemovedMemberIsNotCompared() {
-    Database annDatabase = ann.pleach().createClosedDatabase("ann");
+    Database annDatabase = ann.pleach().createPrivateDatabase("ann");
     annDatabase.createCollection("jobs").insertOne(Document.of("_id", 1));
     network.disconnectAll();
     Database bobDatabase =
@@ -171,8 +175,8 @@ class ApplicationCodeTest {
 
     network.settle();
 
-    assertThat(archive.pleach().attachments().isHere(stored)).isTrue();
-    assertThat(bob.pleach().attachments().isHere(stored)).isFalse();
+    assertThat(archive.pleach().attachments().isLocal(stored)).isTrue();
+    assertThat(bob.pleach().attachments().isLocal(stored)).isFalse();
     try (InputStream in = bob.pleach().attachments().open(stored)) {
       assertThat(in.readAllBytes()).isEqualTo(photo);
     }
@@ -181,10 +185,10 @@ class ApplicationCodeTest {
   @Test
   void syncFolder_devicesNeverRunTogether_transfersEdits() {
     network.disconnectAll();
-    ann.onStart(pleach -> pleach.via("folder:/home/ann/Dropbox"));
+    ann.onStart(pleach -> pleach.syncThrough("folder:/home/ann/Dropbox"));
     add(ann, 3);
     ann.stop();
-    bob.onStart(pleach -> pleach.via("folder:/home/ann/Dropbox"));
+    bob.onStart(pleach -> pleach.syncThrough("folder:/home/ann/Dropbox"));
     shop(bob);
 
     network.settle();

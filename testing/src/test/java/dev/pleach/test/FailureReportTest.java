@@ -84,7 +84,7 @@ class FailureReportTest {
           add(network.device("ann"), 1);
           shop(network.device("bob"));
           network.settle();
-          shop(network.device("bob")).dropCollection("stock");
+          shop(network.device("bob")).evictCollection("stock");
           add(network.device("ann"), 1);
           network.assertConverged();
         });
@@ -105,7 +105,7 @@ class FailureReportTest {
           byte[] scan = new byte[200_000]; // The order takes several frames.
           new Random(1).nextBytes(scan);
           shop(ann)
-              .commit(
+              .runInTransaction(
                   tx -> {
                     tx.collection("stock").updateOne(SPADE, Update.inc("count", -1));
                     tx.collection("orders").insertOne(Document.of("scan", scan));
@@ -169,7 +169,7 @@ class FailureReportTest {
     assertFails(
         "cat: is not a member of a private database: another device has used this invite",
         network -> {
-          Database annDatabase = network.device("ann").pleach().createClosedDatabase("ann");
+          Database annDatabase = network.device("ann").pleach().createPrivateDatabase("ann");
           annDatabase.createCollection("jobs");
           Invite invite = annDatabase.members().invite(InviteTerms.of(Role.WRITE));
           network.device("bob").pleach().join(invite);

@@ -134,7 +134,7 @@ class FaultsTest {
 
   private static void sellInOneTransaction(TestDevice device) {
     shop(device)
-        .commit(
+        .runInTransaction(
             tx -> {
               tx.collection("stock").updateOne(ShopApp.SPADE, Update.inc("count", -1));
               tx.collection("orders").insertOne(Document.EMPTY);
@@ -188,7 +188,7 @@ class FaultsTest {
 
   @Test
   void restore_ofARemovedMember_keepsItsDocumentsReadableAfterARestart() {
-    Database annDatabase = ann.pleach().createClosedDatabase("ann");
+    Database annDatabase = ann.pleach().createPrivateDatabase("ann");
     annDatabase.createCollection("jobs");
     TestDevice cat = network.device("cat");
     bob.pleach().join(annDatabase.members().invite(InviteTerms.of(Role.WRITE).withName("bob")));

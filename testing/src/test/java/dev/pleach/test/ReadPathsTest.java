@@ -46,13 +46,13 @@ class ReadPathsTest {
   @Test
   void read_documentHasIncompleteTransaction_returnsEarlierState() {
     shop(ann)
-        .commit(
+        .runInTransaction(
             tx -> {
               tx.collection("stock").updateOne(SPADE, Update.inc("count", -1));
               tx.collection("orders").insertOne(Document.EMPTY);
             });
     DeviceSnapshot complete = ann.snapshot();
-    shop(ann).dropCollection("orders"); // Bob gets only one part of the transaction.
+    shop(ann).evictCollection("orders"); // Bob gets only one part of the transaction.
     shop(ann).createCollection("orders");
     network.meet(ann, bob);
 

@@ -92,13 +92,13 @@ final class DatabaseCalls {
   }
 
   private static Document toDocument(Database database) {
-    return Document.of("address", database.address(), "isClosed", database.isClosed());
+    return Document.of("address", database.address(), "isClosed", database.isPrivate());
   }
 
   private Value create(Arguments in) {
     Database created =
         in.isSet("closed")
-            ? pleach.createClosedDatabase(in.optionalString("owner").orElse(""))
+            ? pleach.createPrivateDatabase(in.optionalString("owner").orElse(""))
             : pleach.createDatabase();
     return onJoined(created);
   }
@@ -127,7 +127,7 @@ final class DatabaseCalls {
       if (in.isSet("everywhere")) {
         database.dropCollectionEverywhere(name);
       } else {
-        database.dropCollection(name);
+        database.evictCollection(name);
       }
       return Value.of(true);
     } catch (UnknownCollectionException e) {

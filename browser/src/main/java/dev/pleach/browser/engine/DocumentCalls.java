@@ -203,7 +203,7 @@ final class DocumentCalls {
   }
 
   private Value schemaViolations(Arguments in) {
-    try (var found = collection(in).misfits()) {
+    try (var found = collection(in).schemaViolations()) {
       return CallResults.ofDocuments(
           found.map(
               violation -> Document.of(Document.ID, violation.id(), "reason", violation.reason())));

@@ -49,7 +49,7 @@ final class ErasingCalls implements AutoCloseable {
 
   private Value forgetHistory(Arguments in) {
     Document filter = in.document("filter");
-    return Document.of("forgottenCount", collections.apply(in).forgetHistory(filter)).toValue();
+    return Document.of("forgottenCount", collections.apply(in).purgeHistory(filter)).toValue();
   }
 
   private CompletionStage<Value> compact() {

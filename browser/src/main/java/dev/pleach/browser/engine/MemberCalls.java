@@ -48,9 +48,9 @@ final class MemberCalls {
         "removeDevice",
         this::removeDevice,
         "trouble",
-        in -> CallResults.stringOrNull(members(in).trouble()),
+        in -> CallResults.stringOrNull(members(in).joinFailure()),
         "ownUncounted",
-        in -> Document.of(members(in).ownUncounted()).toValue());
+        in -> Document.of(members(in).revokedLocalWrites()).toValue());
   }
 
   private Members members(Arguments in) {

@@ -14,7 +14,8 @@ final class Checks {
     Replica replica = peer.device.pleach().replica();
     var awaitingTransactions = replica.documentsAwaitingTransactions();
     var awaited = replica.erasures().awaitedEditions();
-    peer.database().kept(); // The blocking call ends with an exception if the device crashes.
+    peer.database()
+        .syncedCollections(); // The blocking call ends with an exception if the device crashes.
     return !run.network.await(awaitingTransactions).isEmpty()
         || !run.network.await(awaited).isEmpty();
   }
@@ -22,13 +23,13 @@ final class Checks {
   /** Returns true if the device may write according to its own copy of the member log. */
   static boolean mayWrite(Peer peer) {
     Database database = peer.database();
-    return !database.isClosed()
+    return !database.isPrivate()
         || database.members().self().flatMap(Member::role).filter(Role::mayWrite).isPresent();
   }
 
   static boolean hasOnlyAcceptedWrites(Peer peer) {
     Database database = peer.database();
-    return !database.isClosed() || database.members().ownUncounted().isEmpty();
+    return !database.isPrivate() || database.members().revokedLocalWrites().isEmpty();
   }
 
   /** Formats a value without the long byte strings of its padding. */

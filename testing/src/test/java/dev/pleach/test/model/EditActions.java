@@ -258,7 +258,7 @@ final class EditActions {
         write,
         () -> {
           peer.database()
-              .commit(
+              .runInTransaction(
                   tx -> {
                     tx.collection(DocumentLocation.JOBS)
                         .updateOne(account, Update.inc("balance", -write.amount()));

@@ -39,7 +39,7 @@ final class LiveQueries {
    */
   static void openMissing(Run run, Peer peer) {
     peer.liveQueries.values().removeIf(LiveQueries::hasEnded);
-    for (String name : peer.database().collectionsHere()) {
+    for (String name : peer.database().localCollections()) {
       if (!peer.liveQueries.containsKey(name)) {
         LiveQueries queries = new LiveQueries(run, peer, peer.database().collection(name));
         queries.collection.watch(FILTER, WatchStart.EXISTING, queries::changed);

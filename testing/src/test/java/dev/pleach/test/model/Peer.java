@@ -49,7 +49,7 @@ final class Peer {
   /** Returns a collection if it is on the device, without fetching the collection. */
   Optional<Collection> find(String collection) {
     Database database = database();
-    return database.collectionsHere().contains(collection)
+    return database.localCollections().contains(collection)
         ? Optional.of(database.collection(collection))
         : Optional.empty();
   }
@@ -62,7 +62,7 @@ final class Peer {
   Map<String, List<Document>> readAll() {
     Map<String, List<Document>> all = new LinkedHashMap<>();
     Database database = database();
-    for (String name : database.collectionsHere()) {
+    for (String name : database.localCollections()) {
       all.put(name, database.collection(name).find().sort(Sort.ascending("_id")).toList());
     }
     return all;

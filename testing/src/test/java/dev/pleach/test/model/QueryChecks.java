@@ -60,7 +60,7 @@ final class QueryChecks {
 
   /** Checks the queries and the status of a device after the network has settled. */
   static void check(Run run, Peer peer) {
-    for (String name : peer.database().collectionsHere()) {
+    for (String name : peer.database().localCollections()) {
       Collection collection = peer.database().collection(name);
       if (run.has(Feature.INDEXES)) {
         compareIndexesWithScan(run, peer, collection);
@@ -88,7 +88,7 @@ final class QueryChecks {
   private static void compareSchemaViolationsWithScan(Run run, Peer peer, Collection collection) {
     long maximum = collection.schema().int64("properties.rank.maximum").orElse(Long.MAX_VALUE);
     Set<Value> found;
-    try (Stream<Misfit> violations = collection.misfits()) {
+    try (Stream<Misfit> violations = collection.schemaViolations()) {
       found = violations.map(Misfit::id).collect(Collectors.toSet());
     }
     Set<Value> expected =

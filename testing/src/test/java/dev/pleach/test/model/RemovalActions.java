@@ -56,7 +56,7 @@ final class RemovalActions {
             collection -> {
               run.log(peer + " purges the history of " + name);
               run.model.purgedCollections.add(name);
-              collection.forgetHistory(Filter.all());
+              collection.purgeHistory(Filter.all());
             });
   }
 
@@ -73,7 +73,7 @@ final class RemovalActions {
     // The Javadoc of dropCollection states that changes which no peer has received are lost.
     run.model.writesOn(peer.name()).removeIf(write -> write.location().collection().equals(name));
     peer.liveQueries.remove(name);
-    database.dropCollection(name);
+    database.evictCollection(name);
     if (createsAgain) {
       long count = database.createCollection(name).countDocuments();
       run.check(

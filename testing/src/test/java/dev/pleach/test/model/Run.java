@@ -72,7 +72,7 @@ final class Run {
     TestDevice first = network.device(OWNER);
     Database database =
         has(Feature.MEMBERS)
-            ? first.pleach().createClosedDatabase(OWNER)
+            ? first.pleach().createPrivateDatabase(OWNER)
             : first.pleach().createDatabase();
     peers.add(new Peer(first, database.id()));
     for (String name : DocumentLocation.COLLECTIONS) {
@@ -111,7 +111,7 @@ final class Run {
   Peer join(String name, Role role, String syncedCollections) {
     Database database = owner().database();
     Invite invite =
-        database.isClosed()
+        database.isPrivate()
             ? database.members().invite(InviteTerms.of(role).withName(name))
             : database.invite();
     boolean fetches = has(Feature.ATTACHMENTS) && name.equals("bob");
@@ -232,7 +232,7 @@ final class Run {
     for (List<Document> documents : peer.readAll().values()) {
       documents.forEach(document -> model.writesOn(peer.name()).addAll(model.writesIn(document)));
     }
-    if (has(Feature.UNDO) && peer.undo.isEmpty() && !peer.database().collectionsHere().isEmpty()) {
+    if (has(Feature.UNDO) && peer.undo.isEmpty() && !peer.database().localCollections().isEmpty()) {
       peer.undo = Optional.of(peer.database().undoManager());
     }
     if (has(Feature.LIVE_QUERIES)) {

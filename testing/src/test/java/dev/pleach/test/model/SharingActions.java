@@ -118,7 +118,7 @@ final class SharingActions {
     boolean keepsSyncing = random.chance(0.15);
     run.log(
         peer + (keepsSyncing ? " begins to sync with the folder" : " syncs with the folder once"));
-    StorageSync sync = peer.device.pleach().via("folder:shared");
+    StorageSync sync = peer.device.pleach().syncThrough("folder:shared");
     run.network.settle();
     if (!keepsSyncing) {
       sync.close();

@@ -226,8 +226,8 @@ public final class AttachmentPrefetcher implements AutoCloseable {
     }
     try {
 
-      if (!attachments.isHere(attachment) && isNeeded(attachment)) {
-        ApiBridge.fetchAhead(attachments, attachment, hasCapacity);
+      if (!attachments.isLocal(attachment) && isNeeded(attachment)) {
+        ApiBridge.prefetch(attachments, attachment, hasCapacity);
       }
       dequeue(attachment);
     } catch (IOException e) {

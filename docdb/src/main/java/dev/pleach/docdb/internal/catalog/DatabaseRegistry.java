@@ -145,7 +145,7 @@ public final class DatabaseRegistry {
   }
 
   private void registerScope(ScopeId scope, DatabaseId id) {
-    if (!id.isClosed()) {
+    if (!id.isPrivate()) {
       databaseByScope.put(scope, id);
     }
   }

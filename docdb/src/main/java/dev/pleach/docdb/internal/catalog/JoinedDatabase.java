@@ -59,7 +59,7 @@ public final class JoinedDatabase {
       EngineInvoker executor,
       OpenResources resources,
       Function<DatabaseSecrets, CompletionStage<Catalogue>> opener) {
-    return id.isClosed()
+    return id.isPrivate()
         ? replica
             .members(id)
             .thenCompose(
@@ -197,6 +197,6 @@ public final class JoinedDatabase {
                     "this device cannot read the database: it is not a member yet, or it is a"
                         + " relay. An invited device becomes a member when it connects to"
                         + " another member: wait for that (awaitCollection), or check why"
-                        + " joining fails (Members.trouble, or the status of a node)"));
+                        + " joining fails (Members.joinFailure, or the status of a node)"));
   }
 }

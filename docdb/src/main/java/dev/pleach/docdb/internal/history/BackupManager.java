@@ -82,7 +82,7 @@ public final class BackupManager {
   private static Map<DatabaseId, InviteSecret> invites(
       List<Database> databases, List<String> warnings) {
     Map<DatabaseId, InviteSecret> invites = new HashMap<>();
-    for (Database database : databases.stream().filter(Database::isClosed).toList()) {
+    for (Database database : databases.stream().filter(Database::isPrivate).toList()) {
       try {
         invites.put(database.id(), database.members().archiveSecret());
       } catch (NotAllowedException e) {

@@ -88,7 +88,7 @@ public record HostRequest(String token, Invite invite) {
   private static Invite invite(Database database, PeerId node) {
     Invite withoutSecret = new Invite(database.id(), List.of());
     boolean needsNoSecret =
-        !database.isClosed()
+        !database.isPrivate()
             || database.members().list().stream()
                 .filter(member -> member.role().isPresent())
                 .flatMap(member -> member.devices().stream())

@@ -100,7 +100,7 @@ public final class InviteCodec {
     int format =
         secret.length > 0
             ? FORMAT_PRIVATE_WITH_SECRET
-            : invite.database().isClosed() ? FORMAT_PRIVATE : FORMAT_PUBLIC;
+            : invite.database().isPrivate() ? FORMAT_PRIVATE : FORMAT_PUBLIC;
     ByteBuffer bytes =
         ByteBuffer.allocate(HEADER_BYTES + secret.length + compressed.length + CHECKSUM_BYTES);
     bytes.put((byte) format).put(invite.database().bytes()).put(secret).put(compressed);

@@ -30,7 +30,7 @@ public final class PeerDiscovery {
 
   public synchronized void join(DatabaseId database) {
     if (pools.size() < DATABASES_MAX) {
-      pools.computeIfAbsent(database, id -> replica.meet(topic(id)));
+      pools.computeIfAbsent(database, id -> replica.discoverPeers(topic(id)));
     }
   }
 

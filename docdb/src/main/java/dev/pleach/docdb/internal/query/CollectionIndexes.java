@@ -197,7 +197,9 @@ public final class CollectionIndexes {
    */
   public Filter bindTextSearch(Filter filter) {
     OpenIndex text = byName.get(TEXT_INDEX_KEY);
-    return text == null ? filter : ApiBridge.searching(filter, ApiBridge.fieldPaths(text.index()));
+    return text == null
+        ? filter
+        : ApiBridge.withSearchPaths(filter, ApiBridge.fieldPaths(text.index()));
   }
 
   /** Returns the text index, if the index is ready and covers exactly the given paths. */

@@ -40,7 +40,7 @@ public record DatabaseSecrets(
 
   public ScopeMembership membership(String collection) {
     ScopeSecret secret = scopeSecret(collection);
-    return database.isClosed()
+    return database.isPrivate()
         ? ScopeMembership.closed(secret, database)
         : ScopeMembership.open(secret);
   }
@@ -63,7 +63,7 @@ public record DatabaseSecrets(
             () ->
                 known
                     .rootSecret()
-                    .scopeSecret((database.isClosed() ? "\0" : "") + incarnationName(collection)));
+                    .scopeSecret((database.isPrivate() ? "\0" : "") + incarnationName(collection)));
   }
 
   /** Returns the secret that is shared with a limited reader of a collection. */

@@ -86,7 +86,7 @@ public final class MetadataRecords {
   }
 
   private static String databasePrefix(DatabaseId database) {
-    return database.isClosed() ? PRIVATE_DATABASES : PUBLIC_DATABASES;
+    return database.isPrivate() ? PRIVATE_DATABASES : PUBLIC_DATABASES;
   }
 
   public static boolean isJoined(StateStore states, DatabaseId database) {

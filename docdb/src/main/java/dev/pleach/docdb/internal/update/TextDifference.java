@@ -109,7 +109,7 @@ public final class TextDifference {
       int shift =
           others.stream()
               .filter(other -> ApiBridge.end(other) <= from)
-              .mapToInt(other -> ApiBridge.growth(other))
+              .mapToInt(other -> ApiBridge.lengthDelta(other))
               .sum();
       String rest = change.deleted().substring(from - change.at(), to - change.at());
       rebased.add(new TextChange(from + shift, rest, ""));

@@ -46,7 +46,7 @@ public final class TypedWriter<T> {
   }
 
   private Document toDocumentCheckingRoundTrip(T object) {
-    Document document = ApiBridge.toWritten(mapping, object);
+    Document document = ApiBridge.toDocumentForWrite(mapping, object);
     T unused = mapping.toObject(document);
     return document;
   }
@@ -75,13 +75,13 @@ public final class TypedWriter<T> {
               + JsonText.abbreviated(id(after))
               + "; insert the object under its new id and delete the old one");
     }
-    Set<String> sets = ApiBridge.sets(mapping, changed);
+    Set<String> sets = ApiBridge.setFieldNames(mapping, changed);
     return change(
         id(after),
         (editor, state, stored) -> {
           Document mapped =
               hasList(before.toValue()) && !stored.equals(before)
-                  ? ApiBridge.known(mapping, stored).orElse(stored)
+                  ? ApiBridge.roundTrip(mapping, stored).orElse(stored)
                   : stored;
           new DocumentPatch(before, after, sets, ApiBridge.trees(mapping))
               .apply(editor, state, stored, mapped);
@@ -100,14 +100,15 @@ public final class TypedWriter<T> {
 
   public CompletionStage<UpdateResult> replace(T object) {
     Document replacement = toWritten(object);
-    Set<String> sets = ApiBridge.sets(mapping, object);
+    Set<String> sets = ApiBridge.setFieldNames(mapping, object);
     return change(
         id(replacement),
         (editor, state, stored) -> {
           Document mapped =
-              ApiBridge.known(mapping, stored).orElseGet(() -> replacedFields(stored, replacement));
+              ApiBridge.roundTrip(mapping, stored)
+                  .orElseGet(() -> replacedFields(stored, replacement));
           Document after =
-              ApiBridge.isOfDocuments(mapping)
+              ApiBridge.mapsPlainDocuments(mapping)
                   ? schema.withUnknownFields(mapped, replacement)
                   : replacement;
           new DocumentPatch(mapped, after, sets, ApiBridge.trees(mapping))
@@ -130,7 +131,7 @@ public final class TypedWriter<T> {
   }
 
   private Document toWritten(T object) {
-    Document document = ApiBridge.toWritten(mapping, object);
+    Document document = ApiBridge.toDocumentForWrite(mapping, object);
     DocumentLimits.requireDocument(document);
     return document;
   }

@@ -21,7 +21,7 @@ public final class UpdateCall implements CollectionWriter.Change {
   public UpdateCall(Update update, Filter filter, UpdateOptions options, WallClock clock) {
     this.update = update;
     this.positions =
-        PositionalResolver.of(filter, options.arrayFilters(), ApiBridge.positionNames(update));
+        PositionalResolver.of(filter, options.arrayFilters(), ApiBridge.arrayFilterNames(update));
     this.time = Instant.ofEpochMilli(clock.millis());
   }
 

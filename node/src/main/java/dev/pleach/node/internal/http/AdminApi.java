@@ -196,12 +196,12 @@ public final class AdminApi {
     status.formerAuthors().forEach(author -> former.add(author.hex()));
     ArrayNode overLimit = json.putArray("collectionsLeftOut");
     RequestDatabases.loaded(node.pleach()).stream()
-        .flatMap(database -> database.collectionsLeftOut().stream())
+        .flatMap(database -> database.collectionsOverLimit().stream())
         .limit(OVER_LIMIT_LISTED_MAX)
         .forEach(overLimit::add);
     ArrayNode closed = json.putArray("closedDatabases");
     RequestDatabases.loaded(node.pleach()).stream()
-        .filter(Database::isClosed)
+        .filter(Database::isPrivate)
         .forEach(database -> closed.add(MembersApi.toJson(replica, database)));
     ArrayNode damaged = json.putArray("damaged");
     status.damaged().forEach(document -> damaged.add(damaged(document)));

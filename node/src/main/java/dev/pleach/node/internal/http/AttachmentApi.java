@@ -93,7 +93,7 @@ final class AttachmentApi {
   }
 
   private void fetch(Attachment attachment) {
-    if (attachments.isHere(attachment)) {
+    if (attachments.isLocal(attachment)) {
       return;
     }
     downloadPermits.acquireUninterruptibly();

@@ -51,7 +51,8 @@ final class CollectionApi {
   static Collection awaitCollection(Database database, JsonNode in) {
     String name = AdminApi.requiredString(in, "collection");
     int seconds = waitSeconds(in);
-    if (!in.path("partial").asBoolean() && !database.awaitHere(name, Duration.ofSeconds(seconds))) {
+    if (!in.path("partial").asBoolean()
+        && !database.awaitInitialSync(name, Duration.ofSeconds(seconds))) {
       throw new Failures.FailedException(
           ("collection '%s' was requested but has not arrived within %d s: no peer or"
                   + " storage has delivered the complete collection yet. Try again, increase"
@@ -78,14 +79,14 @@ final class CollectionApi {
   private void syncedCollections(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Database database = databases.apply(in);
     if (in.has("patterns")) {
-      database.keep(AdminApi.stringList(in, "patterns"));
+      database.setSyncedCollections(AdminApi.stringList(in, "patterns"));
     }
-    out.send(Json.node("kept", database.kept()));
+    out.send(Json.node("kept", database.syncedCollections()));
   }
 
   private void list(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Database database = databases.apply(in);
-    List<String> local = database.collectionsHere();
+    List<String> local = database.localCollections();
     Set<String> joined = new HashSet<>(local);
     out.sendEach(
         in.path("here").asBoolean() ? local : database.collectionNames(),
@@ -138,7 +139,7 @@ final class CollectionApi {
   private void drop(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     ObjectNode before = status(in);
     String name = AdminApi.requiredString(in, "collection");
-    databases.apply(in).dropCollection(name);
+    databases.apply(in).evictCollection(name);
     out.send(Json.node("dropped", name).setAll(before.retain("documents", "copies")));
   }
 }

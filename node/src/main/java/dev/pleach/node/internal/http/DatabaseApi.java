@@ -124,7 +124,7 @@ final class DatabaseApi {
   private static ObjectNode unloadedDatabaseJson(Database database) {
     ObjectNode json = Json.node("address", database.address());
     database.name().ifPresent(name -> json.put(NAME, name));
-    return database.isClosed() ? json.put("closed", true) : json;
+    return database.isPrivate() ? json.put("closed", true) : json;
   }
 
   private void leave(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
@@ -191,7 +191,7 @@ final class DatabaseApi {
     return RequestDatabases.loaded(pleach).stream()
         .flatMap(
             database ->
-                database.collectionsHere().stream()
+                database.localCollections().stream()
                     .filter(name -> scopes.contains(scopeOf(database, name))))
         .sorted()
         .toList();
@@ -200,7 +200,7 @@ final class DatabaseApi {
   /** Returns the number of local collections in the databases that are in memory. */
   int collectionCount() {
     return RequestDatabases.loaded(pleach).stream()
-        .mapToInt(one -> one.collectionsHere().size())
+        .mapToInt(one -> one.localCollections().size())
         .sum();
   }
 
@@ -214,7 +214,7 @@ final class DatabaseApi {
       return CollectionApi.awaitCollection(database, in);
     } catch (NotAMemberException e) {
       throw new NotAllowedException(
-          database.members().trouble().orElse(String.valueOf(e.getMessage())));
+          database.members().joinFailure().orElse(String.valueOf(e.getMessage())));
     }
   }
 
@@ -252,7 +252,7 @@ final class DatabaseApi {
   private void share(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Database database = database(in);
     List<String> warnings =
-        database.isClosed()
+        database.isPrivate()
             ? List.of(
                 "this link grants no rights, because the database is private: use 'pleach"
                     + " client database invite' to create a link that grants a role")

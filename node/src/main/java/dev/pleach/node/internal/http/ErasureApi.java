@@ -111,7 +111,7 @@ final class ErasureApi {
           out,
           ids,
           "forgottenCount",
-          batch -> collection.forgetHistory(Filter.in(Document.ID, batch.toArray())));
+          batch -> collection.purgeHistory(Filter.in(Document.ID, batch.toArray())));
     }
   }
 
@@ -156,7 +156,7 @@ final class ErasureApi {
     }
     Database database = databaseApi.database(in);
     Optional<Role> role =
-        database.isClosed() ? database.members().self().flatMap(Member::role) : Optional.empty();
+        database.isPrivate() ? database.members().self().flatMap(Member::role) : Optional.empty();
     if (role.isPresent() && !role.get().mayInvite()) {
       throw new NotAllowedException(
           "erasing requires the admin role, and this device's role is '%s'; ask an admin"

@@ -63,8 +63,8 @@ final class MembersApi {
     boolean hasKeyPerCollection = flag(in, "keyPerCollection");
     if (flag(in, "closed")) {
       return hasKeyPerCollection
-          ? pleach.createClosedDatabaseWithKeyPerCollection(name.strip())
-          : pleach.createClosedDatabase(name.strip());
+          ? pleach.createPrivateDatabaseWithKeyPerCollection(name.strip())
+          : pleach.createPrivateDatabase(name.strip());
     }
     if (hasKeyPerCollection) {
       throw new Failures.BadInputException(
@@ -96,7 +96,7 @@ final class MembersApi {
    */
   static ObjectNode toJson(Replica replica, Database database) {
     ObjectNode json = Json.node("address", database.address());
-    return database.isClosed() ? json.setAll(membership(replica, database)) : json;
+    return database.isPrivate() ? json.setAll(membership(replica, database)) : json;
   }
 
   /**
@@ -119,10 +119,10 @@ final class MembersApi {
           state.member(self).isPresent()
               ? "this device was removed; a member who may invite others can add the device again"
               : MemberFormatter.waitingReason(
-                  !state.members().isEmpty(), database.members().trouble()));
+                  !state.members().isEmpty(), database.members().joinFailure()));
     }
     if (role.isPresent()) {
-      database.members().trouble().ifPresent(joinFailure -> json.put("waiting", joinFailure));
+      database.members().joinFailure().ifPresent(joinFailure -> json.put("waiting", joinFailure));
     }
     if (role.equals(Optional.of(Role.OWNER)) && state.ownerDevices().size() == 1) {
       json.put("onlyOwner", true);
@@ -149,7 +149,7 @@ final class MembersApi {
         AdminApi.await(replica.members(database.id()).thenCompose(MembersHandle::ownUncounted));
     ObjectNode json = Json.node();
     if (!found.isEmpty()) {
-      for (String name : database.collectionsHere()) {
+      for (String name : database.localCollections()) {
         int documents = found.getOrDefault(database.scope(name).scopeId(), List.of()).size();
         if (documents > 0) {
           json.put(name, documents);
@@ -162,7 +162,7 @@ final class MembersApi {
   private void revokedWrites(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     ObjectNode answer = Json.node();
     members(in)
-        .ownUncounted()
+        .revokedLocalWrites()
         .forEach(
             (collection, ids) -> {
               ArrayNode all = answer.putArray(collection);
@@ -173,7 +173,7 @@ final class MembersApi {
 
   private Members members(JsonNode in) {
     Database database = databases.apply(in);
-    if (!database.isClosed()) {
+    if (!database.isPrivate()) {
       throw new Failures.BadInputException(
           "the database is public and has no members: anyone who has its address may read"
               + " and write; 'client database create --closed' creates a private database");

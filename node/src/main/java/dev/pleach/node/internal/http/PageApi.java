@@ -80,11 +80,11 @@ final class PageApi {
     for (Database database : RequestDatabases.loaded(node.pleach())) {
       ObjectNode one = databases.addObject().put("key", key(database));
       database.name().ifPresent(name -> one.put("databaseName", name));
-      if (database.isClosed()) {
+      if (database.isPrivate()) {
         one.setAll(MembersApi.membership(replica, database));
       }
       ArrayNode collections = one.putArray("collections");
-      for (String name : database.collectionsHere()) {
+      for (String name : database.localCollections()) {
         long documents = AdminApi.await(replica.documentCount(database.scope(name).scopeId()));
         collections.add(Json.node("name", name, "documents", documents));
       }

@@ -269,7 +269,7 @@ public final class NodeRuntime implements AutoCloseable {
    */
   public void syncThrough(String address) {
     try {
-      storages.add(pleach.via(address));
+      storages.add(pleach.syncThrough(address));
     } catch (IllegalArgumentException | StorageException e) {
       throw new Failures.BadInputException("--via: " + e.getMessage());
     }

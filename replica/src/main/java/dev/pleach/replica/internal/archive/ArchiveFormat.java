@@ -89,7 +89,7 @@ public final class ArchiveFormat {
 
     private byte[] encodeDatabase(DatabaseId id) {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
-      if (id.isClosed()) {
+      if (id.isPrivate()) {
         out.write(PRIVATE_DATABASE);
       }
       out.writeBytes(id.bytes());

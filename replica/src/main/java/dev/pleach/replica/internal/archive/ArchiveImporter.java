@@ -95,7 +95,7 @@ public final class ArchiveImporter implements AutoCloseable {
     this.self = self;
     this.deferred = new BlockSpool(entropy);
     databases.stream()
-        .filter(DatabaseId::isClosed)
+        .filter(DatabaseId::isPrivate)
         .map(ScopeMembership::memberLog)
         .forEach(log -> logs.put(log.scopeId(), log));
     ReplicaOptions options = ReplicaOptions.defaults();

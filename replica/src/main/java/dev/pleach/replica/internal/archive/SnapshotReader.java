@@ -109,7 +109,7 @@ final class SnapshotReader implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void removing(DocumentName name) {
+  public void beforeDocumentRemoved(DocumentName name) {
     if (isInScope.test(name.scope()) && isWanted.test(name)) {
       removing.put(name.documentId(), name);
     }

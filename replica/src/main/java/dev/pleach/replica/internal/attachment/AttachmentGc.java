@@ -117,7 +117,7 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void removing(DocumentName document) {
+  public void beforeDocumentRemoved(DocumentName document) {
     referrers.beforeRemoval(document);
   }
 

@@ -123,7 +123,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
 
   /** Notifies listeners that a document is about to leave the store. */
   void beforeRemoval(DocumentName name) {
-    events.notifyListeners(listener -> listener.removing(name));
+    events.notifyListeners(listener -> listener.beforeDocumentRemoved(name));
   }
 
   /** Returns the state of a document that is watched and readable, without caching the document. */

@@ -91,7 +91,7 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
   }
 
   @Override
-  public void removing(DocumentName document) {
+  public void beforeDocumentRemoved(DocumentName document) {
     try {
       quotaOf(document.scope())
           .ifPresent(quota -> quota.removed(local.blocks().history(document.documentId())));

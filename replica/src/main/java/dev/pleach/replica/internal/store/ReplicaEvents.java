@@ -21,7 +21,7 @@ public final class ReplicaEvents {
     default void changed(ChangeEvent change) {}
 
     /** Called before a document is removed from the store, while the document can still be read. */
-    default void removing(DocumentName document) {}
+    default void beforeDocumentRemoved(DocumentName document) {}
 
     /** Called when a document is found to be corrupt and is excluded from its scope. */
     default void documentCorrupted(ScopeId scope, DocumentId document) {}
