@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the package diagrams in docs/ARCHITECTURE.md match the compiled classes. */
 class PackageDiagramTest {
-  private static final String BEGIN = "<!-- made by RoomsTest -->\n";
+  private static final String BEGIN = "<!-- made by PackageDiagramTest -->\n";
   private static final String END = "<!-- end -->\n";
 
   /**
