@@ -86,6 +86,7 @@
             <goal>compile</goal>
             <goal>exec:java</goal>
           </goals>
+          <mavenOpts>${pleach.test.shortLife}</mavenOpts>
           <streamLogsOnFailures>true</streamLogsOnFailures>
         </configuration>
         <executions>
