@@ -370,7 +370,7 @@ public final class UndoManager implements AutoCloseable {
         return recording.parts();
       }
       dev.pleach.replica.Transaction transaction = replica.transaction();
-      executor.await(() -> EditHooks.addTo(transaction, edits));
+      executor.await(() -> transaction.edit(edits));
       recording.clear();
       if (executor.await(() -> transaction.commit(() -> true)).isPresent()) {
         return recording.parts();

@@ -2,7 +2,6 @@ package dev.pleach.docdb.internal.access;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.docdb.internal.store.EditHooks;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.docdb.internal.undo.UndoRecording;
 import dev.pleach.replica.DocumentEdit;
@@ -59,7 +58,8 @@ public final class OpenTransaction {
     CommitLimit.requireWithinLimit(
         documentCount.addAndGet(newDocumentCount), 2); // Each document is in memory twice.
     pendingWrites.incrementAndGet();
-    return EditHooks.addTo(replicaTransaction, newEdits)
+    return replicaTransaction
+        .edit(newEdits)
         .whenComplete(
             (results, failure) -> {
               try {

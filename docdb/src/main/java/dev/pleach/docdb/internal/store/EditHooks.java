@@ -3,10 +3,8 @@ package dev.pleach.docdb.internal.store;
 import dev.pleach.crdt.DocumentEditor;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.replica.DocumentEdit;
-import dev.pleach.replica.EditResult;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 
 /** Attaches code to an edit that runs on the engine thread before or after the edit is applied. */
 public final class EditHooks {
@@ -48,25 +46,5 @@ public final class EditHooks {
     int last = result.size() - 1;
     result.set(last, after(result.get(last), (editor, state) -> task.run()));
     return result;
-  }
-
-  /**
-   * Adds edits to a transaction of the replica, and returns one result for each edit. The commit of
-   * a transaction runs no hooks, so each hook becomes a separate step of the transaction.
-   */
-  public static CompletionStage<List<EditResult>> addTo(
-      dev.pleach.replica.Transaction transaction, List<DocumentEdit> edits) {
-    List<DocumentEdit> steps = new ArrayList<>();
-    List<Integer> positions = new ArrayList<>();
-    for (DocumentEdit edit : edits) {
-      positions.add(steps.size());
-      if (edit.edit() instanceof DocumentEdit.EditWithHook hooked) {
-        steps.add(new DocumentEdit(edit.name(), hooked::apply));
-        steps.add(new DocumentEdit(edit.name(), hooked::afterApply));
-      } else {
-        steps.add(edit);
-      }
-    }
-    return transaction.edit(steps).thenApply(all -> positions.stream().map(all::get).toList());
   }
 }

@@ -91,10 +91,7 @@ class EditHooksTest {
         };
     var transaction = pleach.replica().transaction();
 
-    assertThat(
-            join(
-                EditHooks.addTo(
-                    transaction, EditHooks.afterAll(List.of(set(1), set(2)), failsLater))))
+    assertThat(join(transaction.edit(EditHooks.afterAll(List.of(set(1), set(2)), failsLater))))
         .hasSize(2);
     assertThat(join(transaction.commit(() -> true))).isEmpty();
     assertThat(notes.findById("a")).contains(Document.of("_id", "a", "n", 0));
