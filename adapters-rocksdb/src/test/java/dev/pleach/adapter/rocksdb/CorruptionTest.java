@@ -147,7 +147,7 @@ class CorruptionTest {
   @Test
   void corruptBlock_isReportedByCid_andRepairedByRewriting() {
     String table = closed.largest(".*\\.sst");
-    Path directory = tempDir.resolve("mended");
+    Path directory = tempDir.resolve("repaired");
     closed.flipped(table, 8 * 2_000).writeTo(directory);
     try (Store store = RocksStores.open(UpdateSequence.smallStore(directory))) {
       List<SignedBlock> corruptBlocks =

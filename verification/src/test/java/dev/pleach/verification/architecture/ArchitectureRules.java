@@ -26,14 +26,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The walls between the modules as rules over compiled classes. Maven and the module descriptors
- * keep a class from being seen at all; these rules keep what is visible from being misused.
+ * Defines the module boundaries as ArchUnit rules over compiled classes. Maven and the module
+ * descriptors control which classes are visible. These rules restrict the use of the visible
+ * classes.
  *
- * <p>The rules are made for a root package, so that the same rules can be held against the product
- * and against small fixtures that break them.
+ * <p>The root package is a parameter, so that the same rules can check both the product and small
+ * fixtures that violate the rules.
  */
 final class ArchitectureRules {
-  private static final String[] LIBRARIES_OF_THE_CORE = {
+  private static final String[] CORE_LIBRARIES = {
     "com.google.common..",
     "com.fasterxml.jackson.core..",
     "com.fasterxml.jackson.dataformat.cbor..",
@@ -50,7 +51,9 @@ final class ArchitectureRules {
     return new ArchitectureRules(rootPackage);
   }
 
-  /** Rule 1: who may use whom; one line per row of the module table. */
+  /**
+   * Rule 1: a module uses only its allowed dependencies. Each entry is one row of the module table.
+   */
   ArchRule moduleDependencies() {
     Map<String, String[]> mayUse = new LinkedHashMap<>();
     mayUse.put("dag", new String[] {});
@@ -78,10 +81,10 @@ final class ArchitectureRules {
               ? rule.whereLayer(row.getKey()).mayNotAccessAnyLayer()
               : rule.whereLayer(row.getKey()).mayOnlyAccessLayers(row.getValue());
     }
-    return rule.as("1. the arrows between the modules");
+    return rule.as("1. modules use only their allowed dependencies");
   }
 
-  /** Rule 2: the core computes; it neither reads a file nor a clock, and draws no lots. */
+  /** Rule 2: the core only computes, and uses no files, clocks or randomness. */
   ArchRule coreIsPure() {
     return classes()
         .that()
@@ -90,21 +93,21 @@ final class ArchitectureRules {
         .onlyDependOnClassesThat(
             PureJdk.allowed()
                 .or(resideInAnyPackage(in("dag"), in("crdt")))
-                .or(resideInAnyPackage(LIBRARIES_OF_THE_CORE)))
-        .as("2. dag and crdt use no files, sockets, threads, locks, clocks or chance");
+                .or(resideInAnyPackage(CORE_LIBRARIES)))
+        .as("2. dag and crdt use no files, sockets, threads, locks, clocks or randomness");
   }
 
-  /** Rule 2, second half: classes that are allowed, but not with these methods. */
+  /** Rule 2, part 2: the core does not call the impure methods of otherwise allowed classes. */
   ArchRule coreReadsNoClock() {
     return noClasses()
         .that()
         .resideInAnyPackage(in("dag"), in("crdt"))
         .should()
         .callMethodWhere(PureJdk.impureCall())
-        .as("2. dag and crdt call no clock, no chance and no environment");
+        .as("2. dag and crdt call no methods that read a clock, randomness or the environment");
   }
 
-  /** Rule 3: data types know values and walks, not how peers talk. */
+  /** Rule 3: CRDTs may use values and graph traversal, but not the sync protocol. */
   ArchRule crdtDoesNotUseSyncOrLibraries() {
     return noClasses()
         .that()
@@ -112,10 +115,10 @@ final class ArchitectureRules {
         .should()
         .dependOnClassesThat(
             resideInAnyPackage(in("dag.sync"), "com.fasterxml.jackson..", "org.bouncycastle.."))
-        .as("3. crdt sees neither dag.sync nor the libraries behind codec and signatures");
+        .as("3. crdt uses neither dag.sync nor the codec and signature libraries");
   }
 
-  /** Rule 3, second half: a port is written in our own words and the JDK's. */
+  /** Rule 3, part 2: a port uses only Pleach types and JDK types. */
   ArchRule portsUseNoLibrary() {
     return classes()
         .that()
@@ -123,10 +126,12 @@ final class ArchitectureRules {
         .should()
         .onlyDependOnClassesThat(
             resideInAnyPackage(in("port"), in("dag"), "java..", "org.jspecify.."))
-        .as("3. ports use dag values and the JDK alone");
+        .as("3. ports use only dag values and the JDK");
   }
 
-  /** Rule 3, third half: interfaces, records, enums and exceptions, nothing with behaviour. */
+  /**
+   * Rule 3, part 3: ports contain only interfaces, records, enums and exceptions, and no behaviour.
+   */
   ArchRule portsContainNoBehaviour() {
     return classes()
         .that()
@@ -145,10 +150,13 @@ final class ArchitectureRules {
         .beEnums()
         .orShould()
         .beAssignableTo(Throwable.class)
-        .as("3. ports hold interfaces, records, enums and exceptions");
+        .as("3. ports contain only interfaces, records, enums and exceptions");
   }
 
-  /** Rule 3, last: it owns threads and hears strangers, which is for those at the outer wall. */
+  /**
+   * Rule 3, part 4: {@code port.support} owns threads and receives untrusted input, so only
+   * adapters and the signalling server may use the package.
+   */
   ArchRule onlyAdaptersUsePortSupport() {
     return noClasses()
         .that()
@@ -156,20 +164,23 @@ final class ArchitectureRules {
         .should()
         .dependOnClassesThat()
         .resideInAPackage(in("port.support"))
-        .as("3. only adapters and the signalling server use their support");
+        .as("3. only adapters and the signalling server use port.support");
   }
 
-  /** Rule 4: an adapter sees ports and values, never another adapter. */
+  /** Rule 4: an adapter uses ports and values, but never another adapter. */
   ArchRule adaptersAreIndependent() {
     return slices()
         .matching(root + ".adapter.(*)..")
         .should()
         .notDependOnEachOther()
-        .as("4. no adapter knows another")
+        .as("4. no adapter depends on another adapter")
         .allowEmptyShould(true);
   }
 
-  /** Rule 4, second half: what an adapter shows. In memory there is one adapter for each port. */
+  /**
+   * Rule 4, part 2: an adapter has a minimal public API. The in-memory module is exempt, because
+   * the module has one adapter for each port.
+   */
   ArchRule adaptersHaveMinimalApi() {
     return classes()
         .that()
@@ -177,11 +188,11 @@ final class ArchitectureRules {
         .and()
         .resideOutsideOfPackages(in("adapter.inmem"), "..internal..")
         .should(new AdapterApiCondition())
-        .as("4. an adapter shows one factory, its options record and one provider")
+        .as("4. an adapter exposes one factory, its options record and one provider")
         .allowEmptyShould(true);
   }
 
-  /** Rule 5: no library in a signature that users compile against; a test kit may show JUnit. */
+  /** Rule 5: public signatures name no library types. Only the test kit may expose JUnit. */
   ArchRule signaturesExposeNoLibrary() {
     return classes()
         .that(isVisible())
@@ -196,10 +207,10 @@ final class ArchitectureRules {
             in("files"),
             in("simulator"))
         .should(new SignatureTypesCondition(resideInAnyPackage("java..", root + "..")))
-        .as("5. public signatures name the JDK and our own types only");
+        .as("5. public signatures name only JDK types and Pleach types");
   }
 
-  /** Rule 5 for the test kit. */
+  /** Rule 5, part 2: signatures of the test kit may also name JUnit and jqwik types. */
   ArchRule testkitExposesOnlyTestLibraries() {
     return classes()
         .that(isVisible())
@@ -208,7 +219,7 @@ final class ArchitectureRules {
         .should(
             new SignatureTypesCondition(
                 resideInAnyPackage("java..", root + "..", "org.junit..", "net.jqwik..")))
-        .as("5. the test kit names JUnit and jqwik besides")
+        .as("5. the test kit exposes no library other than JUnit and jqwik")
         .allowEmptyShould(true);
   }
 
@@ -222,14 +233,14 @@ final class ArchitectureRules {
   }
 
   /**
-   * Rule 6, second half: packages form no cycle, whether they are internal or not. The only
-   * exception is that an API package and its own internal packages may refer to each other.
+   * Rule 6, part 2: packages form no cycle, whether they are internal or not. The only exception is
+   * that an API package and its own internal packages may refer to each other.
    */
   ArchRule packagesFormNoCycle() {
     return new PackageSlices(root).areFreeOfCycles().as("6. no cycle between packages");
   }
 
-  /** Rule 6, third part: what is internal stays in its module. */
+  /** Rule 6, part 3: an internal package is used only within its own module. */
   ArchRule internalStaysInside() {
     return classes()
         .that()
@@ -239,7 +250,10 @@ final class ArchitectureRules {
         .allowEmptyShould(true);
   }
 
-  /** Rule 7: nobody extends by accident. Abstract classes and exceptions are made for it. */
+  /**
+   * Rule 7: only abstract classes and exceptions, which are designed for extension, can be
+   * extended.
+   */
   ArchRule publicClassesAreFinalOrAbstract() {
     return classes()
         .that()
@@ -256,10 +270,10 @@ final class ArchitectureRules {
         .haveModifier(JavaModifier.FINAL)
         .orShould()
         .haveModifier(JavaModifier.ABSTRACT)
-        .as("7. a public class is final, or abstract and thereby made for extension");
+        .as("7. a public class is final or abstract");
   }
 
-  /** Rule 7, second half: state belongs to an object, and only to itself. */
+  /** Rule 7, part 2: mutable state is stored only in non-public instance fields. */
   ArchRule noMutablePublicOrStaticFields() {
     return fields()
         .that()
@@ -268,10 +282,13 @@ final class ArchitectureRules {
         .arePublic()
         .should()
         .beFinal()
-        .as("7. no public or static field changes");
+        .as("7. public fields and static fields are final");
   }
 
-  /** Rule 7, third part: a final field of a mutable type is a global variable all the same. */
+  /**
+   * Rule 7, part 3: no static field has a mutable type, because such a field is a global variable
+   * even if the field is final.
+   */
   ArchRule noStaticMutableTypes() {
     return fields()
         .that()
@@ -285,7 +302,7 @@ final class ArchitectureRules {
         .as("7. no static counters, maps or lists");
   }
 
-  /** Rule 8: bytes of strangers never choose a class. */
+  /** Rule 8: untrusted input never determines which class is instantiated. */
   ArchRule noPolymorphicDeserialisation() {
     return noClasses()
         .should()
@@ -303,7 +320,7 @@ final class ArchitectureRules {
         .as("8. no Java serialisation, no polymorphic typing");
   }
 
-  /** Rule 8, second half: only the two libraries for tests may use test frameworks. */
+  /** Rule 8, part 2: only the two libraries for tests may use test frameworks. */
   ArchRule noTestLibraryInTheProduct() {
     return noClasses()
         .that()
@@ -315,7 +332,10 @@ final class ArchitectureRules {
         .as("8. no test library on a main class path");
   }
 
-  /** Rule 8, third part, held against the test classes: a test waits for an event, not a while. */
+  /**
+   * Rule 8, part 3: a test waits for an event, not for a fixed time. This rule checks the test
+   * classes.
+   */
   ArchRule testsDoNotSleep() {
     return noClasses().should().accessTargetWhere(Sleeps.forbiddenAccess()).as("8. no test sleeps");
   }
@@ -324,16 +344,16 @@ final class ArchitectureRules {
     return root + "." + module + "..";
   }
 
-  /** A class that code outside its package can name: public, and so is all that encloses it. */
+  /** Matches a class if the class and all enclosing classes are public or protected. */
   private static DescribedPredicate<JavaClass> isVisible() {
     return describe("are visible outside their package", ArchitectureRules::visible);
   }
 
   private static boolean visible(JavaClass type) {
-    boolean open =
+    boolean isAccessible =
         type.getModifiers().contains(JavaModifier.PUBLIC)
             || type.getModifiers().contains(JavaModifier.PROTECTED);
-    return open && type.getEnclosingClass().map(ArchitectureRules::visible).orElse(true);
+    return isAccessible && type.getEnclosingClass().map(ArchitectureRules::visible).orElse(true);
   }
 
   /** Makes one slice of each package below a root package. */

@@ -31,9 +31,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One side of a connection, the real session over the real store and intake, and a stranger who
- * says what fuzzed bytes make him say: mostly messages of the right shape with fields that hang
- * together, now and then bytes that are none.
+ * Simulates an untrusted peer that sends messages derived from fuzzer input to a real session,
+ * which uses the real store and block ingestion. Most messages are well-formed and have consistent
+ * fields. Some messages are arbitrary bytes.
  */
 public final class FuzzedPeer {
   private static final int MESSAGES_MAX = 24;
@@ -47,7 +47,7 @@ public final class FuzzedPeer {
   private static final List<SignedBlock> LOCAL_CHAIN = chain(SELF, 4);
   private static final List<SignedBlock> REMOTE_CHAIN = chain(REMOTE, 4);
 
-  /** Fields of messages about documents, a letter each. */
+  /** The layouts of the document messages. Each character code stands for one field. */
   private static final List<String> DOCUMENT_MESSAGES =
       List.of(
           "16 x d n h n 8 f T",
@@ -65,7 +65,7 @@ public final class FuzzedPeer {
           "4 x n",
           "2 x n");
 
-  /** Fields of messages about scopes. */
+  /** The layouts of the scope messages. */
   private static final List<String> SCOPE_MESSAGES =
       List.of(
           "1 f C",
@@ -128,7 +128,7 @@ public final class FuzzedPeer {
     return chain;
   }
 
-  /** A store with a document. */
+  /** Returns a store that contains one document. */
   public static Store sampleStore() {
     Store store = InMemStore.create();
     StoreLoader loader = new StoreLoader(store);
@@ -137,12 +137,12 @@ public final class FuzzedPeer {
     return store;
   }
 
-  /** A stream of messages about documents. */
+  /** Sends a sequence of document messages that is derived from the fuzzer input. */
   public static void documents(byte[] data) {
     new FuzzedPeer(new ByteSource(data)).run(DOCUMENT_MESSAGES);
   }
 
-  /** A stream of messages about scopes. */
+  /** Sends a sequence of scope messages that is derived from the fuzzer input. */
   public static void scopes(byte[] data) {
     new FuzzedPeer(new ByteSource(data)).run(SCOPE_MESSAGES);
   }
@@ -187,7 +187,7 @@ public final class FuzzedPeer {
     Optional<SessionOutput> output = session.poll();
     for (int i = 0; output.isPresent(); i++) {
       if (i == OUTPUTS_MAX) {
-        throw new AssertionError("the session does not come to rest");
+        throw new AssertionError("the session does not stop producing output");
       }
       if (output.get() instanceof SessionOutput.Deliver deliver) {
         List<Delivery> one = List.of(deliver.delivery());
@@ -199,7 +199,7 @@ public final class FuzzedPeer {
     }
   }
 
-  // ---- what the stranger says ----
+  // ---- message generation ----
 
   private byte[] message(String shape) {
     List<Value> fields = new ArrayList<>();
