@@ -11,6 +11,8 @@ import java.lang.annotation.Target;
  *
  * <p>Applications should not use a marked element, and the Javadoc omits the element. A program
  * that already uses the element continues to compile and run.
+ *
+ * <p>The Javadoc comment of each marked element must contain the block tag {@code @hidden}.
  */
 @Documented
 @Retention(RetentionPolicy.CLASS)

@@ -35,6 +35,8 @@ import java.util.function.Supplier;
  *
  * <p>This class is not part of the API. Applications must not use the class, and any release may
  * change or remove its methods.
+ *
+ * @hidden
  */
 @InternalApi
 @SuppressWarnings("exports")

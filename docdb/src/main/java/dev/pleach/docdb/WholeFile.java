@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.InternalApi;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
@@ -14,7 +15,10 @@ import java.security.SecureRandom;
  * Writes files atomically, so that a file appears under its name only when it is complete and on
  * disk. Until then, the content is in a temporary file in the same folder, whose name ends in
  * {@code .part}. Backups and exports use this class.
+ *
+ * @hidden
  */
+@InternalApi
 public final class WholeFile {
   /**
    * Produces the content of a file.

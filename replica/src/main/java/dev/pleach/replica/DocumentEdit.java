@@ -27,7 +27,11 @@ public record DocumentEdit(DocumentName name, Edit edit) {
     void apply(DocumentEditor editor, DocumentSnapshot current);
   }
 
-  /** An edit that also inspects its own result, for example to validate or to record the result. */
+  /**
+   * An edit that also inspects its own result, for example to validate or to record the result.
+   *
+   * @hidden
+   */
   @InternalApi
   public interface EditWithHook extends Edit {
     /**

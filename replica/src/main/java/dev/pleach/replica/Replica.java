@@ -8,6 +8,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
@@ -105,8 +106,8 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Returns the scheduler of the engine thread. Its tasks may call {@link #readOnLane} and {@link
-   * #historyOnLane}, and must not block.
+   * Returns the scheduler of the engine thread. Tasks on this scheduler must not block. Other
+   * modules of Pleach may call {@code readOnLane} and {@code historyOnLane} in such tasks.
    */
   public Scheduler scheduler() {
     return ports.scheduler();
@@ -175,7 +176,10 @@ public final class Replica implements AutoCloseable {
    * Returns a 16-byte digest that changes whenever a document of the scope changes, and that is
    * stable across restarts. The digest is zero if the scope has no documents or is not joined. Must
    * be called only on the engine thread.
+   *
+   * @hidden
    */
+  @InternalApi
   public Sum128 digestOnLane(ScopeId scope) {
     return engine.digest(scope);
   }
@@ -184,7 +188,10 @@ public final class Replica implements AutoCloseable {
    * Registers a listener that receives the scope of every later commit, on the engine thread, until
    * this replica closes. Unlike a subscription, the listener does not cause any document to be
    * merged.
+   *
+   * @hidden
    */
+  @InternalApi
   public void watchScopes(Consumer<ScopeMembership> listener) {
     engine.events().addListener(new ScopeCommitNotifier(engine.scopes(), listener));
   }
@@ -203,7 +210,10 @@ public final class Replica implements AutoCloseable {
    * Applies edits like {@link #edit(List)}, but returns only the commits of each edit. Use this
    * method for bulk writes, because the documents need not stay in memory until all of them are
    * written.
+   *
+   * @hidden
    */
+  @InternalApi
   public CompletionStage<List<List<Cid>>> editMany(List<DocumentEdit> edits) {
     return engine.submit(edits.stream().map(LocalEdit::withCommitsOnly).toList());
   }
@@ -217,7 +227,10 @@ public final class Replica implements AutoCloseable {
    * Returns the value of a sequence lock, without blocking. The value changes with each transaction
    * that becomes visible, and is negative while a transaction is being written. A caller that gets
    * the same non-negative value before and after reading views has not seen a partial transaction.
+   *
+   * @hidden
    */
+  @InternalApi
   public long transactionStamp() {
     return engine.transactionGate().sequenceLock().get();
   }
@@ -304,7 +317,10 @@ public final class Replica implements AutoCloseable {
   /**
    * Sets the rule that decides which writes take effect in a scope of a private database. The rule
    * must be set after each start, before anything in the scope is read.
+   *
+   * @hidden
    */
+  @InternalApi
   public CompletionStage<Void> rule(ScopeId scope, MemberRule rule) {
     return run(() -> engine.setWriteRule(scope, rule));
   }
@@ -324,7 +340,9 @@ public final class Replica implements AutoCloseable {
    * such as listeners.
    *
    * @throws IllegalStateException if called on another thread
+   * @hidden
    */
+  @InternalApi
   public Optional<DocumentSnapshot> readOnLane(DocumentId document) {
     executor.assertOnEngineThread();
     return engine.readDuringCommit(document);
@@ -335,7 +353,9 @@ public final class Replica implements AutoCloseable {
    * such as listeners.
    *
    * @throws IllegalStateException if called on another thread
+   * @hidden
    */
+  @InternalApi
   public List<Block> historyOnLane(DocumentId document) {
     executor.assertOnEngineThread();
     return engine.history(document);
@@ -759,7 +779,10 @@ public final class Replica implements AutoCloseable {
   /**
    * Returns the API for short requests and responses between this application and the applications
    * of its peers.
+   *
+   * @hidden
    */
+  @InternalApi
   public Requests requests() {
     return new Requests(executor, engine);
   }
@@ -769,7 +792,9 @@ public final class Replica implements AutoCloseable {
    *
    * @param quotas returns the quota of a scope, if the scope has one; called on the engine thread
    *     for each delivery of blocks and each commit
+   * @hidden
    */
+  @InternalApi
   public CompletionStage<Void> limit(Function<ScopeMembership, Optional<Quota>> quotas) {
     return run(() -> engine.quotas().set(quotas));
   }

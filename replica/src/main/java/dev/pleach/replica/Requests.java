@@ -1,5 +1,6 @@
 package dev.pleach.replica;
 
+import dev.pleach.dag.InternalApi;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.peers.RequestExchange;
@@ -14,7 +15,10 @@ import java.util.function.BiFunction;
  * document sync.
  *
  * <p>Thread-safe. Results complete on the engine thread.
+ *
+ * @hidden
  */
+@InternalApi
 public final class Requests {
   /**
    * The maximum size of a request or response, in bytes. Together with its header, a message of

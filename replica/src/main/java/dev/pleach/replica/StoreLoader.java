@@ -2,6 +2,7 @@ package dev.pleach.replica;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.Store;
@@ -16,7 +17,10 @@ import dev.pleach.replica.internal.store.StoredSignatureBlocks;
  * {@link Replica}.
  *
  * <p>No replica may be open on the store. Not thread-safe.
+ *
+ * @hidden
  */
+@InternalApi
 public final class StoreLoader {
   private static final int BLOCKS_PER_COMMIT = 4_096;
 

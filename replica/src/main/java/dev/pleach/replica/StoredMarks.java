@@ -2,6 +2,7 @@ package dev.pleach.replica;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.replica.internal.store.DocumentRows;
 import java.util.Optional;
 
@@ -9,7 +10,10 @@ import java.util.Optional;
  * Identifies the blocks that a store contains only because they authenticate earlier blocks. The
  * ancestors of such blocks may be missing. This class is for tools that read a replica's store
  * directly.
+ *
+ * @hidden
  */
+@InternalApi
 public final class StoredMarks {
   private StoredMarks() {}
 

@@ -26,7 +26,7 @@
  *       {@link PoolListener}, {@link PoolStatus}, {@link PoolPeer}, {@link PoolCancelledException}
  *   <li><b>Syncing through remote storage:</b> {@link StorageSync}, {@link StorageStatus}, {@link
  *       StorageFinding}
- *   <li><b>Application messages:</b> {@link Requests}, {@link SealedBroadcaster}
+ *   <li><b>Application messages:</b> {@link SealedBroadcaster}
  *   <li><b>Members and access control:</b> {@link MembersHandle}, {@link MemberRule}, {@link
  *       ReadAccess}, {@link NotAllowedException}
  *   <li><b>Erasure and history purging:</b> {@link Erasures}, {@link LostEdits}
@@ -37,8 +37,8 @@
  *       DamagedDocument}
  *   <li><b>Export and import:</b> {@link Archives}, {@link StoreExport}, {@link StoreImport},
  *       {@link TransferProgress}
- *   <li><b>Tools for a store without a running replica:</b> {@link StoreCheck}, {@link
- *       StoreLoader}, {@link StoredMarks}, and the deprecated {@code StoredProofs}
+ *   <li><b>Tools for a store without a running replica:</b> {@link StoreCheck} and the deprecated
+ *       {@code StoredProofs}
  * </ul>
  *
  * <h2>Implementation</h2>

@@ -1,5 +1,6 @@
 package dev.pleach.dag.codec;
 
+import dev.pleach.dag.InternalApi;
 import java.util.Arrays;
 
 /**
@@ -8,7 +9,10 @@ import java.util.Arrays;
  * are rejected.
  *
  * <p>Not thread-safe.
+ *
+ * @hidden
  */
+@InternalApi
 public final class ProtoReader {
   private final byte[] bytes;
   private int position;

@@ -1,5 +1,6 @@
 package dev.pleach.dag.codec;
 
+import dev.pleach.dag.InternalApi;
 import java.io.ByteArrayOutputStream;
 
 /**
@@ -9,7 +10,9 @@ import java.io.ByteArrayOutputStream;
  * <p>Not thread-safe.
  *
  * @see <a href="https://protobuf.dev/programming-guides/encoding/">Encoding</a>
+ * @hidden
  */
+@InternalApi
 public final class ProtoWriter {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 

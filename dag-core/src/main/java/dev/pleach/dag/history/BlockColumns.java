@@ -1,6 +1,7 @@
 package dev.pleach.dag.history;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Signature;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
@@ -36,7 +37,10 @@ import java.util.zip.Deflater;
  * <tr><td>the rest</td><td>the columns as raw deflate (RFC 1951), with a ratio of at most 64:1;
  * docs/spec/columns.md describes the columns</td></tr>
  * </table>
+ *
+ * @hidden
  */
+@InternalApi
 public final class BlockColumns {
   private static final int CHECKSUM_BYTES = 8;
   private static final int SIGNATURE_ENTRY_BYTES = 4 + Signature.BYTES;

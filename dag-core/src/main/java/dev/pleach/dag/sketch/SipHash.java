@@ -1,5 +1,6 @@
 package dev.pleach.dag.sketch;
 
+import dev.pleach.dag.InternalApi;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -7,7 +8,10 @@ import java.nio.ByteOrder;
  * Computes SipHash-2-4 with 64 or 128 bits of output, a keyed hash for input that untrusted peers
  * choose. See Aumasson and Bernstein, "SipHash: a fast short-input PRF", 2012. The 128-bit form
  * follows the authors' reference code.
+ *
+ * @hidden
  */
+@InternalApi
 public final class SipHash {
   /** The length of a key, in bytes. */
   public static final int KEY_BYTES = 16;

@@ -1,5 +1,6 @@
 package dev.pleach.dag.sketch;
 
+import dev.pleach.dag.InternalApi;
 import java.util.List;
 
 /**
@@ -8,7 +9,10 @@ import java.util.List;
  * one check per item plus the symbol updates.
  *
  * <p>Not thread-safe.
+ *
+ * @hidden
  */
+@InternalApi
 public final class SymbolStream {
   private final SketchKind kind;
   private final SketchKey key;

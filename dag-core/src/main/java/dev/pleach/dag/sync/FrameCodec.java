@@ -1,5 +1,6 @@
 package dev.pleach.dag.sync;
 
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.bytes.Column;
@@ -13,7 +14,10 @@ import java.util.List;
  * contains one complete message. Kind 2 contains a fragment: uvarint message number, uvarint (2 x
  * index + fin), bytes. Kind 1 (short push) is reserved for a later release. Kind 3 requests and
  * carries attachment chunks, independently of the messages.
+ *
+ * @hidden
  */
+@InternalApi
 public final class FrameCodec {
   /** The kind of a frame that contains a complete message. */
   public static final int KIND_WHOLE = 0;

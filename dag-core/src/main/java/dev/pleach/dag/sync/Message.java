@@ -1,6 +1,7 @@
 package dev.pleach.dag.sync;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.InternalApi;
 import java.util.List;
 import java.util.Optional;
 
@@ -8,7 +9,10 @@ import java.util.Optional;
  * A message of the head exchange protocol. Each record is one message type of the wire format, and
  * its components are the fields in wire order; docs/spec/wire.md specifies the layouts. {@link
  * MessageCodec} encodes and decodes messages.
+ *
+ * @hidden
  */
+@InternalApi
 public sealed interface Message {
   /** The maximum length of an encoded message in bytes. */
   int BYTES_MAX = 327_680;

@@ -1,5 +1,6 @@
 package dev.pleach.dag.sync;
 
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.codec.CborWriter;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
@@ -12,7 +13,10 @@ import dev.pleach.dag.sync.internal.wire.MessageWriter;
  *
  * <p>Decoding is strict: only canonical bytes are accepted, so all peers accept and reject the same
  * inputs. Fields after the known ones are skipped, because later releases may add fields.
+ *
+ * @hidden
  */
+@InternalApi
 public final class MessageCodec {
   private MessageCodec() {}
 

@@ -1,6 +1,13 @@
 package dev.pleach.dag.sync;
 
-/** The representation of the sender's tips in a DOC_OPEN message. */
+import dev.pleach.dag.InternalApi;
+
+/**
+ * The representation of the sender's tips in a DOC_OPEN message.
+ *
+ * @hidden
+ */
+@InternalApi
 public sealed interface OpenBody {
   /** Returns the number that represents the form on the wire. */
   long form();

@@ -1,6 +1,7 @@
 package dev.pleach.dag.sync;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.InternalApi;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A list of fixed-length items concatenated into one byte string. Every list of ids is sent in this
  * form. Immutable.
+ *
+ * @hidden
  */
+@InternalApi
 public final class PackedItems {
   /** The length of a "name", which is the 8-byte prefix of an id: author8, doc8 or scopeTag8. */
   public static final int NAME_BYTES = 8;

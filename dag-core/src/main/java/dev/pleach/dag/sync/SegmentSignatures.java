@@ -2,6 +2,7 @@ package dev.pleach.dag.sync;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import java.util.ArrayList;
@@ -19,7 +20,10 @@ import java.util.Optional;
  * {@code back} links authenticate. Parent links do not, because any author can name any block as a
  * parent. A {@code back} link also authenticates only a block of the same author and document;
  * otherwise an attacker's own signed block could authenticate a forged block of another author.
+ *
+ * @hidden
  */
+@InternalApi
 public final class SegmentSignatures {
   private SegmentSignatures() {}
 

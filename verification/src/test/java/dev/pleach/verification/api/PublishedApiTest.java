@@ -40,6 +40,8 @@ class PublishedApiTest {
     Path classes = Repository.root().resolve(module).resolve("target/classes");
     SortedMap<String, SortedSet<String>> current =
         PublishedApi.below(classes, getClass().getClassLoader());
+    // The signatures of an ApiBridge class name internal types, which any release may change.
+    current.keySet().removeIf(type -> type.matches(".*\\.ApiBridge(\\$.*)?"));
     ApiBaseline baseline = readBaseline(module);
     Path mergedFile = VERIFICATION.resolve("target/api").resolve(module + ".txt");
     Files.createDirectories(mergedFile.getParent());
