@@ -1,5 +1,22 @@
 package dev.pleach.node;
 
+import dev.pleach.node.internal.cli.CodecCommand;
+import dev.pleach.node.internal.cli.DemoCommand;
+import dev.pleach.node.internal.cli.ExportCommand;
+import dev.pleach.node.internal.cli.HostTokenCommand;
+import dev.pleach.node.internal.cli.ImportCommand;
+import dev.pleach.node.internal.cli.JoinCommand;
+import dev.pleach.node.internal.cli.OutOfMemoryWatchdog;
+import dev.pleach.node.internal.cli.PasswordCommand;
+import dev.pleach.node.internal.cli.ReplayCommand;
+import dev.pleach.node.internal.cli.SignalCommand;
+import dev.pleach.node.internal.cli.SimulateCommand;
+import dev.pleach.node.internal.cli.StartCommand;
+import dev.pleach.node.internal.cli.Subcommands;
+import dev.pleach.node.internal.cli.VerifyCommand;
+import dev.pleach.node.internal.cli.client.ClientCommand;
+import dev.pleach.node.internal.cli.client.JsonArguments;
+import dev.pleach.node.internal.cli.options.SettingsFile;
 import dev.pleach.node.internal.runtime.Version;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.TextDecoder;

@@ -6,10 +6,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import picocli.CommandLine;
 
 /** Runs a command in this process, and holds its exit code, standard output and standard error. */
-record CommandRun(int exitCode, String output, String messages) {
-  static CommandRun of(String... args) {
+public record CommandRun(int exitCode, String output, String messages) {
+  public static CommandRun of(String... args) {
     PrintStream outBefore = System.out;
     PrintStream errBefore = System.err;
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -27,12 +28,22 @@ record CommandRun(int exitCode, String output, String messages) {
   }
 
   /** Returns the command's own messages on standard error, without the log lines. */
-  List<String> commandMessages() {
+  public List<String> commandMessages() {
     return messages.lines().filter(line -> line.startsWith("pleach:")).toList();
   }
 
   /** Parses each line of standard output as a JSON value. */
-  List<JsonNode> values() {
+  public List<JsonNode> values() {
     return output.lines().map(line -> Json.parse("output", line)).toList();
+  }
+
+  /** Runs a command without capturing the output, and returns the exit code. */
+  public static int execute(String... args) {
+    return Main.execute(args);
+  }
+
+  /** Builds the command line that parses these arguments. */
+  public static CommandLine commandLine(String... args) {
+    return Main.commandLine(args);
   }
 }

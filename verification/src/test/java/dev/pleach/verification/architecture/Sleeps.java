@@ -13,10 +13,10 @@ final class Sleeps {
   static final Set<String> ALLOWED_CALLERS =
       Set.of(
           // These two methods measure the processor time that is used in a fixed interval.
-          "dev.pleach.node.SignallingRoomTest#assertIdle",
-          "dev.pleach.node.PageFigures#awaitIdle",
+          "dev.pleach.node.internal.cli.SignallingRoomTest#assertIdle",
+          "dev.pleach.node.browser.PageFigures#awaitIdle",
           // This method suspends a browser for a fixed time, and measures the recovery.
-          "dev.pleach.node.PageFigures#wakingUp");
+          "dev.pleach.node.browser.PageFigures#wakingUp");
 
   private static final Pattern SLEEPING_METHOD =
       Pattern.compile(

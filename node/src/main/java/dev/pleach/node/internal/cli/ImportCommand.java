@@ -1,0 +1,102 @@
+package dev.pleach.node.internal.cli;
+
+import dev.pleach.dag.car.CarReader;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.PleachOptions;
+import dev.pleach.docdb.RestoreResult;
+import dev.pleach.node.internal.cli.console.ProgressLine;
+import dev.pleach.node.internal.cli.options.EncryptOptions;
+import dev.pleach.node.internal.runtime.DataDirectory;
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.Json;
+import dev.pleach.port.Store;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * Implements {@code pleach import}, which imports the documents of a CAR archive into a data
+ * directory.
+ */
+@Command(
+    name = "import",
+    description = {
+      "Imports an archive that 'pleach export' wrote, and joins its databases.",
+      "Verifies every hash, signature and rule. The import can be repeated, and"
+          + " resumes after an interruption. The data directory is created if needed. No"
+          + " node may use the directory during the import."
+    })
+public final class ImportCommand implements Callable<Integer> {
+  private static final int BUFFER_BYTES = 1 << 16;
+  private static final int HEADER_READ_AHEAD_BYTES = CarReader.HEADER_BYTES_MAX + 16;
+
+  @Option(
+      names = "--data",
+      required = true,
+      paramLabel = "DIR",
+      description = "The data directory.")
+  private Path data = Path.of("");
+
+  @Mixin private EncryptOptions encryption = new EncryptOptions();
+
+  @Option(
+      names = {"-i", "--input"},
+      paramLabel = "FILE",
+      description = "The archive to read. Default: standard input.")
+  private @Nullable Path input;
+
+  @Override
+  public Integer call() {
+    if (input != null && !Files.isRegularFile(input)) {
+      throw new Failures.BadInputException("no file '" + input + "'");
+    }
+    try (InputStream in = open()) {
+      requireArchive(in);
+      return importArchive(in);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private InputStream open() throws IOException {
+    InputStream in = input == null ? System.in : Files.newInputStream(input);
+    return new BufferedInputStream(in, BUFFER_BYTES);
+  }
+
+  /** Validates the archive header, so that no data directory is created for invalid input. */
+  private static void requireArchive(InputStream in) throws IOException {
+    in.mark(HEADER_READ_AHEAD_BYTES);
+    throwIfPresent(CarReader.open(in).refusal());
+    in.reset();
+  }
+
+  private static void throwIfPresent(Optional<String> reason) {
+    if (reason.isPresent()) {
+      throw new Failures.BadInputException(reason.get());
+    }
+  }
+
+  private int importArchive(InputStream in) throws IOException {
+    DataDirectory directory = encryption.open(data);
+    try (Store store = directory.openStore();
+        Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
+      RestoreResult result = pleach.restore(in, new ProgressLine("imported"));
+      Json.print(
+          Json.object(
+              "blocks", result.blocks(),
+              "added", result.added(),
+              "documents", result.documents(),
+              "databases", result.databases().size()));
+      return 0;
+    }
+  }
+}

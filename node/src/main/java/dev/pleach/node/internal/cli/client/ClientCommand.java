@@ -1,0 +1,318 @@
+package dev.pleach.node.internal.cli.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pleach.node.internal.cli.Subcommands;
+import dev.pleach.node.internal.cli.console.DropWarning;
+import dev.pleach.node.internal.http.AdminServer;
+import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.StatusFormatter;
+import dev.pleach.node.internal.text.Terminal;
+import dev.pleach.node.internal.text.TextDecoder;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Implements {@code pleach client}, which sends requests to a running node and prints one JSON
+ * value per line.
+ */
+@Command(
+    name = "client",
+    description = "Sends requests to a running node and prints one JSON value per line.")
+public final class ClientCommand extends CommandGroup {
+  /** The time after which {@code status} explains why the response is slow. */
+  private static final int SLOW_STATUS_SECONDS = 3;
+
+  @Mixin private NodeClient client = new NodeClient();
+
+  /** Adds the command groups to the {@code client} command. */
+  public static void addGroups(CommandLine all, Subcommands subcommands) {
+    all.getSubcommands().values().stream()
+        .filter(command -> command.getCommand() instanceof ClientCommand)
+        .forEach(
+            client ->
+                subcommands.addTo(
+                    client,
+                    DatabaseCommands.class,
+                    CollectionGroup.class,
+                    DocCommands.class,
+                    IndexCommands.class,
+                    P2pGroup.class));
+  }
+
+  @Command(
+      name = "status",
+      description = {
+        "Shows the status of the node: peers, replicators, data that is not synced yet,"
+            + " and errors.",
+        "Prints text on a terminal, and JSON if the output goes to a file or another program."
+      })
+  void status(
+      @Option(names = "--text", description = "Always prints text.") boolean isText,
+      @Option(names = "--json", description = "Always prints JSON.") boolean isJson,
+      @Option(
+              names = "--no-roots",
+              description =
+                  "Omits the hashes that show whether two nodes have the same documents. The node"
+                      + " must read all its documents to compute the hashes.")
+          boolean isWithoutRoots) {
+    boolean printsText = isText || !isJson && Terminal.isAvailable();
+    boolean hasRoots = !printsText && !isWithoutRoots;
+    CompletableFuture<Void> answered = new CompletableFuture<>();
+    if (hasRoots) {
+      answered
+          .orTimeout(SLOW_STATUS_SECONDS, TimeUnit.SECONDS)
+          .exceptionally(ClientCommand::explainSlowStatus);
+    }
+    client.stream(
+        "status",
+        Json.node("roots", hasRoots),
+        status -> {
+          answered.complete(null);
+          if (printsText) {
+            StatusFormatter.of(status, Instant.now(), ZoneId.systemDefault()).forEach(Json::print);
+          } else {
+            Json.print(status);
+          }
+        });
+  }
+
+  private static @Nullable Void explainSlowStatus(Throwable timeout) {
+    System.err.println(
+        "pleach: the node is reading all its documents to compute hashes; use"
+            + " --no-roots to skip the hashes");
+    return null;
+  }
+
+  @Command(
+      name = "compact",
+      description = {
+        "Removes erased and dropped data from the node's files, and frees the disk space.",
+        "The node keeps working during compaction. The node also compacts automatically"
+            + " within a few hours."
+      })
+  void compact() {
+    call("compact");
+  }
+
+  @Command(name = "watch", description = "Prints each change of a collection, until interrupted.")
+  void watch(
+      @Parameters(paramLabel = "COLLECTION") String collection,
+      @Option(
+              names = "--existing",
+              description =
+                  "Prints the existing documents first, each as an 'added' change. Changes that"
+                      + " are made in the meantime follow.")
+          boolean isExisting) {
+    call(NodeClient.WATCH, Json.node("collection", collection, "existing", isExisting));
+  }
+
+  /** Groups the {@code client collection} commands. */
+  @Command(
+      name = "collection",
+      description = "Manages the collections of a database.",
+      subcommands = ErasingCommand.EraseCollection.class)
+  static final class CollectionGroup extends CommandGroup {
+    @Command(name = "create", description = "Creates a collection.")
+    void create(@Parameters(paramLabel = "COLLECTION") String name) {
+      call("collection/create", "collection", name);
+    }
+
+    @Command(
+        name = "list",
+        description = {
+          "Lists the collections of the database, each with its state.",
+          "'here': the collection is on this node. 'elsewhere': only the name is known,"
+              + " and the collection is downloaded when a command uses it. 'arriving': no peer"
+              + " or remote storage has delivered the complete collection yet."
+        })
+    void list(
+        @Option(
+                names = "--here",
+                description = "Lists only collections in the state 'here' or 'arriving'.")
+            boolean isHereOnly) {
+      call("collection/list", "here", isHereOnly);
+    }
+
+    @Command(
+        name = "status",
+        description =
+            "Prints how many documents of a collection are on this node, including deleted"
+                + " documents, and which connected peers and remote storages have all of them.")
+    void status(@Parameters(paramLabel = "COLLECTION") String name) {
+      call("collection/status", "collection", name);
+    }
+
+    @Command(
+        name = "drop",
+        description = {
+          "Deletes a collection from this node only, with its indexes and its schema.",
+          "Changes that no other device has are lost. On a terminal, the command asks for"
+              + " confirmation unless a peer or a remote storage is known to have a complete"
+              + " copy."
+        })
+    void drop(
+        @Parameters(paramLabel = "COLLECTION") String name,
+        @Option(
+                names = {"--yes", "-y"},
+                description = "Does not ask for confirmation.")
+            boolean isConfirmed) {
+      if (!isConfirmed && Terminal.isAvailable()) {
+        List<JsonNode> status = new ArrayList<>();
+        client().stream("collection/status", Json.node("collection", name), status::add);
+        DropWarning.confirm(status.get(0), Terminal::confirm);
+      }
+      client().stream(
+          "collection/drop",
+          Json.node("collection", name),
+          dropped -> {
+            Json.print(dropped);
+            if (dropped.has("documents")) { // nodes of earlier releases delete nothing
+              System.err.println("pleach: " + DropWarning.describeResult(dropped));
+            }
+          });
+    }
+  }
+
+  /** Groups the {@code client p2p} commands, which manage connections to other nodes. */
+  @Command(
+      name = "p2p",
+      description = "Manages connections to other nodes.",
+      subcommands = {ReplicatorGroup.class, PubsubGroup.class})
+  static final class P2pGroup extends CommandGroup {
+    @Command(
+        name = "info",
+        description = "Prints the peer id and the listen addresses of the node.")
+    void info() {
+      call("p2p/info");
+    }
+
+    @Command(name = "peers", description = "Lists the connected peers.")
+    void peers() {
+      call("p2p/peers");
+    }
+
+    @Command(name = "connect", description = "Connects to a peer once.")
+    void connect(@Parameters(paramLabel = "MULTIADDR") String address) {
+      call("p2p/connect", "address", address);
+    }
+
+    @Command(name = "disconnect", description = "Closes the connection to a peer.")
+    void disconnect(@Parameters(paramLabel = "PEERID") String peer) {
+      call("p2p/disconnect", "peer", peer);
+    }
+  }
+
+  /** Groups the {@code client p2p pubsub} commands, which publish and receive short messages. */
+  @Command(
+      name = "pubsub",
+      description = {
+        "Sends short messages to the current subscribers of a topic. Messages are not stored.",
+        "With --database, only members of that database can send and receive the messages."
+      })
+  static final class PubsubGroup extends CommandGroup {
+    @Command(
+        name = "subscribe",
+        description = {
+          "Prints each message, until interrupted.",
+          "Each message has the field 'from' (the sender) and the field 'text', or"
+              + " 'base64' if the message is not text."
+        })
+    void subscribe(@Parameters(paramLabel = "TOPIC") String topic) {
+      call(NodeClient.SUBSCRIBE, "topic", topic);
+    }
+
+    @Command(name = "publish", description = "Sends a message.")
+    void publish(
+        @Parameters(paramLabel = "TOPIC") String topic,
+        @Parameters(
+                paramLabel = "MESSAGE",
+                description = "The text, or - to read it from standard input.")
+            String message,
+        @Option(names = "--base64", description = "Decodes MESSAGE as base64 and sends the bytes.")
+            boolean isBase64) {
+      String content =
+          message.equals("-") ? TextDecoder.standardInput(AdminServer.BODY_BYTES_MAX) : message;
+      call("p2p/pubsub/publish", "topic", topic, isBase64 ? "base64" : "text", content);
+    }
+  }
+
+  /**
+   * Groups the {@code client p2p replicator} commands, which manage persistent sync with a peer.
+   */
+  @Command(
+      name = "replicator",
+      description =
+          "Manages replicators. A replicator keeps the node in sync with a peer, also"
+              + " after a restart.")
+  static final class ReplicatorGroup extends CommandGroup {
+    @Command(
+        name = "add",
+        description = {
+          "Keeps all collections, or only some collections, in sync with a peer.",
+          "Nothing else is exchanged with that peer."
+        })
+    void add(
+        @Parameters(paramLabel = "MULTIADDR") String address,
+        @Option(
+                names = "--collection",
+                paramLabel = "COLLECTION",
+                description =
+                    "Syncs only this collection. Can be repeated, and more collections can be added"
+                        + " later.")
+            @Nullable List<String> collections,
+        @Option(
+                names = "--pull-only",
+                description = "Receives the peer's documents and sends none.")
+            boolean isPullOnly,
+        @Option(
+                names = "--push-only",
+                description = "Sends documents to the peer and receives none.")
+            boolean isPushOnly) {
+      List<String> selected = collections == null ? List.of() : collections;
+      call(
+          "p2p/replicator/add",
+          "address",
+          address,
+          "collections",
+          selected,
+          "pullOnly",
+          isPullOnly,
+          "pushOnly",
+          isPushOnly);
+    }
+
+    @Command(
+        name = "pause",
+        description =
+            "Pauses syncing with the peer until 'resume' is run. The pause persists across"
+                + " restarts.")
+    void pause(@Parameters(paramLabel = "MULTIADDR") String address) {
+      call("p2p/replicator/pause", "address", address);
+    }
+
+    @Command(name = "resume", description = "Resumes syncing with the peer.")
+    void resume(@Parameters(paramLabel = "MULTIADDR") String address) {
+      call("p2p/replicator/resume", "address", address);
+    }
+
+    @Command(name = "list", description = "Lists the replicators and their state.")
+    void list() {
+      call("p2p/replicator/list");
+    }
+
+    @Command(name = "remove", description = "Stops syncing with the peer, and disconnects.")
+    void remove(@Parameters(paramLabel = "MULTIADDR") String address) {
+      call("p2p/replicator/remove", "address", address);
+    }
+  }
+}

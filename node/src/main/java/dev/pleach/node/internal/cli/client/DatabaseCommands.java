@@ -1,0 +1,329 @@
+package dev.pleach.node.internal.cli.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.node.internal.cli.JoinCommand;
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.MemberFormatter;
+import dev.pleach.node.internal.text.QrCode;
+import dev.pleach.node.internal.text.StatusFormatter;
+import dev.pleach.node.internal.text.Terminal;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Groups the {@code client database} commands, which manage databases and the members of private
+ * databases.
+ */
+@Command(name = "database", description = "Manages databases and their members.")
+final class DatabaseCommands extends CommandGroup {
+  private static final String ROLES = "relay, read, write, admin or owner.";
+  private static final String COLLECTIONS_HELP =
+      "Limits a writer to writing, or a reader to reading, these collections."
+          + " Default: all collections.";
+  private static final String MEMBER_HELP = "The name, the id or a prefix of the id of a member.";
+
+  @Command(name = "create", description = "Creates a database and prints its address.")
+  void create(
+      @Parameters(paramLabel = "DATABASE", arity = "0..1", description = JoinCommand.NAME_HELP)
+          @Nullable String databaseName,
+      @Option(
+              names = "--closed",
+              description =
+                  "Creates a private database: only invited members can read or write, according"
+                      + " to their roles.")
+          boolean isClosed,
+      @Option(
+              names = "--key-per-collection",
+              description =
+                  "With --closed: allows limiting readers to some"
+                      + " collections. Cannot be changed later.")
+          boolean hasKeyPerCollection,
+      @Option(
+              names = "--name",
+              paramLabel = "NAME",
+              description = "With --closed: your name as the owner of the database.")
+          @Nullable String name) {
+    if (name != null && !isClosed) {
+      throw new Failures.BadInputException(
+          "--name sets the name of the owner and needs --closed; to name the database,"
+              + " use 'database create "
+              + name
+              + "'");
+    }
+    if (hasKeyPerCollection && !isClosed) {
+      throw new Failures.BadInputException("--key-per-collection needs --closed; add it");
+    }
+    ObjectNode arguments = isClosed ? Json.node("closed", true) : Json.node();
+    Optional.ofNullable(databaseName).ifPresent(given -> arguments.put("databaseName", given));
+    if (hasKeyPerCollection) {
+      arguments.put("keyPerCollection", true);
+    }
+    client().stream(
+        "database/create",
+        name == null ? arguments : arguments.put("name", name),
+        DatabaseCommands::printCreated);
+  }
+
+  private static void printCreated(JsonNode answer) {
+    Json.print(answer);
+    if (answer.path("onlyOwner").asBoolean()) {
+      System.err.println(
+          "pleach: "
+              + StatusFormatter.SINGLE_OWNER_WARNING
+              + "; "
+              + StatusFormatter.SINGLE_OWNER_REMEDY);
+    }
+  }
+
+  @Command(name = "join", description = "Joins a database by its invite or its address.")
+  void join(
+      @Parameters(paramLabel = "LINK", arity = "1..*", description = JoinCommand.LINK_HELP)
+          List<String> link,
+      @Option(
+              names = "--collection",
+              paramLabel = "PATTERN",
+              description = JoinCommand.SYNCED_COLLECTIONS_HELP)
+          @Nullable List<String> patterns,
+      @Option(names = "--name", paramLabel = "NAME", description = JoinCommand.NAME_HELP)
+          @Nullable String name) {
+    ObjectNode arguments = Json.node("address", JoinCommand.readLink(link));
+    Optional.ofNullable(name).ifPresent(given -> arguments.put("databaseName", given));
+    call(
+        "database/join",
+        patterns == null ? arguments : arguments.setAll(Json.node("patterns", patterns)));
+  }
+
+  @Command(
+      name = "keep",
+      description = {
+        "Sets which collections this node syncs automatically. Without a PATTERN,"
+            + " prints the current patterns.",
+        "The node knows only the names of the other collections, and downloads such a"
+            + " collection when a command uses it. Collections that are already on the node"
+            + " stay until 'collection drop'."
+      })
+  void keep(
+      @Parameters(
+              paramLabel = "PATTERN",
+              arity = "0..*",
+              description =
+                  "A collection name in which * matches any characters: 'house-5/*', or '*' for"
+                      + " all collections.")
+          @Nullable List<String> patterns,
+      @Option(names = "--none", description = "Syncs no collection automatically.")
+          boolean isNone) {
+    if (isNone && patterns != null) {
+      throw new Failures.BadInputException("--none cannot be combined with a PATTERN");
+    }
+    if (patterns == null && !isNone) {
+      call("database/keep");
+    } else {
+      call("database/keep", "patterns", Objects.requireNonNullElse(patterns, List.of()));
+    }
+  }
+
+  @Command(
+      name = "share",
+      description = {
+        "Prints an invite for 'pleach join' on another device. On a terminal, also"
+            + " prints a QR code.",
+        "Anyone who has the invite can read and write. In a private database this"
+            + " invite grants no rights: use 'invite' instead."
+      })
+  void share() {
+    client().stream("database/share", Json.node(), DatabaseCommands::printInvite);
+  }
+
+  @Command(
+      name = "host",
+      description = {
+        "Asks a node that was started with --host-for to host this database, and keeps"
+            + " that node up to date from now on. Prints the user's usage on that node.",
+        "The hosting node can read a public database. In a private database, the"
+            + " hosting node becomes a relay."
+      })
+  void host(
+      @Parameters(paramLabel = "MULTIADDR", description = "The address of the hosting node.")
+          String address,
+      @Parameters(
+              paramLabel = "TOKEN",
+              description = "The token from the operator of the hosting node.")
+          String token) {
+    call("database/host", Json.node("address", address, "hostToken", token));
+  }
+
+  @Command(
+      name = "users",
+      description = "Lists the users whose databases this node hosts, with their disk usage.")
+  void users() {
+    call("database/users");
+  }
+
+  @Command(
+      name = "invite",
+      description =
+          "Invites a person to a private database: prints a link for 'pleach join' that"
+              + " one device can use. On a terminal, also prints a QR code.")
+  void invite(
+      @Option(
+              names = "--role",
+              paramLabel = "ROLE",
+              description = "The role of the new member: " + ROLES)
+          @Nullable String role,
+      @Option(names = "--name", paramLabel = "NAME", description = "The name of the person.")
+          @Nullable String name,
+      @Option(
+              names = "--expires",
+              paramLabel = "TIME",
+              description = "How long the link is valid: 30m, 12h, 7d (the default), 4w or never.")
+          @Nullable String expires,
+      @Option(
+              names = {"--collections", "--collection"},
+              paramLabel = "COLLECTION",
+              split = ",",
+              description = COLLECTIONS_HELP)
+          @Nullable List<String> collections,
+      @Option(
+              names = "--own-device",
+              description = "Invites another device of your own, with your rights.")
+          boolean isOwnDevice) {
+    if (isOwnDevice && (role != null || name != null || collections != null)) {
+      throw new Failures.BadInputException(
+          "--own-device can be combined only with --expires: the"
+              + " device gets your own name and rights");
+    }
+    ObjectNode arguments = withCollections(Json.node("ownDevice", isOwnDevice), collections);
+    if (role != null) {
+      arguments.put("role", role);
+    } else if (!isOwnDevice) {
+      throw new Failures.BadInputException("--role is needed: " + ROLES);
+    }
+    if (name != null) {
+      arguments.put("name", name);
+    }
+    if (expires != null) {
+      arguments.put("expires", expires);
+    }
+    client().stream("database/invite", arguments, DatabaseCommands::printInvite);
+  }
+
+  private static ObjectNode withCollections(
+      ObjectNode arguments, @Nullable List<String> collections) {
+    return collections == null
+        ? arguments
+        : arguments.setAll(Json.node("collections", collections));
+  }
+
+  private static void printInvite(JsonNode answer) {
+    String link = answer.path("link").asText();
+    Json.print(Json.object("link", link));
+    QrCode code = QrCode.of(link.toUpperCase(Locale.ROOT));
+    if (Terminal.hasColumns(code.columns())) {
+      System.err.print(code.terminal());
+    }
+    if (answer.has("warning")) {
+      System.err.println("pleach: " + answer.path("warning").asText());
+    }
+  }
+
+  @Command(
+      name = "members",
+      description = {
+        "Lists the members of a private database, their devices, and pending invites.",
+        "Prints text on a terminal, and JSON if the output goes to a file or another program."
+      })
+  void members(
+      @Option(names = "--text", description = "Always prints text.") boolean isText,
+      @Option(names = "--json", description = "Always prints JSON.") boolean isJson) {
+    if (!isText && (isJson || !Terminal.isAvailable())) {
+      call("database/members");
+      return;
+    }
+    List<JsonNode> members = new ArrayList<>();
+    client().stream("database/members", Json.node(), members::add);
+    MemberFormatter.list(members, Instant.now(), ZoneId.systemDefault()).forEach(Json::print);
+  }
+
+  @Command(
+      name = "grant",
+      description = {
+        "Changes the role of a member of a private database.",
+        "A removed member becomes a member again, and everything that the member has"
+            + " ever written takes effect."
+      })
+  void grant(
+      @Parameters(paramLabel = "MEMBER", description = MEMBER_HELP) String member,
+      @Option(names = "--role", required = true, paramLabel = "ROLE", description = ROLES)
+          String role,
+      @Option(
+              names = {"--collections", "--collection"},
+              paramLabel = "COLLECTION",
+              split = ",",
+              description = COLLECTIONS_HELP)
+          @Nullable List<String> collections) {
+    call("database/grant", withCollections(Json.node("member", member, "role", role), collections));
+  }
+
+  @Command(
+      name = "revoke",
+      description = {
+        "Removes a member from a private database, or revokes an invite.",
+        "The member's writes that others have already received stay in effect. The"
+            + " member keeps the data that the member has already read."
+      })
+  void revoke(
+      @Parameters(paramLabel = "MEMBER", arity = "0..1", description = MEMBER_HELP)
+          @Nullable String member,
+      @Option(
+              names = "--device",
+              paramLabel = "PEER",
+              description = "Removes only this device. The member that owns the device stays.")
+          @Nullable String device) {
+    if ((member == null) == (device == null)) {
+      throw new Failures.BadInputException(
+          "specify a MEMBER to remove, or a single device with --device PEER; 'client"
+              + " database members' lists members and devices");
+    }
+    call(
+        "database/revoke",
+        member == null ? "device" : "member",
+        Objects.requireNonNullElse(member, device));
+  }
+
+  @Command(name = "rename", description = "Sets or changes the name of a database on this node.")
+  void rename(@Parameters(paramLabel = "NAME", description = JoinCommand.NAME_HELP) String name) {
+    call("database/rename", "databaseName", name);
+  }
+
+  @Command(
+      name = "leave",
+      description = {
+        "Stops syncing a database, and prints its address.",
+        "The documents stay on the disk, and are available again if the node rejoins"
+            + " the database."
+      })
+  void leave() {
+    call("database/leave");
+  }
+
+  @Command(name = "address", description = "Prints the address with which others can join.")
+  void address() {
+    call("database/address");
+  }
+
+  @Command(name = "list", description = "Lists the databases of the node.")
+  void list() {
+    call("database/list");
+  }
+}

@@ -1,0 +1,130 @@
+package dev.pleach.node.internal.cli.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.docdb.Document;
+import dev.pleach.node.internal.http.AdminClient;
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.NodeUrl;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/**
+ * Defines the options of {@code pleach client}, and sends requests to the node that the options
+ * specify.
+ */
+final class NodeClient {
+  static final String SUBSCRIBE = "p2p/pubsub/subscribe";
+  static final String WATCH = "watch";
+
+  /**
+   * The requests that run until they are interrupted. The node sends an empty object as a heartbeat
+   * while there are no events.
+   */
+  private static final Set<String> STREAMING_PATHS = Set.of(SUBSCRIBE, WATCH);
+
+  @Option(
+      names = "--http",
+      scope = ScopeType.INHERIT,
+      paramLabel = "HOST:PORT",
+      converter = NodeUrl.OrHostPort.class,
+      description =
+          "Required. The address of the node, which the node prints as 'http' in its"
+              + " first line. Behind a proxy, the URL of the node, such as"
+              + " https://node.example.org/admin.")
+  private @Nullable NodeUrl http;
+
+  @Option(
+      names = "--token",
+      scope = ScopeType.INHERIT,
+      paramLabel = "TOKEN",
+      defaultValue = "${env:PLEACH_HTTP_TOKEN}",
+      description = "The node's --http-token, if the node has a token. Default: PLEACH_HTTP_TOKEN.")
+  private @Nullable String token;
+
+  @Option(
+      names = "--database",
+      scope = ScopeType.INHERIT,
+      paramLabel = "NAME",
+      description = "The name or address of the database, if the node has several.")
+  private @Nullable String database;
+
+  @Option(
+      names = "--wait",
+      scope = ScopeType.INHERIT,
+      paramLabel = "SECONDS",
+      description =
+          "How long to wait for a collection that the node must download first. Default: 10.")
+  private @Nullable Integer wait;
+
+  @Option(
+      names = "--partial",
+      scope = ScopeType.INHERIT,
+      description =
+          "Does not wait for a collection to be downloaded, and uses the documents that"
+              + " the node already has.")
+  private boolean isPartial;
+
+  private @Nullable AdminClient adminClient;
+
+  /** Sends a request to the node, and prints each value of the response as it arrives. */
+  void call(String path, ObjectNode arguments) {
+    stream(
+        path,
+        arguments,
+        value -> {
+          boolean isHeartbeat = STREAMING_PATHS.contains(path) && value.isEmpty();
+          if (!isHeartbeat) {
+            Json.print(value);
+          }
+        });
+  }
+
+  /**
+   * Sends a request to the node, and passes each value of the response to the consumer as it
+   * arrives.
+   */
+  void stream(String path, ObjectNode arguments, Consumer<JsonNode> consumer) {
+    if (database != null) {
+      arguments.put("database", database);
+    }
+    if (wait != null) {
+      arguments.put("wait", wait);
+    }
+    if (isPartial) {
+      arguments.put("partial", true);
+    }
+    adminClient().stream(path, arguments, consumer);
+  }
+
+  /** Returns the document with the given {@code _id}, or empty if the document does not exist. */
+  Optional<Document> find(String collection, JsonNode id) {
+    List<Document> found = new ArrayList<>();
+    stream(
+        "doc/find",
+        Json.node("collection", collection, "filter", Json.node(Document.ID, id)),
+        one -> found.add(Document.parse(one.toString())));
+    return found.stream().findFirst();
+  }
+
+  /**
+   * Returns the HTTP client that all requests share. Each client has its own thread and buffers,
+   * and a large file needs many requests.
+   */
+  AdminClient adminClient() {
+    if (http == null) {
+      throw new Failures.BadInputException("--http HOST:PORT is needed");
+    }
+    if (adminClient == null) {
+      adminClient = new AdminClient(http, Optional.ofNullable(token));
+    }
+    return adminClient;
+  }
+}

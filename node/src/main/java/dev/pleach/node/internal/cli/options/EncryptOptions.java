@@ -1,0 +1,55 @@
+package dev.pleach.node.internal.cli.options;
+
+import dev.pleach.node.internal.log.Log;
+import dev.pleach.node.internal.runtime.DataDirectory;
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.Secrets;
+import java.nio.file.Path;
+import org.slf4j.event.Level;
+import picocli.CommandLine.Option;
+
+/**
+ * Adds {@code --encrypt} to the password options, so that commands that write can encrypt an
+ * unencrypted data directory.
+ */
+public final class EncryptOptions extends PasswordOptions {
+  @Option(
+      names = "--encrypt",
+      description =
+          "Encrypts the data directory with a password. Existing data needs twice its"
+              + " disk space until the encryption is complete. The option is needed only once:"
+              + " later starts ask for the password automatically.")
+  private boolean encrypt;
+
+  @Override
+  public DataDirectory open(Path data) {
+    DataDirectory directory = DataDirectory.of(data);
+    if (directory.isEncrypted()) {
+      return super.open(data);
+    }
+    if (encrypt) {
+      byte[] password =
+          configuredPassword()
+              .or(() -> Secrets.promptTwice("New password for '" + directory.path() + "': "))
+              .orElseThrow(
+                  () ->
+                      new Failures.BadInputException(
+                          "--encrypt needs a password: " + PASSWORD_REMEDY));
+      DataDirectory encrypted = directory.withPassword(password);
+      Log.report(
+          Level.WARN,
+          "'"
+              + directory.path()
+              + "' is encrypted from now on: the data cannot be recovered without the password");
+      return encrypted;
+    }
+    if (Secrets.isInEnvironment("PLEACH_PASSWORD")) {
+      Log.report(
+          Level.WARN,
+          "PLEACH_PASSWORD is set, but '"
+              + directory.path()
+              + "' is not encrypted: use --encrypt to encrypt the directory");
+    }
+    return super.open(data);
+  }
+}

@@ -1,0 +1,258 @@
+package dev.pleach.node.internal.cli.options;
+
+import dev.pleach.adapter.libp2p.Libp2pOptions;
+import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.PleachOptions;
+import dev.pleach.node.internal.log.Log;
+import dev.pleach.node.internal.runtime.NodeAdapters;
+import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.Settings;
+import dev.pleach.port.Topic;
+import dev.pleach.port.WebOrigin;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.event.Level;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** Defines the options of {@code start} that control how the node finds and connects to peers. */
+public final class PeerOptions {
+  @Option(
+      names = "--listen",
+      paramLabel = "MULTIADDR",
+      arity = "1..*",
+      description =
+          "The addresses on which peers can connect, such as /ip4/0.0.0.0/tcp/4001. Port"
+              + " 0 selects a free port. Append /ws for WebSocket. To be reachable through a"
+              + " relay, pass the address of the relay followed by /p2p-circuit.")
+  private List<String> listen = new ArrayList<>();
+
+  @Option(
+      names = "--announce",
+      paramLabel = "ADDRESS",
+      converter = AnnouncedAddressConverter.class,
+      description =
+          "The address at which peers reach this node through a proxy, a router or a"
+              + " container port, such as wss://node.example.org, tcp://203.0.113.7:4001 or a"
+              + " multiaddr. Invites contain this address instead of --listen. Can be repeated.")
+  private List<PeerAddress> announced = new ArrayList<>();
+
+  @Option(
+      names = "--origin",
+      paramLabel = "ORIGIN",
+      description =
+          "A web origin whose pages may connect to a --listen address with /ws or /wss,"
+              + " such as https://example.org. Can be repeated. Default: all origins. Programs"
+              + " other than browsers may always connect.")
+  private List<WebOrigin> origins = new ArrayList<>();
+
+  @Option(
+      names = "--peer",
+      paramLabel = "MULTIADDR",
+      arity = "1..*",
+      description =
+          "Peers to stay connected to while the node runs. An address that ends with"
+              + " /p2p/<peer id> is used only for that peer.")
+  private List<String> peers = new ArrayList<>();
+
+  @Option(
+      names = "--relay",
+      description =
+          "Makes this node a relay for peers that cannot be reached directly, such as"
+              + " peers behind routers. Such peers pass the address of this node, followed by"
+              + " /p2p-circuit, to --listen.")
+  private boolean relay;
+
+  @Option(
+      names = "--no-p2p",
+      description = "Disables all peer connections, so that the node is a local database.")
+  private boolean noP2p;
+
+  @Option(
+      names = "--no-pubsub",
+      description =
+          "Disables pubsub messages and the discovery of peers for the node's databases."
+              + " The node connects only to the peers that --peer and 'client p2p' specify.")
+  private boolean noPubsub;
+
+  @Option(
+      names = "--transport",
+      paramLabel = "NAME[,KEY=VALUE...]",
+      description =
+          "The transport for peer connections (default: "
+              + NodeAdapters.TRANSPORT
+              + "). Can be repeated. Other adapters on the class path are selected by the name"
+              + " of their TransportProvider.")
+  private List<String> transports = new ArrayList<>();
+
+  @Option(
+      names = "--topic",
+      paramLabel = "TOPIC",
+      description =
+          "Syncs with all peers that use the same topic. Can be repeated. Anyone who"
+              + " knows the topic can find this node, so choose a topic that nobody can guess.")
+  private List<String> topics = new ArrayList<>();
+
+  @Option(
+      names = "--signal",
+      paramLabel = "URL",
+      description =
+          "A signalling server, ws://... or wss://..., on which the peers of a topic find"
+              + " each other for WebRTC. Can be repeated; one reachable server is enough. See"
+              + " 'pleach signal'.")
+  private List<String> signals = new ArrayList<>();
+
+  /**
+   * Validates an {@code --announce} address during parsing, so that an error in a settings file can
+   * be reported with its line number.
+   */
+  static final class AnnouncedAddressConverter implements ITypeConverter<PeerAddress> {
+    @Override
+    public PeerAddress convert(String text) {
+      try {
+        return Libp2pOptions.defaults().withAnnounce(new PeerAddress(text)).announce().get(0);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(e.getMessage());
+      }
+    }
+  }
+
+  /** Rejects inconsistent options, and warns about options that have no effect. */
+  public void check() {
+    boolean hasPeerOptions =
+        Stream.of(listen, peers, transports, topics, signals).anyMatch(list -> !list.isEmpty());
+    if (noP2p && (hasPeerOptions || relay)) {
+      throw new Failures.BadInputException(
+          "--no-p2p cannot be combined with --listen, --peer, --relay,"
+              + " --transport, --topic or --signal");
+    }
+    if (!announced.isEmpty() && listen.isEmpty()) {
+      throw new Failures.BadInputException(
+          "--announce "
+              + announced.get(0)
+              + " needs a --listen address that receives the connections, such as"
+              + " /ip4/127.0.0.1/tcp/4002/ws behind a proxy or /ip4/0.0.0.0/tcp/4001 in a"
+              + " container");
+    }
+    if (relay && listen.isEmpty()) {
+      throw new Failures.BadInputException(
+          "--relay needs a --listen address that other peers can reach");
+    }
+    if (!signals.isEmpty() && topics.isEmpty() && peers.isEmpty()) {
+      Log.report(Level.WARN, "--signal finds no peers without a --topic");
+    }
+    if (!origins.isEmpty() && listen.stream().noneMatch(PeerOptions::isWebSocket)) {
+      Log.report(Level.WARN, "--origin has no effect without a --listen address with /ws or /wss");
+    }
+    for (PeerAddress address : announced) {
+      if (listen.stream().noneMatch(own -> isWebSocket(own) == isWebSocket(address.text()))) {
+        Log.report(
+            Level.WARN,
+            "--announce "
+                + address
+                + " is unreachable without a --listen address "
+                + (isWebSocket(address.text()) ? "with /ws" : "for plain TCP"));
+      }
+    }
+  }
+
+  /**
+   * Adds the signalling servers and the topic of an invite. WebRTC discovers peers by topic, not by
+   * address.
+   */
+  public void addDiscoveryFromInvite(Invite invite) {
+    signals = Stream.concat(signals.stream(), invite.signals().stream()).toList();
+    topics =
+        Stream.concat(topics.stream(), Stream.of(NodeRuntime.topic(invite).text()))
+            .distinct()
+            .toList();
+  }
+
+  public List<PeerAddress> listen() {
+    return addresses(listen);
+  }
+
+  public List<PeerAddress> peers() {
+    return addresses(peers);
+  }
+
+  public List<Topic> topics() {
+    return topics.stream().map(Topic::new).toList();
+  }
+
+  public PleachOptions.Builder applyTo(PleachOptions.Builder options) {
+    return options.findsPeers(!noPubsub);
+  }
+
+  public List<NodeAdapters.AdapterSpec> transports() {
+    if (noP2p) {
+      return List.of();
+    }
+    List<NodeAdapters.AdapterSpec> chosen = new ArrayList<>();
+    for (String text : transports.isEmpty() ? List.of(NodeAdapters.TRANSPORT) : transports) {
+      chosen.add(NodeAdapters.AdapterSpec.parse("--transport", text));
+    }
+    if (relay) {
+      set(chosen, NodeAdapters.TRANSPORT, "RELAY", "true");
+    }
+    if (noPubsub) {
+      set(chosen, NodeAdapters.TRANSPORT, "GOSSIP", "false");
+    }
+    if (!origins.isEmpty()) {
+      set(
+          chosen,
+          NodeAdapters.TRANSPORT,
+          "ORIGIN",
+          origins.stream().map(WebOrigin::text).collect(Collectors.joining("|")));
+    }
+    if (!announced.isEmpty()) {
+      chosen.replaceAll(
+          one -> one.name().equals(NodeAdapters.TRANSPORT) ? withAnnouncedAddresses(one) : one);
+    }
+    if (!signals.isEmpty()) {
+      if (chosen.stream().noneMatch(one -> one.name().equals(NodeAdapters.WEBRTC))) {
+        chosen.add(new NodeAdapters.AdapterSpec(NodeAdapters.WEBRTC, Settings.NONE));
+      }
+      set(chosen, NodeAdapters.WEBRTC, "SIGNAL", String.join("|", signals));
+    }
+    return chosen;
+  }
+
+  private static void set(
+      List<NodeAdapters.AdapterSpec> chosen, String transport, String setting, String value) {
+    chosen.replaceAll(one -> one.name().equals(transport) ? one.with(setting, value) : one);
+  }
+
+  /**
+   * Adds the announced addresses to the libp2p settings. Behind a proxy, all peers have the same IP
+   * address, so the relay's limit per IP address is lifted unless the user has set the limit.
+   */
+  private NodeAdapters.AdapterSpec withAnnouncedAddresses(NodeAdapters.AdapterSpec libp2p) {
+    List<String> texts = announced.stream().map(PeerAddress::text).toList();
+    NodeAdapters.AdapterSpec chosen = libp2p.with("ANNOUNCE", String.join("|", texts));
+    String perIp = Libp2pOptions.Limit.RELAY_RESERVATIONS_PER_IP_MAX.name();
+    boolean isBehindProxy =
+        texts.stream().anyMatch(PeerOptions::isSecure)
+            && listen.stream().noneMatch(PeerOptions::isSecure);
+    return isBehindProxy && chosen.settings().find(perIp).isEmpty()
+        ? chosen.with(perIp, String.valueOf(Integer.MAX_VALUE))
+        : chosen;
+  }
+
+  private static boolean isWebSocket(String address) {
+    return address.matches(".*/wss?(/.*)?");
+  }
+
+  private static boolean isSecure(String address) {
+    return address.matches(".*/(wss|tls)(/.*)?");
+  }
+
+  private static List<PeerAddress> addresses(List<String> texts) {
+    return texts.stream().map(PeerAddress::new).toList();
+  }
+}

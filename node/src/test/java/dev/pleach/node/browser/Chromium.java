@@ -1,0 +1,95 @@
+package dev.pleach.node.browser;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Runs a headless Chromium for one test. The test is skipped if Chromium is not installed. */
+final class Chromium implements AutoCloseable {
+  private final Process process;
+  private final int port;
+
+  private Chromium(Process process, int port) {
+    this.process = process;
+    this.port = port;
+  }
+
+  static Chromium start(Path folder) throws IOException {
+    Optional<String> program =
+        Stream.of("/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome")
+            .filter(path -> Files.isExecutable(Path.of(path)))
+            .findFirst();
+    assumeTrue(program.isPresent(), "Chromium skipped: it is not installed (Debian: chromium)");
+    Path profile = folder.resolve("chromium");
+    Path port = profile.resolve("DevToolsActivePort");
+    Files.deleteIfExists(port); // left over from a killed browser
+    Process process =
+        new ProcessBuilder(
+                program.get(),
+                "--headless=new",
+                "--no-sandbox",
+                "--disable-gpu",
+                "--disable-dev-shm-usage",
+                "--remote-debugging-port=0",
+                "--user-data-dir=" + profile,
+                "about:blank")
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve("chromium.log").toFile())
+            .start();
+    await("Chromium listens").until(() -> Files.exists(port) && Files.size(port) > 0);
+    return new Chromium(process, Integer.parseInt(Files.readAllLines(port).get(0)));
+  }
+
+  /** Opens a page in a new tab. */
+  BrowserTab open(String page) throws IOException, InterruptedException {
+    return BrowserTab.open(port, page);
+  }
+
+  /** Opens the empty page of a site in a new tab, and waits until the page has loaded. */
+  BrowserTab open(TestSite site) throws Exception {
+    BrowserTab tab = open(site.origin());
+    tab.awaitValue("location.origin + document.readyState", site.origin() + "complete");
+    return tab;
+  }
+
+  /** Returns the processor time that the browser's live processes have used. */
+  long cpuMillis() {
+    return processes()
+        .mapToLong(one -> one.info().totalCpuDuration().orElse(Duration.ZERO).toMillis())
+        .sum();
+  }
+
+  /**
+   * Sends a signal to all processes of the browser. {@code STOP} and {@code CONT} simulate a system
+   * sleep.
+   */
+  void signal(String name) throws IOException, InterruptedException {
+    String ids = processes().map(one -> " " + one.pid()).collect(Collectors.joining());
+    new ProcessBuilder("sh", "-c", "kill -" + name + ids).start().waitFor();
+  }
+
+  private Stream<ProcessHandle> processes() {
+    return Stream.concat(Stream.of(process.toHandle()), process.descendants());
+  }
+
+  /** Kills the browser abruptly, as a phone kills a page when the phone needs memory. */
+  void kill() throws InterruptedException {
+    process.descendants().forEach(ProcessHandle::destroyForcibly);
+    process.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
+  }
+
+  @Override
+  public void close() throws InterruptedException {
+    process.descendants().forEach(ProcessHandle::destroy);
+    process.destroy();
+    process.waitFor(10, TimeUnit.SECONDS);
+  }
+}

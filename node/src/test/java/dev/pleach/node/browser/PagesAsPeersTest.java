@@ -1,0 +1,99 @@
+package dev.pleach.node.browser;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.pleach.node.internal.demo.PageDemo;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests web pages that are peers, each in its own Chromium. */
+@Tag("interop")
+@Timeout(300)
+class PagesAsPeersTest {
+  private static final Path PACKAGE =
+      Path.of(System.getProperty("pleach.root", "..")).resolve("browser/target/npm");
+
+  private static final String TITLES =
+      "[...document.querySelectorAll('li input[type=text]')].map(x => x.value).sort().join()";
+
+  /**
+   * A script that inserts documents continuously through a second handle on the page's peer, as
+   * another tab would.
+   */
+  private static final String WRITE =
+      """
+      import('./pleach/index.js').then(async ({ open }) => {
+        const pleach = await open({ name: 'list' })
+        const [list] = await pleach.databases()
+        const todos = await list.collection('todos')
+        for (window.written = 0; ; window.written++) {
+          await todos.insertOne({ title: 'n' + window.written, made: new Date() })
+        }
+      }).catch(e => { window.written = e.message })
+      """;
+
+  @TempDir private Path folder;
+
+  private static void add(BrowserTab tab, String title) throws Exception {
+    tab.evaluateToString(
+        "(document.getElementById('title').value='"
+            + title
+            + "', document.getElementById('add').requestSubmit())");
+  }
+
+  /** Returns the number of inserts that were acknowledged to the page. */
+  private static int written(BrowserTab tab) throws Exception {
+    String seen = tab.evaluateToString("window.written");
+    assertThat(seen)
+        .matches("undefined|\\d+"); // any other value is the error that stopped the script
+    return seen.equals("undefined") ? 0 : Integer.parseInt(seen);
+  }
+
+  @Test
+  void pages_nodeStoppedAndOnePageKilled_keepSyncingAndLoseNoWrites() throws Exception {
+    assumeTrue(Files.exists(PACKAGE.resolve("pleach.wasm")), "skipped: the page is not built");
+    try (PageDemo demo =
+            new PageDemo(folder.resolve("demo"), InetAddress.getLoopbackAddress(), PACKAGE);
+        Chromium one = Chromium.start(Files.createDirectory(folder.resolve("one")));
+        BrowserTab ann = one.open(demo.link())) {
+      String link = demo.link();
+      int last;
+      Path profile = Files.createDirectory(folder.resolve("other"));
+      try (Chromium other = Chromium.start(profile);
+          BrowserTab bob = other.open(link)) {
+        ann.awaitValue("document.getElementById('share').hidden", "false");
+        add(ann, "hedge");
+        bob.awaitValue(TITLES, "hedge");
+        add(bob, "eggs");
+        ann.awaitValue(TITLES, "eggs,hedge");
+        ann.awaitValue("document.getElementById('state').textContent", "with 2 others");
+
+        demo.stopNodeAndWebServer();
+        add(bob, "milk");
+        ann.awaitValue(TITLES, "eggs,hedge,milk");
+
+        bob.evaluateToString("(() => { " + WRITE + " })()");
+        await("the page has written 20 documents").until(() -> written(bob) >= 20);
+        last = written(bob);
+        other.kill();
+      }
+      try (Chromium again = Chromium.start(profile);
+          BrowserTab bob =
+              again.open(link)) { // the web server has stopped, so the page loads from its cache
+        bob.awaitValue(TITLES + ".includes('milk')", "true");
+        String titles = bob.evaluateToString(TITLES);
+        for (int i = 0; i < last; i++) {
+          assertThat(titles.split(",")).contains("n" + i);
+        }
+        ann.awaitValue(TITLES, titles);
+      }
+    }
+  }
+}

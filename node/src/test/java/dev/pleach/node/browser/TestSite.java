@@ -1,0 +1,117 @@
+package dev.pleach.node.browser;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Invite;
+import dev.pleach.node.internal.runtime.DataDirectory;
+import dev.pleach.node.internal.runtime.NodeAdapters;
+import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.Settings;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Serves an empty page and the npm package, and runs a node with the collection {@code todos}. */
+final class TestSite implements AutoCloseable {
+  static final Path PACKAGE =
+      Path.of(System.getProperty("pleach.root", "..")).resolve("browser/target/npm");
+
+  /**
+   * A script that sets {@code pleach} in a page. Persistence is off, because Firefox would prompt
+   * the user for permission.
+   */
+  static final String OPEN =
+      "window.pleach = await (await import('/index.js')).open({ persist: false })";
+
+  /** An expression that returns the sorted titles of the todos in a page. */
+  static final String TITLES = "(await todos.find()).map(todo => todo.title).sort().join()";
+
+  private final HttpServer server;
+  private final NodeRuntime node;
+  private final Database database;
+  private final Collection todos;
+
+  TestSite(Path folder) throws IOException {
+    assumeTrue(Files.exists(PACKAGE.resolve("pleach.wasm")), "skipped: the page is not built");
+    NodeAdapters parts =
+        new NodeAdapters(
+            new NodeAdapters.AdapterSpec(NodeAdapters.STORE, Settings.NONE),
+            List.of(new NodeAdapters.AdapterSpec(NodeAdapters.TRANSPORT, Settings.NONE)),
+            List.of(new PeerAddress("/ip4/127.0.0.1/tcp/0/ws")));
+    node =
+        NodeRuntime.open(
+            DataDirectory.of(folder.resolve("node")),
+            parts,
+            List.of(),
+            List.of(),
+            options -> options.keepsAttachments(true));
+    database = node.pleach().createDatabase();
+    todos = database.createCollection("todos");
+    server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.createContext("/", TestSite::handle);
+    server.start();
+  }
+
+  private static void handle(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      String name = exchange.getRequestURI().getPath().substring(1);
+      boolean isFile = name.matches("\\w+\\.(js|wasm)");
+      byte[] body =
+          isFile ? Files.readAllBytes(PACKAGE.resolve(name)) : "<!doctype html>".getBytes(UTF_8);
+      String type = name.endsWith(".js") ? "text/javascript" : "application/wasm";
+      exchange.getResponseHeaders().set("Content-Type", isFile ? type : "text/html");
+      exchange.sendResponseHeaders(200, body.length);
+      exchange.getResponseBody().write(body);
+    }
+  }
+
+  String origin() {
+    return "http://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  /** Returns the node's copy of the collection. */
+  Collection todos() {
+    return todos;
+  }
+
+  /** Returns the port on which the node listens. */
+  int nodePort() {
+    return Integer.parseInt(database.invite().peers().get(0).text().split("/")[4]);
+  }
+
+  /**
+   * Returns a script that connects a page to the node through the given port and sets {@code
+   * todos}.
+   */
+  String join(int port) {
+    return """
+        window.database = await pleach.join('%s')
+        await pleach.addPeer('/ip4/127.0.0.1/tcp/%d/ws')
+        window.todos = await database.awaitCollection('todos', { timeout: 120000 })
+        """
+        .formatted(database.address(), port);
+  }
+
+  /** Makes the node join a database by an invite link. */
+  Database joinAtNode(String link) {
+    return node.pleach().join(Invite.parse(link));
+  }
+
+  void stopNode() {
+    node.close();
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+    node.close();
+  }
+}

@@ -1,0 +1,162 @@
+package dev.pleach.node.internal.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.PleachOptions;
+import dev.pleach.docdb.Update;
+import dev.pleach.node.CommandRun;
+import dev.pleach.node.internal.runtime.DataDirectory;
+import dev.pleach.port.Store;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests that data from earlier releases opens completely.
+ *
+ * <p>In the folders of format 1, two nodes share the document "week". One node continued from a
+ * backup, and format 1 then hid the document on both nodes. The archive is the export of one of
+ * these nodes. The folder of format 2 contains a document of 201 blocks, each in its own record.
+ * The folders of formats 3 and 4 contain a packed text: 120,000 characters that were pasted twice,
+ * and 100 edits.
+ */
+class OldFormatsTest {
+  @TempDir private Path folder;
+
+  @BeforeEach
+  void unpack() throws IOException {
+    unpack("/golden/format-1.zip");
+    unpack("/golden/format-2.zip");
+    unpack("/golden/format-3.zip");
+    unpack("/golden/format-4.zip");
+  }
+
+  private void unpack(String name) throws IOException {
+    InputStream packed = Objects.requireNonNull(OldFormatsTest.class.getResourceAsStream(name));
+    try (ZipInputStream zip = new ZipInputStream(packed)) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        if (entry.isDirectory()) {
+          continue;
+        }
+        Path file = folder.resolve(entry.getName());
+        Files.createDirectories(file.getParent());
+        Files.copy(zip, file);
+        if (FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
+          Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+          Files.setPosixFilePermissions(
+              file.getParent(), PosixFilePermissions.fromString("rwx------"));
+        }
+      }
+    }
+  }
+
+  private void assertWeek(String data, String... days) {
+    DataDirectory directory = DataDirectory.of(folder.resolve(data));
+    try (Store store = directory.openStore();
+        Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
+      Collection todos = pleach.databases().get(0).collection("todos");
+      Document week = Document.of("_id", "week");
+      for (String day : days) {
+        week = week.with(day, true);
+      }
+      assertThat(todos.find(Filter.eq("_id", "week")).toList()).containsExactly(week);
+      assertThat(todos.find(Filter.all()).toList()).hasSize(2);
+    }
+  }
+
+  private void assertVerifies(String data) {
+    CommandRun run = CommandRun.of("verify", "--data", folder.resolve(data).toString());
+    assertThat(run.exitCode()).as(run.messages()).isZero();
+  }
+
+  private void importArchive(String data, Path archive) {
+    CommandRun run =
+        CommandRun.of(
+            "import", "--data", folder.resolve(data).toString(), "-i", archive.toString());
+    assertThat(run.exitCode()).as(run.messages()).isZero();
+  }
+
+  @Test
+  void format1_hiddenDocument_isVisibleAfterStartAndCompleteAfterMerge() {
+    assertVerifies("alice");
+    for (int start = 0; start < 2; start++) {
+      assertWeek("alice", "monday", "wednesday");
+      assertWeek("bob", "monday", "tuesday");
+    }
+    Path archive = folder.resolve("bob.car");
+    CommandRun run =
+        CommandRun.of(
+            "export", "--data", folder.resolve("bob").toString(), "-o", archive.toString());
+    assertThat(run.exitCode()).as(run.messages()).isZero();
+    importArchive("alice", archive);
+    assertWeek("alice", "monday", "tuesday", "wednesday");
+    assertVerifies("alice");
+    assertVerifies("bob");
+  }
+
+  @Test
+  void format1_archive_importsHiddenBlocks() {
+    importArchive("new", folder.resolve("archive.car"));
+    assertWeek("new", "monday", "wednesday");
+    assertVerifies("new");
+  }
+
+  @Test
+  @Tag("long")
+  void format2_longDocument_isUnchangedAndPackedAfterFirstRead() {
+    Document diary = Document.of("_id", "diary").with("last", "entry 199");
+    for (int start = 0; start < 3; start++) {
+      DataDirectory directory = DataDirectory.of(folder.resolve("dave"));
+      try (Store store = directory.openStore();
+          Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
+        AtomicInteger records = new AtomicInteger();
+        store.blocks().forEach(stored -> records.incrementAndGet());
+        assertThat(records.get() > 200).as("records at start %d", start).isEqualTo(start == 0);
+        Collection todos = pleach.databases().get(0).collection("todos");
+        assertThat(todos.find(Filter.eq("_id", "diary")).toList()).containsExactly(diary);
+        assertThat(todos.history("diary")).hasSizeGreaterThan(200);
+      }
+      assertVerifies("dave");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"format-3", "format-4"})
+  void formats3And4_packedText_isUnchangedAndEditable(String data) {
+    Random random = new Random(1);
+    StringBuilder pasted = new StringBuilder();
+    for (int i = 0; i < 120_000; i++) {
+      pasted.append((char) ('a' + random.nextInt(26)));
+    }
+    assertVerifies(data);
+    for (int start = 1; start <= 2; start++) {
+      DataDirectory directory = DataDirectory.of(folder.resolve(data));
+      try (Store store = directory.openStore();
+          Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
+        Collection notes = pleach.databases().get(0).collection("notes");
+        notes.updateOne(Filter.eq("_id", "book"), Update.editText("text", 0, 0, "!"));
+        assertThat(notes.findById("book").orElseThrow().text("text"))
+            .contains("!".repeat(start) + ".".repeat(100) + pasted + pasted);
+      }
+      assertVerifies(data);
+    }
+  }
+}

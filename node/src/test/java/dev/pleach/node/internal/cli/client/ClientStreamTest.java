@@ -1,0 +1,77 @@
+package dev.pleach.node.internal.cli.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.pleach.node.CommandRun;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the output of the client for streaming responses. */
+@Tag("integration")
+class ClientStreamTest {
+  private static final String CHANGE = "{\"change\":\"added\"}\n";
+
+  /**
+   * Runs {@code watch} against a stub node that sends {@code response}. The connection breaks early
+   * if the declared length exceeds the length of the response.
+   */
+  private static CommandRun watch(String response, int declaredLength) throws IOException {
+    HttpServer node =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    node.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(200, declaredLength);
+          exchange.getResponseBody().write(response.getBytes(StandardCharsets.UTF_8));
+          exchange.close();
+        });
+    node.start();
+    try {
+      String http = "127.0.0.1:" + node.getAddress().getPort();
+      return CommandRun.of("client", "--http", http, "watch", "todos");
+    } finally {
+      node.stop(0);
+    }
+  }
+
+  @Test
+  void watch_heartbeats_areNotPrinted() throws IOException {
+    String response = "{}\n" + CHANGE + "{}\n";
+    assertThat(watch(response, response.length()).output()).isEqualTo(CHANGE);
+  }
+
+  @Test
+  void watch_nodeStopsDuringResponse_printsError() throws IOException {
+    CommandRun run = watch(CHANGE, 1_000);
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.output()).isEqualTo(CHANGE);
+    assertThat(run.commandMessages()).hasSize(1);
+    assertThat(run.commandMessages().get(0)).contains("has stopped");
+  }
+
+  @Test
+  void watch_nodeStopsBeforeResponse_printsError() throws IOException {
+    try (ServerSocket node = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+      Thread closer =
+          new Thread(
+              () -> {
+                try {
+                  node.accept().close();
+                } catch (IOException e) {
+                  // The client never connected, which the assertions below detect.
+                }
+              });
+      closer.start();
+      CommandRun run =
+          CommandRun.of("client", "--http", "127.0.0.1:" + node.getLocalPort(), "watch", "todos");
+      assertThat(run.exitCode()).isEqualTo(1);
+      assertThat(run.commandMessages()).singleElement().asString().contains("has stopped");
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package dev.pleach.node.internal.cli.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pleach.node.CommandRun;
+import dev.pleach.node.internal.cli.console.DropWarning;
+import dev.pleach.node.internal.process.NodeProcess;
+import dev.pleach.node.internal.text.Json;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the commands that sync a subset of a database's collections and that drop collections. */
+@Tag("integration")
+class CollectionCommandsTest {
+  @TempDir private Path folder;
+
+  private static CommandRun runUnchecked(NodeProcess node, String... args) {
+    List<String> all = new ArrayList<>(List.of("client", "--http", node.http()));
+    all.addAll(List.of(args));
+    return CommandRun.of(all.toArray(String[]::new));
+  }
+
+  private static CommandRun run(NodeProcess node, String... args) {
+    CommandRun run = runUnchecked(node, args);
+    assertThat(run.exitCode()).as(run.messages()).isZero();
+    return run;
+  }
+
+  private static List<String> states(NodeProcess node) {
+    return run(node, "collection", "list").values().stream()
+        .map(one -> one.path("name").asText() + " " + one.path("state").asText())
+        .toList();
+  }
+
+  private NodeProcess start(String name, String... options) {
+    return NodeProcess.start(folder.resolve(name), folder.resolve(name + ".log"), List.of(options));
+  }
+
+  @Test
+  void partialSync_otherCollections_downloadOnDemandOrFailOffline() {
+    try (NodeProcess server = start("server", "--listen", "/ip4/127.0.0.1/tcp/0")) {
+      run(server, "database", "create");
+      for (String name : List.of("h5/a", "h6/a", "jobs")) {
+        run(server, "collection", "create", name);
+        run(server, "doc", "insert", name, "{\"_id\": 1}");
+      }
+      String link = run(server, "database", "share").values().get(0).path("link").asText();
+      try (NodeProcess phone =
+          NodeProcess.join(
+              folder.resolve("phone"),
+              folder.resolve("phone.log"),
+              link,
+              List.of("--collection", "h5/*"))) {
+        await("the collection names arrive").until(() -> states(phone).size() == 3);
+        assertThat(states(phone)).containsExactly("h5/a here", "h6/a elsewhere", "jobs elsewhere");
+        assertThat(run(phone, "doc", "find", "jobs", "--wait", "60").values()).hasSize(1);
+        await("the server is known to have it")
+            .until(
+                () ->
+                    run(phone, "collection", "status", "jobs").output().contains(server.peerId()));
+        assertThat(run(phone, "collection", "drop", "jobs").messages())
+            .contains("deleted 1 document");
+      }
+    }
+    try (NodeProcess phone = start("phone")) {
+      assertThat(run(phone, "database", "keep").output()).contains("[\"h5/*\"]");
+      CommandRun unknown = runUnchecked(phone, "doc", "find", "jobs", "--wait", "0");
+      assertThat(unknown.exitCode()).isEqualTo(1);
+      assertThat(unknown.messages()).contains("has not arrived", "--partial");
+      run(phone, "doc", "insert", "jobs", "{\"_id\": 2}");
+      assertThat(run(phone, "doc", "find", "jobs", "--partial").values()).hasSize(1);
+      run(phone, "database", "keep", "h*");
+      assertThat(states(phone)).containsExactly("h5/a here", "h6/a arriving", "jobs arriving");
+      assertThat(run(phone, "collection", "drop", "jobs").messages())
+          .contains("no peer or storage");
+      assertThat(run(phone, "database", "keep", "--none").output()).contains("[]");
+      assertThat(runUnchecked(phone, "doc", "find", "h5/a", "--wait", "-1").exitCode())
+          .isEqualTo(2);
+      CommandRun unconfirmed = runUnchecked(phone, "collection", "erase", "h5/a");
+      assertThat(unconfirmed.exitCode()).isEqualTo(2);
+      assertThat(unconfirmed.messages()).contains("h5/a", "--yes");
+      assertThat(states(phone)).contains("h5/a here");
+      run(phone, "collection", "erase", "h5/a", "--yes");
+      assertThat(states(phone)).noneMatch(state -> state.startsWith("h5/a"));
+    }
+  }
+
+  @Test
+  void drop_noKnownCopy_requiresConfirmation() {
+    JsonNode withoutCopies = Json.node("name", "jobs", "documents", 3, "copies", List.of());
+    List<String> questions = new ArrayList<>();
+    assertThatThrownBy(() -> DropWarning.confirm(withoutCopies, question -> false))
+        .hasMessage("nothing was dropped");
+    JsonNode copied = Json.node("name", "jobs", "documents", 3, "copies", List.of("folder:x"));
+    for (JsonNode status : List.of(withoutCopies, copied, Json.node("documents", 0))) {
+      DropWarning.confirm(status, questions::add);
+    }
+    assertThat(questions)
+        .singleElement()
+        .asString()
+        .contains("3 documents of 'jobs'", "lost permanently");
+  }
+}
