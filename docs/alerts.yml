@@ -36,7 +36,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} free"
-          description: "Add room, limit attachments by 'room', or run 'pleach client compact'."
+          description: "Add disk space, limit attachments with 'max-storage', or run 'pleach client compact'."
       - alert: PleachDiskFillsUp
         expr: >-
           predict_linear(pleach_disk_free_bytes[6h], 24 * 3600) < 0
@@ -107,4 +107,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses the edits of a user who has reached the limit"
-          description: "'pleach client database users' names the user; raise 'host-room', or have them erase."
+          description: "'pleach client database users' names the user; raise 'host-quota', or have them erase."

@@ -17,6 +17,7 @@ import dev.pleach.node.internal.cli.VerifyCommand;
 import dev.pleach.node.internal.cli.client.ClientCommand;
 import dev.pleach.node.internal.cli.client.JsonArguments;
 import dev.pleach.node.internal.cli.options.SettingsFile;
+import dev.pleach.node.internal.cli.options.StandardNamesHelp;
 import dev.pleach.node.internal.runtime.Version;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.TextDecoder;
@@ -107,6 +108,7 @@ public final class Main implements Runnable {
     ClientCommand.addGroups(all, subcommands);
     addHelp(all);
     return JoinCommand.withOneValueForEachOption(all)
+        .setHelpFactory(StandardNamesHelp::new)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .registerConverter(Path.class, TextDecoder::path)
         .registerConverter(Long.class, Main::parseInteger)

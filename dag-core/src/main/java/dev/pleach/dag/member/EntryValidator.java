@@ -197,7 +197,7 @@ final class EntryValidator {
         : reject(
             "this database encrypts all collections with one key, so a reader can read all"
                 + " of them; create a database with a key per collection (database create"
-                + " --closed --key-per-collection), and move the documents there");
+                + " --private --key-per-collection), and move the documents there");
   }
 
   private Optional<String> checkShare(Entry.Share share, Authorization authorization) {

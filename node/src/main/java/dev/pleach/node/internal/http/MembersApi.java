@@ -176,7 +176,7 @@ final class MembersApi {
     if (!database.isPrivate()) {
       throw new Failures.BadInputException(
           "the database is public and has no members: anyone who has its address may read"
-              + " and write; 'client database create --closed' creates a private database");
+              + " and write; 'client database create --private' creates a private database");
     }
     return database.members();
   }

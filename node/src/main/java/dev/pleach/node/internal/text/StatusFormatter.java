@@ -114,7 +114,8 @@ public final class StatusFormatter {
     if (usage.path("overLimit").asBoolean()) {
       lines.add(
           "    the limit is exceeded: documents and locally added attachments need more space");
-      remedy("raise --room, or free space with 'client collection drop' and 'client compact'");
+      remedy(
+          "raise --max-storage, or free space with 'client collection drop' and 'client compact'");
     } else if (usage.path("store").asLong() > usage.path("limit").asLong(Long.MAX_VALUE)) {
       remedy("the excess is the store's log and deleted data: 'client compact' frees that space");
     }
@@ -162,7 +163,7 @@ public final class StatusFormatter {
       remedy(
           "save the documents with 'client doc export "
               + collection
-              + " FILE --uncounted'; the changes take effect again when an admin restores write"
+              + " FILE --revoked'; the changes take effect again when an admin restores write"
               + " access");
     }
   }

@@ -56,7 +56,7 @@ class HostingTest {
   void host_validToken_hostsDatabase() {
     String token = CommandRun.of("host-token", "alice", "--host-for", SECRET).output().strip();
     List<String> hosting =
-        List.of("--listen", "/ip4/127.0.0.1/tcp/0", "--host-for", SECRET, "--host-room", "5MB");
+        List.of("--listen", "/ip4/127.0.0.1/tcp/0", "--host-for", SECRET, "--host-quota", "5MB");
     try (NodeProcess host =
             NodeProcess.start(folder.resolve("host"), folder.resolve("host.log"), hosting);
         NodeProcess alice =

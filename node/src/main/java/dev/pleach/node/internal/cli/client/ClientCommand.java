@@ -137,7 +137,7 @@ public final class ClientCommand extends CommandGroup {
         })
     void list(
         @Option(
-                names = "--here",
+                names = {"--local", "--here"},
                 description = "Lists only collections in the state 'here' or 'arriving'.")
             boolean isHereOnly) {
       call("collection/list", "here", isHereOnly);

@@ -38,7 +38,7 @@ final class DatabaseCommands extends CommandGroup {
       @Parameters(paramLabel = "DATABASE", arity = "0..1", description = JoinCommand.NAME_HELP)
           @Nullable String databaseName,
       @Option(
-              names = "--closed",
+              names = {"--private", "--closed"},
               description =
                   "Creates a private database: only invited members can read or write, according"
                       + " to their roles.")
@@ -46,23 +46,23 @@ final class DatabaseCommands extends CommandGroup {
       @Option(
               names = "--key-per-collection",
               description =
-                  "With --closed: allows limiting readers to some"
+                  "With --private: allows limiting readers to some"
                       + " collections. Cannot be changed later.")
           boolean hasKeyPerCollection,
       @Option(
               names = "--name",
               paramLabel = "NAME",
-              description = "With --closed: your name as the owner of the database.")
+              description = "With --private: your name as the owner of the database.")
           @Nullable String name) {
     if (name != null && !isClosed) {
       throw new Failures.BadInputException(
-          "--name sets the name of the owner and needs --closed; to name the database,"
+          "--name sets the name of the owner and needs --private; to name the database,"
               + " use 'database create "
               + name
               + "'");
     }
     if (hasKeyPerCollection && !isClosed) {
-      throw new Failures.BadInputException("--key-per-collection needs --closed; add it");
+      throw new Failures.BadInputException("--key-per-collection needs --private; add it");
     }
     ObjectNode arguments = isClosed ? Json.node("closed", true) : Json.node();
     Optional.ofNullable(databaseName).ifPresent(given -> arguments.put("databaseName", given));

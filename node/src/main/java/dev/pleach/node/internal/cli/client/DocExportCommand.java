@@ -77,7 +77,7 @@ final class DocExportCommand extends NodeCommand implements Callable<Integer> {
   private boolean isInline;
 
   @Option(
-      names = "--uncounted",
+      names = {"--revoked", "--uncounted"},
       description =
           "Writes only the documents with local changes that other devices reject because"
               + " this device has lost write access.")

@@ -111,9 +111,10 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
     }
   }
 
-  /** Implements {@code client doc forget-history}, which purges the history of documents. */
+  /** Implements {@code client doc purge-history}, which purges the history of documents. */
   @Command(
-      name = "forget-history",
+      name = "purge-history",
+      aliases = "forget-history",
       description = {
         "Permanently erases the earlier values of documents on all devices, relays and"
             + " remote storages.",

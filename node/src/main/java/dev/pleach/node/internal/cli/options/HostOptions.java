@@ -26,7 +26,7 @@ public final class HostOptions {
   private @Nullable List<String> secrets;
 
   @Option(
-      names = "--host-room",
+      names = {"--host-quota", "--host-room"},
       paramLabel = "SIZE",
       parameterConsumer = SizeOptionParser.class,
       description =
@@ -47,7 +47,7 @@ public final class HostOptions {
   public Optional<HostTerms> terms() {
     if (secrets == null || secrets.isEmpty()) {
       if (quotaBytes != null || databasesMax != null) {
-        throw new Failures.BadInputException("--host-room and --host-databases need --host-for");
+        throw new Failures.BadInputException("--host-quota and --host-databases need --host-for");
       }
       return Optional.empty();
     }

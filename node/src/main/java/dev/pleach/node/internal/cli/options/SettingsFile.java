@@ -150,7 +150,7 @@ public final class SettingsFile {
           line, "a setting must have the form key = value, such as http = 127.0.0.1:8001");
     }
     OptionSpec option = option(line, key);
-    Integer previousLine = lines.putIfAbsent(key, line);
+    Integer previousLine = lines.putIfAbsent(key(option), line);
     if (previousLine != null && !option.isMultiValue()) {
       throw lineError(
           line,
@@ -183,12 +183,12 @@ public final class SettingsFile {
   private OptionSpec option(int line, String key) {
     List<String> keys =
         spec().options().stream()
-            .map(OptionSpec::longestName)
-            .filter(name -> !EXCLUDED_OPTIONS.contains(name))
-            .map(name -> name.substring(2))
+            .filter(option -> !EXCLUDED_OPTIONS.contains(option.longestName()))
+            .map(SettingsFile::key)
             .sorted()
             .toList();
-    if (!keys.contains(key)) {
+    OptionSpec found = spec().optionsMap().get("--" + key);
+    if (found == null || !keys.contains(key(found))) {
       throw lineError(
           line,
           "there is no setting '" + key + "'; the valid settings are: " + String.join(", ", keys));
@@ -197,7 +197,12 @@ public final class SettingsFile {
       throw lineError(
           line, "'data' is allowed only in a file that is passed with --config: delete the line");
     }
-    return spec().findOption("--" + key);
+    return found;
+  }
+
+  /** Returns the standard key of an option. The former name of an option is also a valid key. */
+  private static String key(OptionSpec option) {
+    return StandardNamesHelp.withoutFormerNames(option).longestName().substring(2);
   }
 
   private Failures.BadInputException lineError(int line, String reason) {

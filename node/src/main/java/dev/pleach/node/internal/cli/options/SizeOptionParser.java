@@ -10,7 +10,7 @@ import picocli.CommandLine.ParameterException;
 
 /**
  * Parses the value of a size option into bytes. The value is one argument, or two arguments as in
- * {@code --room 2 GB}.
+ * {@code --max-storage 2 GB}.
  */
 final class SizeOptionParser implements IParameterConsumer {
   @Override

@@ -41,7 +41,7 @@ public final class StoreOptions {
   private AttachmentPolicy attachments = AttachmentPolicy.ALL;
 
   @Option(
-      names = "--room",
+      names = {"--max-storage", "--room"},
       paramLabel = "SIZE",
       parameterConsumer = SizeOptionParser.class,
       description =

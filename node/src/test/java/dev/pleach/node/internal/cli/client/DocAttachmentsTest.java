@@ -123,7 +123,7 @@ class DocAttachmentsTest {
 
   @Test
   void attach_storeLimitExceeded_succeedsAndStatusReportsLimit() throws IOException {
-    List<String> options = List.of("--no-p2p", "--room", "0,5", "MB");
+    List<String> options = List.of("--no-p2p", "--max-storage", "0,5", "MB");
     try (NodeProcess small =
         NodeProcess.start(folder.resolve("small"), folder.resolve("small.log"), options)) {
       run(small, "database", "create");

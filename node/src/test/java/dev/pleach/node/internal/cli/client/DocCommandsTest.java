@@ -115,7 +115,7 @@ class DocCommandsTest {
     assertThat(unconfirmed.exitCode()).isEqualTo(2);
     assertThat(unconfirmed.messages())
         .contains("2 documents", "\"hedge\", \"lawn\"", "1 of them deleted", "--yes");
-    assertThat(doc("forget-history", "lawn", "--yes").messages()).contains("erase --deleted");
+    assertThat(doc("purge-history", "lawn", "--yes").messages()).contains("erase --deleted");
     assertThat(values("history", "lawn")).hasSize(2);
     assertThat(values("erase", "{}", "--deleted", "--yes"))
         .containsExactly(Json.node("erasedCount", 1));
@@ -131,7 +131,7 @@ class DocCommandsTest {
     values("update", "{}", "{\"$inc\": {\"n\": 1}}", "--many");
     List<JsonNode> before = values("find");
 
-    assertThat(values("forget-history", "{\"n\": 3}", "--yes"))
+    assertThat(values("purge-history", "{\"n\": 3}", "--yes"))
         .containsExactly(Json.node("forgottenCount", 2));
 
     assertThat(values("find")).isEqualTo(before);

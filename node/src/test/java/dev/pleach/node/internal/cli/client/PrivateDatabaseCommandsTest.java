@@ -31,7 +31,7 @@ class PrivateDatabaseCommandsTest {
   static void create() {
     List<String> listen = List.of("--listen", "/ip4/127.0.0.1/tcp/0");
     alice = NodeProcess.start(folder.resolve("alice"), folder.resolve("alice.log"), listen);
-    created = runForValue(alice, "database", "create", "--closed", "--name", "Alice");
+    created = runForValue(alice, "database", "create", "--private", "--name", "Alice");
     runForValue(alice, "collection", "create", "todos");
     runForValue(alice, "doc", "insert", "todos", "{\"_id\": \"hedge\"}");
   }
@@ -146,12 +146,12 @@ class PrivateDatabaseCommandsTest {
     assertThat(runForError(alice, "database", "invite", "--role", "read", "--collections", "todos"))
         .contains("--key-per-collection");
     assertThat(runForError(alice, "database", "create", "--key-per-collection"))
-        .contains("--closed");
+        .contains("--private");
     List<String> listen = List.of("--listen", "/ip4/127.0.0.1/tcp/0");
     try (NodeProcess firm =
         NodeProcess.start(folder.resolve("firm"), folder.resolve("firm.log"), listen)) {
       JsonNode createdDatabase =
-          runForValue(firm, "database", "create", "--closed", "--key-per-collection");
+          runForValue(firm, "database", "create", "--private", "--key-per-collection");
       assertThat(createdDatabase.path("keyPerCollection").asBoolean()).isTrue();
       runForValue(firm, "collection", "create", "jobs");
       runForValue(firm, "collection", "create", "salaries");
@@ -187,7 +187,7 @@ class PrivateDatabaseCommandsTest {
       await("the status reports the revoked write")
           .until(() -> run(dora, "status", "--text").output().contains(status));
       Path file = folder.resolve("apart.jsonl");
-      runForValue(dora, "doc", "export", "todos", file.toString(), "--uncounted");
+      runForValue(dora, "doc", "export", "todos", file.toString(), "--revoked");
       assertThat(file).hasContent("{\"_id\":\"apart\"}");
     }
   }
@@ -244,7 +244,7 @@ class PrivateDatabaseCommandsTest {
     assertThat(runForError(alice, "database", "revoke", "Nobody")).contains("'Nobody'");
     assertThat(runForError(alice, "database", "revoke", "--device", "nonsense")).isNotEmpty();
     assertThat(runForError(alice, "database", "grant", "Alice", "--role", "")).contains("role");
-    assertThat(runForError(alice, "database", "create", "--name", "Alice")).contains("--closed");
+    assertThat(runForError(alice, "database", "create", "--name", "Alice")).contains("--private");
   }
 
   @Test
@@ -255,8 +255,8 @@ class PrivateDatabaseCommandsTest {
       assertThat(runForValue(node, "database", "create").size())
           .as("only the address")
           .isEqualTo(1);
-      assertThat(runForError(node, "database", "members")).contains("public", "--closed");
-      assertThat(runForError(node, "database", "invite", "--role", "read")).contains("--closed");
+      assertThat(runForError(node, "database", "members")).contains("public", "--private");
+      assertThat(runForError(node, "database", "invite", "--role", "read")).contains("--private");
     }
   }
 }

@@ -33,7 +33,7 @@ class SettingsFileTest {
         listen=/ip4/127.0.0.1/tcp/1
         listen=/ip4/127.0.0.1/tcp/2
         topic = one
-        room = 2 GB
+        max-storage = 2 GB
         relay = true
         no-pubsub = TRUE
         no-p2p = false
@@ -45,7 +45,8 @@ class SettingsFileTest {
         .containsExactly("folder:C:\\Users\\Jörg\\new #1", "folder:D:\\");
     assertThat(all.matchedOptionValue("--listen", List.<String>of())).hasSize(2);
     assertThat(all.matchedOptionValue("--topic", List.<String>of())).containsExactly("two");
-    assertThat(all.commandSpec().findOption("--room").<Long>getValue()).isEqualTo(2_000_000_000L);
+    assertThat(all.commandSpec().findOption("--max-storage").<Long>getValue())
+        .isEqualTo(2_000_000_000L);
     assertThat(all.matchedOptionValue("--relay", true)).isFalse();
     assertThat(all.matchedOptionValue("--no-pubsub", false)).isTrue();
     assertThat(all.matchedOptionValue("--no-p2p", false)).isFalse();
@@ -63,7 +64,7 @@ class SettingsFileTest {
       delimiter = '|',
       value = {
         "lisen = x | are: announce, attachments",
-        "room = much | --room",
+        "max-storage = much | --max-storage",
         "http = 80:80:x | --http",
         "relay = yes | true, or false",
         "http = | HOST:PORT",
