@@ -1,5 +1,7 @@
 package dev.pleach.simulator;
 
+import dev.pleach.simulator.internal.measurement.CountingWorkMeter;
+import dev.pleach.simulator.internal.measurement.FloodCase;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package dev.pleach.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.simulator.internal.measurement.FloodCase;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

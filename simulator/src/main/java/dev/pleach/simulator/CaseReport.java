@@ -1,6 +1,8 @@
 package dev.pleach.simulator;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.simulator.internal.measurement.CostBudget;
+import dev.pleach.simulator.internal.measurement.SyncMeasurement;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.pleach.simulator;
 
 import dev.pleach.dag.block.Block;
-import java.time.Duration;
+import dev.pleach.simulator.internal.measurement.RunInfo;
 import java.util.List;
 import java.util.Locale;
 
@@ -56,9 +56,6 @@ public record CaseResult(
         runInfo.seed(),
         runInfo.proofs());
   }
-
-  /** The facts about a run that the wire meter cannot observe. */
-  record RunInfo(long seed, Duration roundTrip, long faults, int proofs) {}
 
   /** Returns the single line of JSON that {@code pleach simulate} prints. */
   public String toJson() {

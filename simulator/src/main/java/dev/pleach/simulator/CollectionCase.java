@@ -2,6 +2,12 @@ package dev.pleach.simulator;
 
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.block.Block;
+import dev.pleach.simulator.internal.measurement.CostBudget;
+import dev.pleach.simulator.internal.measurement.InformationBound;
+import dev.pleach.simulator.internal.measurement.SyncMeasurement;
+import dev.pleach.simulator.internal.workload.DocumentHistoryGenerator;
+import dev.pleach.simulator.internal.workload.LayeredStore;
+import dev.pleach.simulator.internal.workload.SyntheticCollection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

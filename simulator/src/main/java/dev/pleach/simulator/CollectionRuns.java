@@ -1,5 +1,6 @@
 package dev.pleach.simulator;
 
+import dev.pleach.simulator.internal.workload.SyntheticCollection;
 import java.util.Optional;
 
 /**

@@ -1,5 +1,6 @@
 package dev.pleach.simulator;
 
+import dev.pleach.simulator.internal.workload.SharedHistory;
 import java.util.Optional;
 
 /**

@@ -17,6 +17,7 @@ import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.simulator.internal.storage.DiskContents;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

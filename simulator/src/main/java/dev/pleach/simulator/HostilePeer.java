@@ -3,6 +3,8 @@ package dev.pleach.simulator;
 import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
 import dev.pleach.port.PeerId;
+import dev.pleach.simulator.internal.hostile.HostileConnection;
+import dev.pleach.simulator.internal.runtime.Incarnation;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -11,6 +11,7 @@ import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.OpenBody;
 import dev.pleach.dag.sync.PackedItems;
 import dev.pleach.dag.sync.TipItem;
+import dev.pleach.simulator.internal.hostile.HostileConnection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;

@@ -4,6 +4,8 @@ import dev.pleach.dag.Digest;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.TransportException;
+import dev.pleach.simulator.internal.runtime.Incarnation;
+import dev.pleach.simulator.internal.runtime.Trace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -3,6 +3,8 @@ package dev.pleach.simulator;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Transport;
+import dev.pleach.simulator.internal.runtime.Incarnation;
+import dev.pleach.simulator.internal.runtime.SimulatedScheduler;
 import java.util.function.Consumer;
 
 /**

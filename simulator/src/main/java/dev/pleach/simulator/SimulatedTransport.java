@@ -5,6 +5,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportException;
 import dev.pleach.port.TransportListener;
+import dev.pleach.simulator.internal.runtime.Incarnation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -20,6 +20,8 @@ import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.simulator.internal.hostile.HostileConnection;
+import dev.pleach.simulator.internal.runtime.Incarnation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -15,6 +15,8 @@ import dev.pleach.replica.Erasures;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.simulator.internal.storage.DiskUnavailableException;
+import dev.pleach.simulator.internal.storage.PowerCutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -14,6 +14,8 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.simulator.internal.storage.DiskUnavailableException;
+import dev.pleach.simulator.internal.storage.PowerCutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

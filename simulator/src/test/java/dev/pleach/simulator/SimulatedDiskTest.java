@@ -7,6 +7,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
+import dev.pleach.simulator.internal.storage.PowerCutException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.simulator.DocumentCase.Behind;
+import dev.pleach.simulator.internal.measurement.CostBudget;
+import dev.pleach.simulator.internal.measurement.InformationBound;
+import dev.pleach.simulator.internal.measurement.SyncMeasurement;
+import dev.pleach.simulator.internal.workload.SharedHistory;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -1,0 +1,2 @@
+/** Sends invalid or excessive traffic to simulated peers. */
+package dev.pleach.simulator.internal.hostile;
