@@ -1,9 +1,11 @@
 package dev.pleach.benchmark;
 
+import dev.pleach.benchmark.jmh.JmhOptions;
 import dev.pleach.benchmark.peers.PeersRun;
+import dev.pleach.benchmark.results.QuickRun;
+import dev.pleach.benchmark.results.ResultComparison;
+import dev.pleach.benchmark.support.BadInputException;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.openjdk.jmh.runner.Runner;
@@ -11,8 +13,6 @@ import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
 import org.openjdk.jmh.runner.options.CommandLineOptionException;
 import org.openjdk.jmh.runner.options.CommandLineOptions;
-import org.openjdk.jmh.runner.options.Options;
-import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /**
@@ -52,28 +52,12 @@ public final class Benchmarks {
     }
   }
 
-  /**
-   * Returns the output file that an option names. Checks the path first, so that a run of several
-   * minutes does not fail at its end.
-   *
-   * @throws BadInputException if the path is a folder, or if its parent folder does not exist
-   */
-  public static Path requireWritableFile(String option, String text) {
-    Path file = Path.of(text);
-    Path folder = file.toAbsolutePath().getParent();
-    if (Files.isDirectory(file) || folder == null || !Files.isDirectory(folder)) {
-      throw new BadInputException(
-          option + " " + file + " cannot be written; name a file in an existing folder");
-    }
-    return file;
-  }
-
   private static void runJmh(CommandLineOptions commandLine) throws RunnerException, IOException {
     if (commandLine.shouldHelp()) {
       commandLine.showHelp();
       return;
     }
-    ChainedOptionsBuilder options = withCommonOptions(commandLine);
+    ChainedOptionsBuilder options = JmhOptions.withCommonOptions(commandLine);
     if (!commandLine.verbosity().hasValue()) {
       options.verbosity(VerboseMode.NORMAL);
     }
@@ -83,14 +67,5 @@ public final class Benchmarks {
     } else {
       runner.run();
     }
-  }
-
-  /** Adds the options that every run uses to the requested options. */
-  static ChainedOptionsBuilder withCommonOptions(Options requested) {
-    return new OptionsBuilder()
-        .parent(requested)
-        .addProfiler(CpuProfiler.class)
-        .shouldFailOnError(true)
-        .jvmArgsAppend("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
   }
 }

@@ -1,8 +1,8 @@
 package dev.pleach.benchmark.crowd;
 
-import dev.pleach.benchmark.BadInputException;
-import dev.pleach.benchmark.ScratchDirectory;
-import dev.pleach.benchmark.TextTable;
+import dev.pleach.benchmark.support.BadInputException;
+import dev.pleach.benchmark.support.ScratchDirectory;
+import dev.pleach.benchmark.support.TextTable;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.pleach.benchmark.crowd;
 
-import dev.pleach.benchmark.BadInputException;
+import dev.pleach.benchmark.support.BadInputException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

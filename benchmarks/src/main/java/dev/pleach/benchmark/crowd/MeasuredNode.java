@@ -1,6 +1,6 @@
 package dev.pleach.benchmark.crowd;
 
-import dev.pleach.benchmark.BadInputException;
+import dev.pleach.benchmark.support.BadInputException;
 import dev.pleach.port.PeerAddress;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package dev.pleach.benchmark.peers;
 
-import dev.pleach.benchmark.BlockGenerator;
 import dev.pleach.benchmark.peers.History.Patch;
 import dev.pleach.benchmark.peers.History.Transaction;
+import dev.pleach.benchmark.support.BlockGenerator;
 import dev.pleach.crdt.ContainerRef;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Op;

@@ -1,6 +1,6 @@
 package dev.pleach.benchmark.peers;
 
-import dev.pleach.benchmark.BadInputException;
+import dev.pleach.benchmark.support.BadInputException;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

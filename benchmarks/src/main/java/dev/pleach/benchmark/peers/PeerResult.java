@@ -1,6 +1,6 @@
 package dev.pleach.benchmark.peers;
 
-import dev.pleach.benchmark.Samples;
+import dev.pleach.benchmark.support.Samples;
 import java.util.List;
 
 /**

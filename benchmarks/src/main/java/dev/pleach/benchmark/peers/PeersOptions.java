@@ -1,7 +1,7 @@
 package dev.pleach.benchmark.peers;
 
-import dev.pleach.benchmark.BadInputException;
-import dev.pleach.benchmark.Benchmarks;
+import dev.pleach.benchmark.support.BadInputException;
+import dev.pleach.benchmark.support.OutputFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,8 +74,8 @@ record PeersOptions(
         given.getOrDefault("--trace", List.of()).stream().map(Path::of).toList(),
         number("--rounds", given, 5),
         Duration.ofSeconds(number("--limit", given, 30)),
-        last("--out", given).map(file -> Benchmarks.requireWritableFile("--out", file)),
-        last("--plot", given).map(file -> Benchmarks.requireWritableFile("--plot", file)),
+        last("--out", given).map(file -> OutputFiles.requireWritableFile("--out", file)),
+        last("--plot", given).map(file -> OutputFiles.requireWritableFile("--plot", file)),
         given.containsKey("--install"));
   }
 

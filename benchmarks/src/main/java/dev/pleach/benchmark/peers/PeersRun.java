@@ -1,7 +1,7 @@
 package dev.pleach.benchmark.peers;
 
-import dev.pleach.benchmark.BadInputException;
-import dev.pleach.benchmark.ScratchDirectory;
+import dev.pleach.benchmark.support.BadInputException;
+import dev.pleach.benchmark.support.ScratchDirectory;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;

@@ -1,6 +1,6 @@
 package dev.pleach.benchmark.peers;
 
-import dev.pleach.benchmark.CpuClock;
+import dev.pleach.benchmark.support.CpuClock;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Json;
 import java.io.BufferedReader;

@@ -1,7 +1,7 @@
 package dev.pleach.benchmark.peers;
 
-import dev.pleach.benchmark.Samples;
-import dev.pleach.benchmark.TextTable;
+import dev.pleach.benchmark.support.Samples;
+import dev.pleach.benchmark.support.TextTable;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Json;

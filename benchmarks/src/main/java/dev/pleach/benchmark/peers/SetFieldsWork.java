@@ -1,9 +1,9 @@
 package dev.pleach.benchmark.peers;
 
-import dev.pleach.benchmark.BenchmarkReplica;
-import dev.pleach.benchmark.BlockGenerator;
 import dev.pleach.benchmark.peers.History.Patch;
 import dev.pleach.benchmark.peers.History.Transaction;
+import dev.pleach.benchmark.support.BenchmarkReplica;
+import dev.pleach.benchmark.support.BlockGenerator;
 import dev.pleach.crdt.ContainerRef;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.DocumentCrdt;

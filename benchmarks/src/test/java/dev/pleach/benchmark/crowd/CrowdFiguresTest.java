@@ -3,7 +3,7 @@ package dev.pleach.benchmark.crowd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.benchmark.BadInputException;
+import dev.pleach.benchmark.support.BadInputException;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -3,8 +3,8 @@ package dev.pleach.benchmark.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.benchmark.BadInputException;
 import dev.pleach.benchmark.peers.History.Patch;
+import dev.pleach.benchmark.support.BadInputException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

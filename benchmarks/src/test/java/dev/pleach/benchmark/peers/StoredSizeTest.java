@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
-import dev.pleach.benchmark.BenchmarkReplica;
 import dev.pleach.benchmark.peers.History.Patch;
 import dev.pleach.benchmark.peers.History.Transaction;
+import dev.pleach.benchmark.support.BenchmarkReplica;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.DocumentEditor;
 import dev.pleach.crdt.Path;

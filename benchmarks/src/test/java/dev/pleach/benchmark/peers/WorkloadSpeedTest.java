@@ -3,7 +3,7 @@ package dev.pleach.benchmark.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.pleach.benchmark.CpuClock;
+import dev.pleach.benchmark.support.CpuClock;
 import java.lang.management.ManagementFactory;
 import java.util.Locale;
 import org.junit.jupiter.api.Tag;

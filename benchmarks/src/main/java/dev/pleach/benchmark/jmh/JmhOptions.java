@@ -1,0 +1,19 @@
+package dev.pleach.benchmark.jmh;
+
+import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
+import org.openjdk.jmh.runner.options.Options;
+import org.openjdk.jmh.runner.options.OptionsBuilder;
+
+/** Builds the options of a JMH run. */
+public final class JmhOptions {
+  private JmhOptions() {}
+
+  /** Adds the options that every run uses to the requested options. */
+  public static ChainedOptionsBuilder withCommonOptions(Options requested) {
+    return new OptionsBuilder()
+        .parent(requested)
+        .addProfiler(CpuProfiler.class)
+        .shouldFailOnError(true)
+        .jvmArgsAppend("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
+  }
+}

@@ -1,0 +1,115 @@
+package dev.pleach.benchmark.scenario;
+
+import dev.pleach.benchmark.scenario.GrowthMeter.Figure;
+import dev.pleach.benchmark.scenario.GrowthMeter.Growth;
+import dev.pleach.benchmark.support.ScratchDirectory;
+import dev.pleach.benchmark.support.TextTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * Measures how common operations scale, by comparing their processor time at a typical size and at
+ * ten times that size. If operations exceed their allowed growth, the program prints their names
+ * and exits with code 1.
+ *
+ * <pre>
+ * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.GrowthFigures [NAME[=SIZE]...]
+ * </pre>
+ */
+public final class GrowthFigures {
+  private static final int SIZE_FACTOR = 10;
+
+  /**
+   * The number of attempts. An operation that is also too slow in two fresh runs is not explained
+   * by the noise of a shared machine.
+   */
+  private static final int ATTEMPTS = 3;
+
+  private GrowthFigures() {}
+
+  /**
+   * Runs the measurement. Each argument is a prefix of row names, such as {@code documents} or
+   * {@code "documents: query"}. Without arguments, all rows are measured. A number after {@code =}
+   * replaces the typical size.
+   */
+  public static void main(String[] arguments) throws Exception {
+    TextTable table = new TextTable();
+    table.add("", "size", "ten times", "factor", "at most");
+    List<String> slow = new ArrayList<>();
+    for (GrowthDimension dimension : GrowthDimension.values()) {
+      for (String argument : arguments.length == 0 ? new String[] {""} : arguments) {
+        String[] parts = argument.split("=", 2);
+        if (dimension.title().startsWith(parts[0]) || parts[0].startsWith(dimension.title())) {
+          int size = parts.length == 1 ? dimension.typicalSize() : Integer.parseInt(parts[1]);
+          new Comparison(dimension, size, parts[0]).run(table, slow);
+        }
+      }
+    }
+    System.out.print(table);
+    if (!slow.isEmpty()) {
+      System.out.println("grows faster than allowed: " + String.join("; ", slow));
+    }
+    System.exit(slow.isEmpty() ? 0 : 1);
+  }
+
+  /** Measures one dimension at both sizes. */
+  private record Comparison(GrowthDimension dimension, int size, String rowPrefix) {
+    void run(TextTable table, List<String> slow) throws Exception {
+      measure(size, rowPrefix); // Warms up the JVM.
+      Map<String, Figure> large = measure(size * SIZE_FACTOR, rowPrefix);
+      Map<String, Figure> small = measure(size, rowPrefix);
+      for (Map.Entry<String, Figure> row : small.entrySet()) {
+        add(row.getKey(), row.getValue(), figureNamed(large, row.getKey()), table, slow);
+      }
+    }
+
+    private void add(String name, Figure small, Figure large, TextTable table, List<String> slow)
+        throws Exception {
+      Growth growth = small.growth();
+      double factor = large.nanos() / small.nanos();
+      for (int i = 1; i < ATTEMPTS && factor > growth.factorMax; i++) {
+        Figure retry = figureNamed(measure(size * SIZE_FACTOR, name), name);
+        factor = Math.min(factor, retry.nanos() / figureNamed(measure(size, name), name).nanos());
+      }
+      if (factor > growth.factorMax) {
+        slow.add(name);
+      }
+      table.add(
+          name,
+          formatMillis(small),
+          formatMillis(large),
+          String.format(Locale.ROOT, "%.1f", factor),
+          String.format(Locale.ROOT, "%.0f", growth.factorMax));
+    }
+
+    private Map<String, Figure> measure(int count, String namePrefix) throws Exception {
+      Map<String, Figure> named = new TreeMap<>();
+      try (ScratchDirectory scratch = ScratchDirectory.create()) {
+        GrowthMeter meter =
+            new GrowthMeter(
+                scratch.path(),
+                operation -> (dimension.title() + ": " + operation).startsWith(namePrefix));
+        dimension.run(count, meter);
+        meter
+            .figures()
+            .forEach(
+                (operation, figure) -> named.put(dimension.title() + ": " + operation, figure));
+      }
+      return named;
+    }
+
+    private static Figure figureNamed(Map<String, Figure> figures, String name) {
+      return Objects.requireNonNull(figures.get(name), name);
+    }
+
+    private static String formatMillis(Figure figure) {
+      double millis = figure.nanos() / 1e6;
+      int decimals = millis >= 100 ? 0 : millis >= 10 ? 1 : millis >= 1 ? 2 : 3;
+      return String.format(Locale.ROOT, "%,." + decimals + "f ms", millis);
+    }
+  }
+}

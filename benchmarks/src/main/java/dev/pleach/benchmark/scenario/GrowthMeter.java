@@ -1,0 +1,147 @@
+package dev.pleach.benchmark.scenario;
+
+import dev.pleach.adapter.inmem.InMemNetwork;
+import dev.pleach.benchmark.support.CpuClock;
+import dev.pleach.benchmark.support.Device;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Measures the processor time of the whole process for individual operations at one data size. An
+ * operation is repeated until a clock with a resolution of 10 ms can measure it. The lowest of
+ * three such results is used, because other work can only add time. Not thread-safe.
+ */
+final class GrowthMeter {
+  private static final long ROUND_NANOS_MIN = 150_000_000;
+  private static final int ROUNDS = 3;
+
+  private final Path folder;
+  private final Predicate<String> isWanted;
+  private final InMemNetwork network = InMemNetwork.create();
+  private final Map<String, Figure> figures = new LinkedHashMap<>();
+  private int nextNumber;
+  private long untimedNanos;
+
+  /**
+   * Creates a meter without results.
+   *
+   * @param folder an empty folder for the devices
+   * @param isWanted selects the operations to measure by name
+   */
+  GrowthMeter(Path folder, Predicate<String> isWanted) {
+    this.folder = folder;
+    this.isWanted = isWanted;
+  }
+
+  /** The factor by which an operation may slow down when there is ten times as much data. */
+  enum Growth {
+    /** The operation does not depend on the size. */
+    NONE(2),
+    /** The operation processes all the data. */
+    WITH_SIZE(15);
+
+    final double factorMax;
+
+    Growth(double factorMax) {
+      this.factorMax = factorMax;
+    }
+  }
+
+  /**
+   * The result for one operation.
+   *
+   * @param nanos the processor time
+   */
+  record Figure(Growth growth, double nanos) {}
+
+  /** A user operation to measure. */
+  interface Operation {
+    void run() throws Exception;
+  }
+
+  /** A user operation on a device. */
+  interface DeviceOperation {
+    void runOn(Device device) throws Exception;
+  }
+
+  /** Returns the results by operation name, in the order of measurement. */
+  Map<String, Figure> figures() {
+    return figures;
+  }
+
+  /** Returns a number that has not been returned before. */
+  int next() {
+    return nextNumber++;
+  }
+
+  /** Returns the path of a folder that does not exist yet. */
+  Path newFolder() {
+    return folder.resolve("folder" + next());
+  }
+
+  /** Starts a device on the network that all devices of this meter share. */
+  Device newDevice() {
+    return Device.onNetwork(network, newFolder());
+  }
+
+  /** Measures an operation that can be repeated. */
+  void measure(String name, Growth growth, Operation operation) throws Exception {
+    if (!isWanted.test(name)) {
+      return;
+    }
+    double lowest = Double.MAX_VALUE;
+    long totalNanos = 0;
+    for (int round = 0; round < ROUNDS && totalNanos < ROUNDS * ROUND_NANOS_MIN; round++) {
+      long nanos = 0;
+      int count = 0;
+      while (nanos < ROUND_NANOS_MIN) {
+        nanos += time(operation);
+        count++;
+      }
+      lowest = Math.min(lowest, (double) nanos / count);
+      totalNanos += nanos;
+    }
+    figures.put(name, new Figure(growth, lowest));
+  }
+
+  /** Runs an operation once, even if it is not selected, and records its time if it is selected. */
+  void measureOnce(String name, Growth growth, Operation operation) throws Exception {
+    long nanos = time(operation);
+    if (isWanted.test(name)) {
+      figures.put(name, new Figure(growth, nanos));
+    }
+  }
+
+  /** Measures an operation on a new device, excluding the startup and shutdown of the device. */
+  void measureOnNewDevice(
+      String name, Growth growth, Supplier<Device> start, DeviceOperation deviceOperation)
+      throws Exception {
+    measure(name, growth, () -> runOnNewDevice(start, deviceOperation));
+  }
+
+  /** Runs an operation on a new device. The startup and shutdown of the device are not timed. */
+  void runOnNewDevice(Supplier<Device> start, DeviceOperation deviceOperation) throws Exception {
+    long startNanos = CpuClock.processNow();
+    Device device = start.get();
+    untimedNanos += CpuClock.processNow() - startNanos;
+    deviceOperation.runOn(device);
+    untimed(device::close);
+  }
+
+  private long time(Operation operation) throws Exception {
+    untimedNanos = 0;
+    long startNanos = CpuClock.processNow();
+    operation.run();
+    return CpuClock.processNow() - startNanos - untimedNanos;
+  }
+
+  /** Runs a part of an operation without timing it. */
+  void untimed(Operation part) throws Exception {
+    long startNanos = CpuClock.processNow();
+    part.run();
+    untimedNanos += CpuClock.processNow() - startNanos;
+  }
+}

@@ -1,0 +1,89 @@
+package dev.pleach.benchmark.support;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.util.Arrays;
+
+/**
+ * Measures the processor time of the measured part of an iteration. On a shared machine, processor
+ * time is the value to compare, because the elapsed time mostly reflects the other load.
+ *
+ * <p>JMH attributes every fixture to an iteration; the fixtures of a trial go to the first and the
+ * last iteration. Expensive fixtures therefore exclude themselves with {@link #pause} and {@link
+ * #resume}. Code that ends threads must pause first, because the time of an ended thread is lost.
+ */
+public final class CpuClock {
+  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+  private static final OperatingSystemMXBean SYSTEM =
+      (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+
+  private static Reading sum = Reading.ZERO;
+  private static Reading since = Reading.ZERO;
+  private static boolean isRunning;
+
+  private CpuClock() {}
+
+  /**
+   * An amount of processor time.
+   *
+   * @param threadNanos the time of all Java threads, which is fine-grained and excludes the JVM's
+   *     own threads
+   * @param processNanos the time of the whole process, including the compiler, the garbage
+   *     collector and native threads, with a resolution of several milliseconds
+   */
+  public record Reading(long threadNanos, long processNanos) {
+    static final Reading ZERO = new Reading(0, 0);
+
+    Reading plus(Reading more) {
+      return new Reading(threadNanos + more.threadNanos, processNanos + more.processNanos);
+    }
+
+    Reading minus(Reading less) {
+      return new Reading(threadNanos - less.threadNanos, processNanos - less.processNanos);
+    }
+  }
+
+  /** Resets the clock to zero and starts it. */
+  public static synchronized void start() {
+    sum = Reading.ZERO;
+    isRunning = false;
+    resume();
+  }
+
+  /** Resumes the clock. Does nothing if the clock is running. */
+  public static synchronized void resume() {
+    if (!isRunning) {
+      since = now();
+      isRunning = true;
+    }
+  }
+
+  /** Pauses the clock. Does nothing if the clock is paused. */
+  public static synchronized void pause() {
+    if (isRunning) {
+      sum = sum.plus(now().minus(since));
+      isRunning = false;
+    }
+  }
+
+  /** Stops the clock and returns the measured time. */
+  public static synchronized Reading stop() {
+    pause();
+    return sum;
+  }
+
+  /** Returns the processor time that the process has used since its start, in nanoseconds. */
+  public static long processNow() {
+    return SYSTEM.getProcessCpuTime();
+  }
+
+  private static Reading now() {
+    long threads =
+        Arrays.stream(THREADS.getAllThreadIds())
+            .map(THREADS::getThreadCpuTime)
+            .filter(nanos -> nanos > 0) // The time is -1 if the thread has ended in the meantime.
+            .sum();
+    return new Reading(threads, SYSTEM.getProcessCpuTime());
+  }
+}

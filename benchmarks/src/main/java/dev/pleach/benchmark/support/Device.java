@@ -1,0 +1,125 @@
+package dev.pleach.benchmark.support;
+
+import dev.pleach.adapter.file.FileKeyStore;
+import dev.pleach.adapter.inmem.InMemNetwork;
+import dev.pleach.adapter.libp2p.Libp2pOptions;
+import dev.pleach.adapter.libp2p.Libp2pTransports;
+import dev.pleach.adapter.rocksdb.RocksStoreOptions;
+import dev.pleach.adapter.rocksdb.RocksStores;
+import dev.pleach.adapter.sqlite.SqliteStore;
+import dev.pleach.dag.SigningKey;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.PleachOptions;
+import dev.pleach.port.KeyStore;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.Store;
+import dev.pleach.port.Transport;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * Runs Pleach as on a user's device: all data is stored in a folder, by default in RocksDB, and
+ * survives a restart. Not thread-safe.
+ */
+public final class Device implements AutoCloseable {
+  public static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+  private final Path folder;
+  private final Function<SigningKey, Optional<Transport>> transports;
+  private final Function<Path, Store> stores;
+  private Store store;
+  private Pleach pleach;
+
+  private Device(Path folder, Function<SigningKey, Optional<Transport>> transports) {
+    this(folder, transports, Device::rocksDb);
+  }
+
+  private Device(
+      Path folder,
+      Function<SigningKey, Optional<Transport>> transports,
+      Function<Path, Store> stores) {
+    this.stores = stores;
+    this.folder = folder;
+    this.transports = transports;
+    this.store = openStore();
+    this.pleach = openPleach();
+  }
+
+  /** Starts a device without a transport. The folder does not have to exist. */
+  public static Device offline(Path folder) {
+    return new Device(folder, key -> Optional.empty());
+  }
+
+  /** Starts a device that connects to other devices over an in-memory network. */
+  public static Device onNetwork(InMemNetwork network, Path folder) {
+    return new Device(folder, key -> Optional.of(network.transport(key)));
+  }
+
+  /** Starts a device that connects to other devices over libp2p on loopback. */
+  public static Device overLibp2p(Path folder) {
+    return overLibp2p(folder, Device::rocksDb);
+  }
+
+  /** Starts a device that uses libp2p on loopback, and opens its store with the given function. */
+  public static Device overLibp2p(Path folder, Function<Path, Store> stores) {
+    Libp2pOptions options =
+        Libp2pOptions.defaults().withListen(new PeerAddress("/ip4/127.0.0.1/tcp/0"));
+    return new Device(folder, key -> Optional.of(Libp2pTransports.create(key, options)), stores);
+  }
+
+  private Store openStore() {
+    return stores.apply(folder);
+  }
+
+  public static Store sqlite(Path folder) {
+    return SqliteStore.open(folder.resolve("pleach.db"));
+  }
+
+  public static Store rocksDb(Path folder) {
+    return RocksStores.open(RocksStoreOptions.of(folder.resolve("store")));
+  }
+
+  private Pleach openPleach() {
+    KeyStore keys = FileKeyStore.in(folder.resolve("keys"));
+    PleachOptions.Builder options =
+        PleachOptions.builder(store, keys).collectionsMax(Integer.MAX_VALUE);
+    transports.apply(keys.peerKey()).ifPresent(options::transport);
+    return Pleach.open(options.build());
+  }
+
+  public Pleach pleach() {
+    return pleach;
+  }
+
+  /** Stops the device and leaves its data in the folder. */
+  @Override
+  public void close() {
+    pleach.close();
+    store.close();
+  }
+
+  /** Restarts the device after {@link #close}. */
+  public void start() {
+    store = openStore();
+    pleach = openPleach();
+  }
+
+  /** Waits until the condition is true. */
+  public static void await(BooleanSupplier condition) throws InterruptedException {
+    await(5, condition);
+  }
+
+  /** Waits until the condition is true, polling at the given interval. */
+  public static void await(int pollMillis, BooleanSupplier condition) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+        throw new IllegalStateException("the expected data did not arrive within " + TIMEOUT);
+      }
+      Thread.sleep(pollMillis);
+    }
+  }
+}
