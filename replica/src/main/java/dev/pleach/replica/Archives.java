@@ -40,7 +40,7 @@ import java.util.function.Predicate;
  * <p>Thread-safe. All methods block, so they must not be called on the engine thread.
  */
 public final class Archives {
-  private final Replica replica;
+
   private final Engine engine;
   private final ChunkTable chunks;
   private final BlockingEngineCalls engineCalls;
@@ -69,7 +69,7 @@ public final class Archives {
 
   /** Creates the exporter and importer of a replica. */
   public Archives(Replica replica) {
-    this.replica = replica;
+
     this.engine = replica.engine;
     this.chunks = replica.engine.chunks();
     this.engineCalls =

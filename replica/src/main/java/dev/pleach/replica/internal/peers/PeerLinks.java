@@ -57,7 +57,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   private final PeerLink.BlockSink sink;
   private final Replicators replicators;
   private final Consumer<PeerId> onPeerRemoved;
-  private final PeerClocks clocks;
+
   private final SyncStateCache syncStates;
   private final ChunkFetcher fetcher;
   private final Map<PeerId, PeerLink> links = new TreeMap<>();
@@ -91,7 +91,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     this.advertiser = new ScopeAdvertiser(ports, executor, replica);
     this.requests = new RequestExchange(ports, this::sendOnSideChannel);
     this.pools = new PoolManager(ports, links, this::closeLink, replicators);
-    this.clocks = clocks;
+
     this.syncStates = new SyncStateCache(ports.store(), clocks, replica.events());
     this.acks = new ReplicationAcks(executor, jobs, ports.store(), replica, advertiser::linksFor);
 
