@@ -187,7 +187,7 @@ class BadInputTest {
   void client_severalJsonValues_suggestsArray() {
     CommandRun run =
         CommandRun.of("client", "--http", "127.0.0.1:1", "doc", "insert", "todos", "{} {}");
-    assertFails(run, 2, "put several into an array");
+    assertFails(run, 2, "put several values into an array");
   }
 
   @Test
