@@ -24,7 +24,9 @@ public final class WholeFile {
    * Produces the content of a file.
    *
    * @param <T> the type of the result that describes the written content
+   * @hidden
    */
+  @InternalApi
   public interface Content<T> {
     /** Writes the complete content, and returns a result. The caller closes the stream. */
     T writeTo(OutputStream out) throws IOException;

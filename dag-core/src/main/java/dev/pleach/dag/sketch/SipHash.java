@@ -84,14 +84,19 @@ public final class SipHash {
    *
    * @param first the first 8 bytes, little-endian
    * @param second the last 8 bytes, little-endian
+   * @hidden
    */
+  @InternalApi
   public record Output(long first, long second) {}
 
   /**
    * Computes 128-bit hashes of 16-byte inputs under one key. This class allocates no arrays or
    * buffers, because the digest over a set of documents computes such a hash whenever a document
    * changes.
+   *
+   * @hidden
    */
+  @InternalApi
   public static final class Of16Bytes {
     private static final long LENGTH = 16L << 56;
 

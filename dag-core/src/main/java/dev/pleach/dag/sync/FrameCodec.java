@@ -50,7 +50,9 @@ public final class FrameCodec {
    * @param index the index of the fragment in its message; 0 if the message is not fragmented
    * @param isLast true for the last fragment, and for a message that is not fragmented
    * @param bytes the payload, which must not be modified
+   * @hidden
    */
+  @InternalApi
   @SuppressWarnings("ArrayRecordComponent") // a view of raw bytes, never compared
   public record Frame(int kind, long message, int index, boolean isLast, byte[] bytes) {}
 

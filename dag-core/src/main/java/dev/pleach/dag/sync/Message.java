@@ -106,7 +106,9 @@ public sealed interface Message {
    * @param tag the 16-byte scopeTag, derived with the sender's nonce
    * @param documents the unverified number of documents; may be masked
    * @param digest the digest of the documents; may be masked
+   * @hidden
    */
+  @InternalApi
   record ScopeClaim(Sum128 tag, long documents, Sum128 digest) {}
 
   /**
@@ -116,7 +118,9 @@ public sealed interface Message {
    * @param scopes the unverified number of scopes
    * @param symbols the symbols from index 0, as encoded by {@link
    *     dev.pleach.dag.sketch.Symbols#bytes}
+   * @hidden
    */
+  @InternalApi
   @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record ClaimSketch(long scopes, byte[] symbols) {
     /**
@@ -143,7 +147,9 @@ public sealed interface Message {
    *     immediately (a trailing field, absent if it is empty and no time follows)
    * @param timeOfDay the sender's time in milliseconds since 1970-01-01T00:00Z (a trailing field);
    *     0 if omitted
+   * @hidden
    */
+  @InternalApi
   record Hello(
       long proto,
       long caps,
@@ -208,7 +214,9 @@ public sealed interface Message {
    *
    * @param hints the first {@link #HINT_BYTES} bytes of the id of each listed scope, if the peer
    *     has requested the scopes (a trailing field); otherwise empty
+   * @hidden
    */
+  @InternalApi
   record ScopeDigests(
       long form, List<ScopeClaim> scopes, Optional<ClaimSketch> sketch, PackedItems hints)
       implements Message {
@@ -238,7 +246,10 @@ public sealed interface Message {
 
   /**
    * CREDIT (type 2): allows the receiver to send more bytes. An xid of 0 denotes the connection.
+   *
+   * @hidden
    */
+  @InternalApi
   record Credit(long xid, long bytes) implements Message {
     @Override
     public int type() {
@@ -246,7 +257,12 @@ public sealed interface Message {
     }
   }
 
-  /** ERR (type 3): reports a refusal. An error code of a later version is preserved. */
+  /**
+   * ERR (type 3): reports a refusal. An error code of a later version is preserved.
+   *
+   * @hidden
+   */
+  @InternalApi
   record Err(long code, long xid, String text) implements Message {
     @Override
     public int type() {
@@ -254,7 +270,12 @@ public sealed interface Message {
     }
   }
 
-  /** RESET (type 4): aborts an exchange. */
+  /**
+   * RESET (type 4): aborts an exchange.
+   *
+   * @hidden
+   */
+  @InternalApi
   record Reset(long xid, long code) implements Message {
     @Override
     public int type() {
@@ -271,7 +292,9 @@ public sealed interface Message {
    * @param documents the unverified number of documents in the scopes
    * @param from the index of the first symbol
    * @param symbols the symbols, as encoded by {@link dev.pleach.dag.sketch.Symbols#bytes}
+   * @hidden
    */
+  @InternalApi
   @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record ScopeSketch(
       long xid,
@@ -295,7 +318,10 @@ public sealed interface Message {
 
   /**
    * SCOPE_MORE (type 9): requests more symbols of a scope sketch, or the list if the count is 0.
+   *
+   * @hidden
    */
+  @InternalApi
   record ScopeMore(long xid, long from, long count) implements Message {
     @Override
     public int type() {
@@ -313,7 +339,9 @@ public sealed interface Message {
    *     of doc8 and the first 3 bytes of the sender's state8 (a trailing field, absent if empty)
    * @param found the number of differing items, used to size the next sketch; 0 if unspecified (a
    *     trailing field, absent if 0)
+   * @hidden
    */
+  @InternalApi
   record ScopeDiff(
       long xid,
       boolean last,
@@ -341,7 +369,12 @@ public sealed interface Message {
     }
   }
 
-  /** SCOPE_LIST (type 11): one part of the document list of a scope. */
+  /**
+   * SCOPE_LIST (type 11): one part of the document list of a scope.
+   *
+   * @hidden
+   */
+  @InternalApi
   record ScopeList(long xid, PackedItems scopeTags, long part, boolean last, ScopeItems items)
       implements Message {
     @Override
@@ -358,14 +391,19 @@ public sealed interface Message {
    * @param children for kind 0, a bitmap of the bytes that follow the prefix: 256 bits, of which
    *     the first represents byte 0
    * @param body a uvarint count and a 16-byte digest for each child, or the doc items
+   * @hidden
    */
+  @InternalApi
   @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record TrieNode(byte[] prefix, int kind, byte[] children, byte[] body) {}
 
   /**
    * SCOPE_TRIE (type 12): nodes of the trie of a scope's documents, under a fresh key. Only earlier
    * releases send this message; the answer is a SCOPE_LIST.
+   *
+   * @hidden
    */
+  @InternalApi
   record ScopeTrie(long xid, PackedItems scopeTags, Sum128 key, List<TrieNode> nodes)
       implements Message {
     /** Copies the list. */
@@ -383,7 +421,9 @@ public sealed interface Message {
    * DOC_OPEN (type 16): opens the exchange of a document.
    *
    * @param convicted always empty; a value from an earlier release is ignored
+   * @hidden
    */
+  @InternalApi
   record DocOpen(
       long xid, DocumentId document, Heads heads, long blocks, PackedItems convicted, OpenBody body)
       implements Message {
@@ -393,7 +433,12 @@ public sealed interface Message {
     }
   }
 
-  /** DOC_MORE (type 17): requests more symbols of a tip sketch, or the list if the count is 0. */
+  /**
+   * DOC_MORE (type 17): requests more symbols of a tip sketch, or the list if the count is 0.
+   *
+   * @hidden
+   */
+  @InternalApi
   record DocMore(long xid, long from, long count) implements Message {
     @Override
     public int type() {
@@ -405,7 +450,9 @@ public sealed interface Message {
    * DOC_SYMBOLS (type 18): symbols of a tip sketch.
    *
    * @param from the index of the first symbol
+   * @hidden
    */
+  @InternalApi
   @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record DocSymbols(long xid, long from, byte[] symbols) implements Message {
     @Override
@@ -414,7 +461,12 @@ public sealed interface Message {
     }
   }
 
-  /** DOC_LIST (type 19): a further part of the tip list. */
+  /**
+   * DOC_LIST (type 19): a further part of the tip list.
+   *
+   * @hidden
+   */
+  @InternalApi
   record DocList(long xid, boolean last, PackedItems tips) implements Message {
     @Override
     public int type() {
@@ -428,7 +480,9 @@ public sealed interface Message {
    * @param convicted always empty, as in {@link DocOpen}
    * @param more true if the requests continue in another DOC_DELTA (a trailing field, absent if
    *     false)
+   * @hidden
    */
+  @InternalApi
   record DocDelta(
       long xid,
       Heads heads,
@@ -451,10 +505,17 @@ public sealed interface Message {
    * @param scopeTag8 the first 8 bytes of the sender's tag for the scope
    * @param rootType the type of container 0, one byte
    * @param idHash 32 bytes
+   * @hidden
    */
+  @InternalApi
   record Intro(long scopeTag8, int rootType, PackedItems idHash) {}
 
-  /** PACK (type 21): blocks in topological order. */
+  /**
+   * PACK (type 21): blocks in topological order.
+   *
+   * @hidden
+   */
+  @InternalApi
   @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record Pack(
       long xid,
@@ -479,7 +540,9 @@ public sealed interface Message {
    * @param form 0 for a list, 1 for a sketch; the contents of any other form are unknown
    * @param entries (seq uint32, id8)*, if the form is a list
    * @param sketch a sketch with one tip item for each block, if the form is a sketch
+   * @hidden
    */
+  @InternalApi
   record Forked(long author8, long form, PackedItems entries, Optional<OpenBody.Sketched> sketch) {
     /** Creates a value in list form. */
     public Forked(long author8, long form, PackedItems entries) {
@@ -492,7 +555,9 @@ public sealed interface Message {
    * authors.
    *
    * @param proofs always empty, like {@code convicted} in {@link DocOpen}
+   * @hidden
    */
+  @InternalApi
   record Need(
       long xid, PackedItems digests, PackedItems tips, List<Forked> forked, PackedItems proofs)
       implements Message {
@@ -510,7 +575,10 @@ public sealed interface Message {
   /**
    * ACK (type 23): confirms that the packs below an index are durable. The heads are absent if they
    * equal the heads that the other side announced last, and empty if they are unspecified.
+   *
+   * @hidden
    */
+  @InternalApi
   record Ack(long xid, long packs, Optional<PackedItems> heads) implements Message {
     @Override
     public int type() {
@@ -521,7 +589,10 @@ public sealed interface Message {
   /**
    * DONE (type 24): confirms that all requested blocks are durable, and acknowledges all packs of
    * the exchange. The heads can be absent, as in ACK.
+   *
+   * @hidden
    */
+  @InternalApi
   record Done(long xid, long headCount, Optional<Heads> heads, long blocks) implements Message {
     @Override
     public int type() {
@@ -532,7 +603,10 @@ public sealed interface Message {
   /**
    * PUSH (type 32): new blocks, sent without a request. The heads are absent or empty if they are
    * unspecified.
+   *
+   * @hidden
    */
+  @InternalApi
   @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record Push(
       DocumentId document,
@@ -552,7 +626,9 @@ public sealed interface Message {
    * One branch of the fork in an {@link Equiv}.
    *
    * @deprecated {@link Equiv} is deprecated
+   * @hidden
    */
+  @InternalApi
   @Deprecated
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record EquivSide(List<byte[]> chain, byte[] signature) {}
@@ -561,7 +637,9 @@ public sealed interface Message {
    * The fork proof (type 33) of an earlier release, which is no longer written or read.
    *
    * @deprecated this message type is decoded as {@link Skipped}
+   * @hidden
    */
+  @InternalApi
   @Deprecated
   record Equiv(DocumentId document, EquivSide one, EquivSide other) implements Message {
     @Override
@@ -570,6 +648,11 @@ public sealed interface Message {
     }
   }
 
-  /** A message whose type belongs to a later or an earlier protocol version and is skipped. */
+  /**
+   * A message whose type belongs to a later or an earlier protocol version and is skipped.
+   *
+   * @hidden
+   */
+  @InternalApi
   record Skipped(int type) implements Message {}
 }

@@ -17,7 +17,9 @@ public sealed interface OpenBody {
    *
    * @param last false if DOC_LIST messages follow
    * @param tips the tips in ascending order
+   * @hidden
    */
+  @InternalApi
   record Listed(boolean last, PackedItems tips) implements OpenBody {
     @Override
     public long form() {
@@ -31,7 +33,9 @@ public sealed interface OpenBody {
    * @param key the fresh 16-byte key of the sketch
    * @param count the unverified number of tips
    * @param symbols the symbols, as encoded by {@link dev.pleach.dag.sketch.Symbols#bytes}
+   * @hidden
    */
+  @InternalApi
   @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record Sketched(Sum128 key, long count, byte[] symbols) implements OpenBody {
     @Override
@@ -47,7 +51,9 @@ public sealed interface OpenBody {
    * @param state8 the first 8 bytes of the SHA-256 hash of the heads of that state
    * @param tips all current tips of the authors whose tips have changed since then, in ascending
    *     order
+   * @hidden
    */
+  @InternalApi
   record Since(long state8, PackedItems tips) implements OpenBody {
     @Override
     public long form() {
@@ -55,6 +61,11 @@ public sealed interface OpenBody {
     }
   }
 
-  /** A form of a later protocol version, whose contents are not decoded. */
+  /**
+   * A form of a later protocol version, whose contents are not decoded.
+   *
+   * @hidden
+   */
+  @InternalApi
   record Later(long form) implements OpenBody {}
 }

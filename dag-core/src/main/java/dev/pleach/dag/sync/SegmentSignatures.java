@@ -35,7 +35,9 @@ public final class SegmentSignatures {
    * @param unproven the unsigned blocks that no given block authenticates, in the given order; a
    *     later signed block of the chain may still arrive
    * @param refused the blocks that have an invalid signature and that no given block authenticates
+   * @hidden
    */
+  @InternalApi
   public record Verdict(
       List<SignedBlock> authenticated, List<SignedBlock> unproven, List<SignedBlock> refused) {
     /** Copies the lists. */
