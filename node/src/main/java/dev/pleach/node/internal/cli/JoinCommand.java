@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
           + " the same as for 'start'. The node stays a member, so 'pleach start' can later"
           + " use the same data directory."
     })
-public final class JoinCommand extends StartCommand {
+public final class JoinCommand extends AbstractStartCommand {
   public static final String LINK_HELP =
       "The invite. Pass several parts if an email has split the invite. Pass - to"
           + " read the invite from standard input, which other users of the machine cannot"

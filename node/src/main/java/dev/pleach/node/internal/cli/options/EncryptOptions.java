@@ -6,13 +6,16 @@ import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Secrets;
 import java.nio.file.Path;
 import org.slf4j.event.Level;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
  * Adds {@code --encrypt} to the password options, so that commands that write can encrypt an
  * unencrypted data directory.
  */
-public final class EncryptOptions extends PasswordOptions {
+public final class EncryptOptions {
+  @Mixin private PasswordOptions passwords = new PasswordOptions();
+
   @Option(
       names = "--encrypt",
       description =
@@ -21,20 +24,21 @@ public final class EncryptOptions extends PasswordOptions {
               + " later starts ask for the password automatically.")
   private boolean encrypt;
 
-  @Override
+  /** Returns the unlocked data directory, which is encrypted if {@code --encrypt} is set. */
   public DataDirectory open(Path data) {
     DataDirectory directory = DataDirectory.of(data);
     if (directory.isEncrypted()) {
-      return super.open(data);
+      return passwords.open(data);
     }
     if (encrypt) {
       byte[] password =
-          configuredPassword()
+          passwords
+              .configuredPassword()
               .or(() -> Secrets.promptTwice("New password for '" + directory.path() + "': "))
               .orElseThrow(
                   () ->
                       new Failures.BadInputException(
-                          "--encrypt needs a password: " + PASSWORD_REMEDY));
+                          "--encrypt needs a password: " + PasswordOptions.PASSWORD_REMEDY));
       DataDirectory encrypted = directory.withPassword(password);
       Log.report(
           Level.WARN,
@@ -50,6 +54,6 @@ public final class EncryptOptions extends PasswordOptions {
               + directory.path()
               + "' is not encrypted: use --encrypt to encrypt the directory");
     }
-    return super.open(data);
+    return passwords.open(data);
   }
 }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 /**
  * Reads the password of an encrypted data directory from a file, the environment or the terminal.
  */
-public class PasswordOptions {
+public final class PasswordOptions {
   static final String PASSWORD_REMEDY =
       "pass the password with --password-file FILE or PLEACH_PASSWORD, or run the"
           + " command on a terminal";
@@ -60,7 +60,7 @@ public class PasswordOptions {
   }
 
   /** Returns the password from the password file or the environment, without prompting. */
-  final Optional<byte[]> configuredPassword() {
+  Optional<byte[]> configuredPassword() {
     return passwordFile != null
         ? Optional.of(Secrets.read(passwordFile))
         : Secrets.ofEnvironment("PLEACH_PASSWORD");
