@@ -46,8 +46,11 @@ class EngineSimulationTest {
 
   @Test
   @Tag("long")
-  void fiveHundredScenarios_convergeUnderAllFaults() {
-    assertConverged(runSeeds(400, 100), Duration.ofHours(26), 50_000);
+  void manyScenarios_convergeUnderAllFaults() {
+    assertConverged(
+        runSeeds(Seeds.scaled(400), Seeds.scaled(100)),
+        Duration.ofMinutes(Seeds.scaled(1_500)),
+        Seeds.scaled(50_000));
   }
 
   @Test

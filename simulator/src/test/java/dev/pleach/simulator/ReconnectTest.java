@@ -159,7 +159,7 @@ class ReconnectTest {
   @Test
   @Tag("long")
   void manyBrokenConnections_manySeeds_lastEditArrives() {
-    for (long seed = 0; seed < 100; seed++) {
+    for (long seed = 0; seed < Seeds.scaled(100); seed++) {
       breakRepeatedly(seed, 100);
     }
   }
@@ -167,7 +167,7 @@ class ReconnectTest {
   @Test
   @Tag("long")
   void manyExplicitReconnects_manySeeds_lastEditArrives() {
-    for (long seed = 0; seed < 500; seed++) {
+    for (long seed = 0; seed < Seeds.scaled(500); seed++) {
       disconnectAndRedialRepeatedly(seed, 20);
     }
   }

@@ -44,7 +44,7 @@ class ReadmeTest {
       List<Document> done =
           todos.find(Filter.gt("times", 0)).sort(Sort.descending("times")).toList();
       List<Revision> history = todos.history("hedge");
-      String link = garden.invite().link(); // whoever has it may read and write
+      String link = garden.invite().link(); // anyone with it may read and write
       // Example ends
       assertThat(done).hasSize(1);
       assertThat(history).hasSize(1);

@@ -21,6 +21,10 @@ class SourceStyleTest {
   private static final int METHOD_LINES_MAX = 70;
   private static final Pattern UNFINISHED_WORK_MARKER = Pattern.compile("\\b(TODO|FIXME|XXX)\\b");
 
+  /** Words for which CONTRIBUTING.md asks for a standard term. A quoted word is test data. */
+  private static final Pattern NONSTANDARD_WORD =
+      Pattern.compile("(?<= )(anew|whoever|strangers?|mend(s|ed)|for good|all the same)\\b");
+
   private static final Map<String, SourceFile> FILES = new TreeMap<>();
   private static final Map<String, String> TEXTS = new TreeMap<>();
 
@@ -65,6 +69,16 @@ class SourceStyleTest {
             TEXTS.entrySet().stream()
                 .filter(file -> !file.getKey().endsWith("/SourceStyleTest.java"))
                 .filter(file -> UNFINISHED_WORK_MARKER.matcher(file.getValue()).find())
+                .map(Map.Entry::getKey))
+        .isEmpty();
+  }
+
+  @Test
+  void sources_useStandardTerms() {
+    assertThat(
+            TEXTS.entrySet().stream()
+                .filter(file -> !file.getKey().endsWith("/SourceStyleTest.java"))
+                .filter(file -> NONSTANDARD_WORD.matcher(file.getValue()).find())
                 .map(Map.Entry::getKey))
         .isEmpty();
   }

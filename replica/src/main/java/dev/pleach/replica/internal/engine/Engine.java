@@ -19,6 +19,7 @@ import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
+import dev.pleach.port.WallClock;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.ChunkSet;
@@ -153,16 +154,7 @@ public final class Engine {
     forks = new ForkTracker(local.rows());
     scopes = new Scopes(new MemberLogs(ports, author::id, local.blocks(), events));
     histories = new HistoryReader(local, scopes);
-    documents =
-        new DocumentCache(
-            author::id,
-            ports.entropy(),
-            ports.ticker(),
-            options,
-            local.blocks(),
-            scopes::access,
-            clocks,
-            pins.ids());
+    documents = newDocumentCache(options, clocks);
     gate = new TransactionGate(local, scopes, documents, ports.wallClock(), this::maySync);
     compactor = new HistoryCompactor(executor, jobs, ports.ticker(), local, scopes, documents);
     reader = new DocumentReader(documents, compactor, gate, local.tombstones());
@@ -178,20 +170,7 @@ public final class Engine {
         new ChangePublisher(local, scopes, documents, pins, gate, subscriptions, events);
     var reevaluator = new Reevaluator(local, documents, pipeline, derived, publisher);
     releaser = new TransactionReleaser(local, gate, pipeline, derived, publisher, jobs);
-    committer =
-        new Committer(
-            local,
-            scopes,
-            stored,
-            documents,
-            author,
-            forks,
-            gate,
-            pipeline,
-            derived,
-            publisher,
-            releaser,
-            reevaluator);
+    committer = newCommitter(derived, publisher, reevaluator);
     commits = new LocalCommitQueue(executor, options, documents, local, scopes, author, committer);
 
     // Peers.
@@ -201,17 +180,7 @@ public final class Engine {
     replicators = new Replicators(ports, options, events, this::isLinked);
     chunks = new ChunkTable(store);
     fetches = new ChunkFetcher(executor, chunks);
-    links =
-        new PeerLinks(
-            ports,
-            executor,
-            jobs,
-            stored,
-            quotas,
-            replicators,
-            receiver::removePeer,
-            fetches,
-            clocks);
+    links = newPeerLinks(clocks);
 
     // Members and erasure.
     authorization =
@@ -234,6 +203,40 @@ public final class Engine {
     List.of(roots, publisher, releaser, links, quotas, changes, views).forEach(events::addListener);
     List.of(new ResyncTrigger(executor, links), compactor, members, erasures)
         .forEach(events::addListener);
+  }
+
+  private DocumentCache newDocumentCache(ReplicaOptions options, WallClock clocks) {
+    return new DocumentCache(
+        author::id,
+        ports.entropy(),
+        ports.ticker(),
+        options,
+        local.blocks(),
+        scopes::access,
+        clocks,
+        pins.ids());
+  }
+
+  private Committer newCommitter(
+      DerivedRows derived, ChangePublisher publisher, Reevaluator reevaluator) {
+    return new Committer(
+        local,
+        scopes,
+        stored,
+        documents,
+        author,
+        forks,
+        gate,
+        pipeline,
+        derived,
+        publisher,
+        releaser,
+        reevaluator);
+  }
+
+  private PeerLinks newPeerLinks(PeerClocks clocks) {
+    return new PeerLinks(
+        ports, executor, jobs, stored, quotas, replicators, receiver::removePeer, fetches, clocks);
   }
 
   private BlockReceiver newBlockReceiver(ReplicaOptions options) {
