@@ -76,7 +76,7 @@ class FileKeyStoreTest {
   }
 
   @Test
-  void l5_fileThatOthersCanRead_isRefusedWithTheRemedy() throws IOException {
+  void fileThatOthersCanRead_isRefusedWithTheRemedy() throws IOException {
     for (String open : new String[] {"rw-r-----", "rw----r--", "rw--w----", "rwx--x---"}) {
       Files.setPosixFilePermissions(peerFile, PosixFilePermissions.fromString(open));
       assertThatThrownBy(() -> open().peerKey())
@@ -86,7 +86,7 @@ class FileKeyStoreTest {
   }
 
   @Test
-  void l5_directoryThatOthersCanEnter_isRefusedWithTheRemedy() throws IOException {
+  void directoryThatOthersCanEnter_isRefusedWithTheRemedy() throws IOException {
     Path keys = directory.resolve("keys");
     Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rwxr-x---"));
     assertThatThrownBy(() -> open().peerKey())
@@ -95,7 +95,7 @@ class FileKeyStoreTest {
   }
 
   @Test
-  void l5_links_areNotFollowed() throws IOException {
+  void links_areNotFollowed() throws IOException {
     Path moved = Files.move(peerFile, tempDir.resolve("moved"));
     Files.createSymbolicLink(peerFile, moved);
     assertRefused(StoreException.class, "symbolic link");

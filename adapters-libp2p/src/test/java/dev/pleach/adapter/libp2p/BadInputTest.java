@@ -94,9 +94,9 @@ class BadInputTest {
     assertThat(TestNode.await(bob.faultQueue)).contains("closed the connection");
   }
 
-  /** N4: a half-open handshake is closed at the set-up timeout, which is one second here. */
+  /** A half-open handshake is closed at the set-up timeout, which is one second here. */
   @Test
-  void n4_halfOpenHandshake_isClosedAtTimeout() throws Exception {
+  void halfOpenHandshake_isClosedAtTimeout() throws Exception {
     try (Socket client = connectRawSocket()) {
       sendAll(client, multistream("/multistream/1.0.0", "/noise"));
       assertClosedByPeer(client);
@@ -106,7 +106,7 @@ class BadInputTest {
   }
 
   @Test
-  void n4_oversizedHandshakeMessage_isRejectedAtItsPrefix() throws Exception {
+  void oversizedHandshakeMessage_isRejectedAtItsPrefix() throws Exception {
     try (Socket client = connectRawSocket()) {
       sendAll(client, multistream("/multistream/1.0.0", "/noise"));
       sendAll(client, new byte[] {0x10, 0x01}); // 4,097
@@ -117,7 +117,7 @@ class BadInputTest {
   }
 
   @Test
-  void n4_tooManyProposals_areRejected() throws Exception {
+  void tooManyProposals_areRejected() throws Exception {
     try (Socket client = connectRawSocket()) {
       sendAll(client, multistream("/multistream/1.0.0"));
       for (int i = 0; i < 17; i++) {
@@ -129,11 +129,11 @@ class BadInputTest {
   }
 
   /**
-   * N4: there are more silent connections than the limit allows, and an honest peer connects from
-   * the same address.
+   * There are more silent connections than the limit allows, and an honest peer connects from the
+   * same address.
    */
   @Test
-  void n4_silentConnections_doNotBlockHonestPeer() throws Exception {
+  void silentConnections_doNotBlockHonestPeer() throws Exception {
     List<Socket> clients = new ArrayList<>();
     try (TestNode host =
             TestNode.started(
@@ -219,7 +219,7 @@ class BadInputTest {
 
   // ---- authenticated peers that misbehave, simulated by a switch without a transport
 
-  /** B5: a frame above the size limit is rejected as soon as its prefix arrives. */
+  /** A frame above the size limit is rejected as soon as its prefix arrives. */
   @Test
   void b5_oversizedFrame_isRefusedAtItsPrefix() throws Exception {
     try (TestNode mallory = mallory()) {
@@ -266,9 +266,9 @@ class BadInputTest {
     }
   }
 
-  /** N3: unused streams are capped at the limit, and the connection stays open. */
+  /** Unused streams are capped at the limit, and the connection stays open. */
   @Test
-  void n3_streamFlood_isLimited() throws Exception {
+  void streamFlood_isLimited() throws Exception {
     try (TestNode mallory = mallory()) {
       Link link = link(mallory);
       List<StreamRecorder> flood = new ArrayList<>();

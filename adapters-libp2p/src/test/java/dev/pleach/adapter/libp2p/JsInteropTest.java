@@ -128,7 +128,7 @@ class JsInteropTest {
   // to read.
 
   @Test
-  void t19_weDialAndEcho_64BytesAnd16MiB() throws Exception {
+  void weDialAndEcho_64BytesAnd16MiB() throws Exception {
     Link link = dialJs();
     for (int size : new int[] {64, 8 * 1024, BULK}) {
       assertOurEcho(link, size);
@@ -137,7 +137,7 @@ class JsInteropTest {
   }
 
   @Test
-  void t19_jsDialsUsAndEchoes_64BytesAnd16MiB() throws Exception {
+  void jsDialsUsAndEchoes_64BytesAnd16MiB() throws Exception {
     dialOurs();
     for (int size : new int[] {64, 8 * 1024, BULK}) {
       assertJsEcho(size);
@@ -145,7 +145,7 @@ class JsInteropTest {
   }
 
   @Test
-  void t19_weDial_andJsEchoesOverIt_64BytesAnd16MiB() throws Exception {
+  void weDial_andJsEchoesOverIt_64BytesAnd16MiB() throws Exception {
     dialJs();
     for (int size : new int[] {64, BULK}) {
       assertJsEcho(size);
@@ -153,7 +153,7 @@ class JsInteropTest {
   }
 
   @Test
-  void t19_jsDials_andWeEchoOverIt_64BytesAnd16MiB() throws Exception {
+  void jsDials_andWeEchoOverIt_64BytesAnd16MiB() throws Exception {
     dialOurs();
     await().until(() -> ours.host.link(jsPeerId()).isPresent());
     for (int size : new int[] {64, BULK}) {
@@ -182,9 +182,9 @@ class JsInteropTest {
     assertThat(result).containsEntry("same", "true").containsEntry("received", "" + size);
   }
 
-  /** T14: opening and closing many streams in sequence leaks no stream on either side. */
+  /** Opening and closing many streams in sequence leaks no stream on either side. */
   @Test
-  void t14_manySequentialStreams_leakNoStream() throws Exception {
+  void manySequentialStreams_leakNoStream() throws Exception {
     dialOurs();
     js.run("openClose", "peer", quotedOwnId(), "count", "300");
     await().until(() -> ours.host.link(jsPeerId()).orElseThrow().openStreams() == 0);
@@ -199,11 +199,9 @@ class JsInteropTest {
     }
   }
 
-  /**
-   * T6: a burst of streams directly after the set-up does not make js-libp2p close the connection.
-   */
+  /** A burst of streams directly after the set-up does not make js-libp2p close the connection. */
   @Test
-  void t6_burstOfStreamsAfterSetUp_allSucceed() throws Exception {
+  void burstOfStreamsAfterSetUp_allSucceed() throws Exception {
     Link link = dialJs();
     StreamRecorder[] echoes = new StreamRecorder[30];
     link.execute(
@@ -222,9 +220,9 @@ class JsInteropTest {
     assertThat(echoes).allMatch(e -> e.ended.isEmpty() && e.received().length == 100);
   }
 
-  /** T2: if the Java side stops consuming, js-libp2p sends no more than the flow control window. */
+  /** If the Java side stops consuming, js-libp2p sends no more than the flow control window. */
   @Test
-  void t2_weStopReading_jsIsLimitedByTheWindow() throws Exception {
+  void weStopReading_jsIsLimitedByTheWindow() throws Exception {
     StreamRecorder stalled = new StreamRecorder();
     stalled.consumes = false;
     ours.host.registerProtocol(link -> new StreamProtocol(Echo.ID, 64, 0, stalled::silent));
@@ -277,11 +275,11 @@ class JsInteropTest {
   // ---- connection lifecycle
 
   /**
-   * T1, T4: js-libp2p pings every ten seconds on a new stream, and its muxer also sends pings. The
+   * Js-libp2p pings every ten seconds on a new stream, and its muxer also sends pings. The
    * connection survives both.
    */
   @Test
-  void t1_idleConnections_stayOpen() throws Exception {
+  void idleConnections_stayOpen() throws Exception {
     int seconds = Integer.getInteger("pleach.idleSeconds", 120);
     dialJs();
     try (JsPeer other = JsPeer.start()) {
@@ -305,9 +303,9 @@ class JsInteropTest {
     assertThat(link.isSecured()).isTrue();
   }
 
-  /** T16: the Java side closes the connection, and js-libp2p reports the close. */
+  /** The Java side closes the connection, and js-libp2p reports the close. */
   @Test
-  void t16_javaSideClosesConnection_jsDetectsClose() throws Exception {
+  void javaSideClosesConnection_jsDetectsClose() throws Exception {
     Link link = dialJs();
     link.close("enough");
     assertThat(TestNode.await(js.events)).isEqualTo("close " + ours.id());

@@ -72,9 +72,9 @@ class Libp2pTransportTest {
     }
   }
 
-  /** T19: sends 16 MiB in both directions at the same time, and respects backpressure. */
+  /** Sends 16 MiB in both directions at the same time, and respects backpressure. */
   @Test
-  void t19_bulkTransfer_worksInBothDirections() throws Exception {
+  void bulkTransfer_worksInBothDirections() throws Exception {
     try (TestNode alice = TestNode.started(1);
         TestNode bob = TestNode.started(2)) {
       TestNode.RecordedConnection atAlice = alice.dial(bob);
@@ -113,11 +113,9 @@ class Libp2pTransportTest {
     }
   }
 
-  /**
-   * T2: a receiver that consumes nothing blocks the sender, and unblocks the sender by consuming.
-   */
+  /** A receiver that consumes nothing blocks the sender, and unblocks the sender by consuming. */
   @Test
-  void t2_receiverThatDoesNotConsume_blocksTheSender() throws Exception {
+  void receiverThatDoesNotConsume_blocksTheSender() throws Exception {
     try (TestNode alice = TestNode.started(1);
         TestNode bob = TestNode.started(2)) {
       bob.consumes = false;
@@ -301,11 +299,11 @@ class Libp2pTransportTest {
   }
 
   /**
-   * T21, N8: both sides dial simultaneously, in many rounds. In each round exactly one working
-   * connection survives.
+   * Both sides dial simultaneously, in many rounds. In each round exactly one working connection
+   * survives.
    */
   @Test
-  void t21_simultaneousDials_leaveOneConnection() throws Exception {
+  void simultaneousDials_leaveOneConnection() throws Exception {
     for (int round = 0; round < 20; round++) {
       try (TestNode alice = TestNode.started(2 * round + 1);
           TestNode bob = TestNode.started(2 * round + 2)) {

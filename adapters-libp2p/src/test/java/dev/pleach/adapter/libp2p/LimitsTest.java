@@ -69,11 +69,11 @@ class LimitsTest {
   }
 
   /**
-   * T21: in every order of arrival, both sides retain the connection whose dialer has the smaller
-   * peer id.
+   * In every order of arrival, both sides retain the connection whose dialer has the smaller peer
+   * id.
    */
   @Property(tries = 50)
-  void t21_simultaneousDials_bothSidesChooseSameConnection(
+  void simultaneousDials_bothSidesChooseSameConnection(
       @ForAll @IntRange(max = 9) int a, @ForAll @IntRange(min = 10, max = 19) int b)
       throws WireFault {
     for (boolean[] firstIsDialledByA :

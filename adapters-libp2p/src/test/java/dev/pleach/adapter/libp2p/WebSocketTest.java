@@ -62,11 +62,11 @@ class WebSocketTest {
   }
 
   /**
-   * T3: sends messages of maximum size in both directions. Each is in a frame that exceeds the
-   * default limit of WebSocket libraries.
+   * Sends messages of maximum size in both directions. Each is in a frame that exceeds the default
+   * limit of WebSocket libraries.
    */
   @Test
-  void t3_maximumSizeMessages_areDelivered() throws Exception {
+  void maximumSizeMessages_areDelivered() throws Exception {
     try (TestNode alice = TestNode.listening(1, DEFAULTS, ANY);
         TestNode bob = TestNode.started(2)) {
       TestNode.RecordedConnection atBob = bob.dial(alice);

@@ -39,7 +39,7 @@ class RocksStoreTest {
   }
 
   @Test
-  void l10_open_directoryInUseInThisProcess_throwsStoreInUse() {
+  void open_directoryInUseInThisProcess_throwsStoreInUse() {
     try (Store first = open(tempDir)) {
       for (int i = 0; i < 2; i++) {
         assertThatThrownBy(() -> open(tempDir))
@@ -52,7 +52,7 @@ class RocksStoreTest {
   }
 
   @Test
-  void l10_open_directoryInUseByAnotherProcess_throwsStoreInUse() throws IOException {
+  void open_directoryInUseByAnotherProcess_throwsStoreInUse() throws IOException {
     Process holder = ChildProcess.start(EndlessWriterProgram.class, tempDir.toString());
     try {
       assertThat(holder.getInputStream().read()).isPositive();
@@ -66,9 +66,9 @@ class RocksStoreTest {
   }
 
   @Test
-  void l11_commit_diskFull_becomesReadOnlyAndKeepsAcknowledgedData() throws Exception {
+  void commit_diskFull_becomesReadOnlyAndKeepsAcknowledgedData() throws Exception {
     Path shell = Path.of("/bin/bash");
-    assumeTrue(Files.isExecutable(shell), "L11 is skipped: it needs /bin/bash for ulimit");
+    assumeTrue(Files.isExecutable(shell), "skipped: it needs /bin/bash for ulimit");
     List<String> command =
         new ArrayList<>(List.of(shell.toString(), "-c", "ulimit -f 600 && exec \"$@\"", "child"));
     command.addAll(ChildProcess.command(FullDiskProgram.class, tempDir.toString()));
@@ -93,7 +93,7 @@ class RocksStoreTest {
   }
 
   @Test
-  void l11_open_pathIsAFile_throwsWithPath() throws IOException {
+  void open_pathIsAFile_throwsWithPath() throws IOException {
     Path file = Files.createFile(tempDir.resolve("file"));
     assertThatThrownBy(() -> open(file))
         .isInstanceOf(StoreException.class)
@@ -104,14 +104,14 @@ class RocksStoreTest {
   }
 
   @Test
-  void l11_open_unwritableDirectory_throwsWithPath() {
+  void open_unwritableDirectory_throwsWithPath() {
     assertThatThrownBy(() -> open(Path.of("/proc/pleach")))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("/proc/pleach");
   }
 
   @Test
-  void l5_open_createsOwnerOnlyDirectoriesAndRejectsSymbolicLinks() throws IOException {
+  void open_createsOwnerOnlyDirectoriesAndRejectsSymbolicLinks() throws IOException {
     Path directory = tempDir.resolve("above").resolve("data");
     open(directory).close();
     for (Path created : List.of(directory, directory.resolve("store"))) {

@@ -69,7 +69,7 @@ record Authorization(
   private static int stageOf(EntryNode node) {
     Authorization authorization = node.authorization().orElseThrow();
     boolean isOwnDevice =
-        node.entry() instanceof Entry.Out && authorization.requiredRole == Role.RELAY;
+        node.entry() instanceof Entry.RemoveDevice && authorization.requiredRole == Role.RELAY;
     return authorization.isSelfRevocation(node.entry()) ? 1 : isOwnDevice ? 0 : 2;
   }
 
@@ -78,22 +78,22 @@ record Authorization(
    * entry.
    */
   boolean isSelfRevocation(Entry entry) {
-    return entry instanceof Entry.Decide decide
+    return entry instanceof Entry.AssignRole decide
         ? decide.member().equals(member)
-        : entry instanceof Entry.Out removal && removal.device().equals(device);
+        : entry instanceof Entry.RemoveDevice removal && removal.device().equals(device);
   }
 
   /**
    * Returns true if the entry revokes this authorization for entries that are concurrent with it.
    */
   boolean isRevokedBy(Entry entry) {
-    if (entry instanceof Entry.Out removal) {
+    if (entry instanceof Entry.RemoveDevice removal) {
       return removal.device().equals(device);
     }
-    if (entry instanceof Entry.TakeBack revocation) {
+    if (entry instanceof Entry.RevokeInvite revocation) {
       return invite.isPresent() && invite.get().cid().equals(revocation.invite());
     }
-    return entry instanceof Entry.Decide decide
+    return entry instanceof Entry.AssignRole decide
         && decide.member().equals(member)
         && (decide.role().isEmpty() || decide.role().get().compareTo(requiredRole) < 0);
   }

@@ -52,7 +52,7 @@ record CollectionKeyState(
 
   CollectionKeyState withPermissionChange(EntryNode change, CausalContext context) {
     boolean keepsReadAccess =
-        change.entry() instanceof Entry.Decide decide
+        change.entry() instanceof Entry.AssignRole decide
             && decide.role().filter(Role::mayRead).isPresent();
     if (keepsReadAccess && !hasKeyPerCollection) { // with a single key, this revokes no read access
       return this;

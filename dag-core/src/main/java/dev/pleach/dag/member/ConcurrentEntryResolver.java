@@ -76,11 +76,11 @@ final class ConcurrentEntryResolver implements CausalContext {
     }
     Map<EntryNode, List<EntryNode>> revocations = new TreeMap<>(Authorization::compareBySeniority);
     for (EntryNode node : authorizedNodes) {
-      if (node.entry() instanceof Entry.Decide decide) {
+      if (node.entry() instanceof Entry.AssignRole decide) {
         revocations.put(node, byActor.getOrDefault(decide.member(), List.of()));
-      } else if (node.entry() instanceof Entry.Out removal) {
+      } else if (node.entry() instanceof Entry.RemoveDevice removal) {
         revocations.put(node, byActor.getOrDefault(removal.device(), List.of()));
-      } else if (node.entry() instanceof Entry.TakeBack revokeInvite) {
+      } else if (node.entry() instanceof Entry.RevokeInvite revokeInvite) {
         revocations.put(node, byActor.getOrDefault(revokeInvite.invite(), List.of()));
       }
     }

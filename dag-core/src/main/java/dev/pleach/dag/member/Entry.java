@@ -15,7 +15,7 @@ sealed interface Entry {
   /**
    * The genesis entry, which creates the database with its first member and its first content key.
    */
-  record Begin(
+  record Genesis(
       boolean hasKeyPerCollection,
       DeviceCertificate certificate,
       SealedName name,
@@ -61,14 +61,15 @@ sealed interface Entry {
   record Author(DeviceCertificate certificate) implements Entry {}
 
   /** Assigns a role to a member, or removes the member if the role is empty. */
-  record Decide(Cid member, Optional<Role> role, SortedSet<ScopeId> scopes, RevocationCutoff cutoff)
+  record AssignRole(
+      Cid member, Optional<Role> role, SortedSet<ScopeId> scopes, RevocationCutoff cutoff)
       implements Entry {}
 
   /** Removes a device. */
-  record Out(PublicKey device, RevocationCutoff cutoff) implements Entry {}
+  record RemoveDevice(PublicKey device, RevocationCutoff cutoff) implements Entry {}
 
   /** Revokes an invite, and removes the devices that used the invite concurrently. */
-  record TakeBack(Cid invite, RevocationCutoff cutoff) implements Entry {}
+  record RevokeInvite(Cid invite, RevocationCutoff cutoff) implements Entry {}
 
   /**
    * Introduces a new content key, or wraps a known key for more recipients. The entry includes

@@ -44,9 +44,9 @@ final class EntryApplier {
   static MemberState apply(MemberState before, EntryNode node, CausalContext context) {
     Entry entry = node.entry();
     boolean isRevocation =
-        entry instanceof Entry.Decide
-            || entry instanceof Entry.Out
-            || entry instanceof Entry.TakeBack;
+        entry instanceof Entry.AssignRole
+            || entry instanceof Entry.RemoveDevice
+            || entry instanceof Entry.RevokeInvite;
     if (isRevocation && !context.takesEffect(node)) {
       return before;
     }
@@ -70,7 +70,7 @@ final class EntryApplier {
   }
 
   private void applyEntry(Entry entry) {
-    if (entry instanceof Entry.Begin begin) {
+    if (entry instanceof Entry.Genesis begin) {
       begin(begin);
     } else if (entry instanceof Entry.Invite invite) {
       invite(invite);
@@ -80,13 +80,13 @@ final class EntryApplier {
       join(join);
     } else if (entry instanceof Entry.Author author) {
       bindAuthor(author.certificate());
-    } else if (entry instanceof Entry.Decide decide) {
+    } else if (entry instanceof Entry.AssignRole decide) {
       MemberRecord row = requirePresent(members.get(decide.member()));
       RoleAssignment assignment = new RoleAssignment(node, decide.role(), decide.scopes());
       members = members.put(decide.member(), row.with(assignment, decide.cutoff(), context));
-    } else if (entry instanceof Entry.Out removal) {
+    } else if (entry instanceof Entry.RemoveDevice removal) {
       removeDevice(requirePresent(devices.get(removal.device())), removal.cutoff());
-    } else if (entry instanceof Entry.TakeBack revocation) {
+    } else if (entry instanceof Entry.RevokeInvite revocation) {
       revokeInvite(revocation.invite(), revocation.cutoff());
     } else if (entry instanceof Entry.Key key) {
       Set<Integer> formerKeyIds = new HashSet<>();
@@ -99,7 +99,7 @@ final class EntryApplier {
     }
   }
 
-  private void begin(Entry.Begin begin) {
+  private void begin(Entry.Genesis begin) {
     collectionKeys =
         begin.hasKeyPerCollection()
             ? CollectionKeyState.PER_COLLECTION

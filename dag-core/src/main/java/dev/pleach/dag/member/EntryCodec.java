@@ -65,7 +65,7 @@ final class EntryCodec {
         switch (kind) {
           case GENESIS, GENESIS_KEY_PER_COLLECTION -> {
             DeviceCertificate certificate = readCertificate(in);
-            yield new Entry.Begin(
+            yield new Entry.Genesis(
                 kind != GENESIS, certificate, name(in, certificate.device()), readWrappedKey(in));
           }
           case INVITE -> invite(in);
@@ -85,14 +85,14 @@ final class EntryCodec {
           }
           case AUTHOR -> new Entry.Author(readCertificate(in));
           case ASSIGN_ROLE ->
-              new Entry.Decide(readBlockCid(in), roleOrNone(in), scopes(in), cutoff(in));
-          case REMOVE_DEVICE -> new Entry.Out(publicKey(in), cutoff(in));
+              new Entry.AssignRole(readBlockCid(in), roleOrNone(in), scopes(in), cutoff(in));
+          case REMOVE_DEVICE -> new Entry.RemoveDevice(publicKey(in), cutoff(in));
           case KEY -> new Entry.Key(readWrappedKey(in), formerKeys(in));
           case SCOPE -> new Entry.Scope(ScopeSecret.of(in.bytesOf("secret", 32)));
           case LABEL ->
               new Entry.Label(scope(in), in.bytes("label", CollectionSecret.ENCRYPTED_BYTES_MAX));
           case SHARE -> new Entry.Share(scope(in), readWrappedKey(in), formerKeys(in));
-          default -> new Entry.TakeBack(readBlockCid(in), cutoff(in));
+          default -> new Entry.RevokeInvite(readBlockCid(in), cutoff(in));
         };
     in.endList();
     return entry;
@@ -108,7 +108,7 @@ final class EntryCodec {
   }
 
   private static void write(CborWriter out, Entry entry) {
-    if (entry instanceof Entry.Begin begin) {
+    if (entry instanceof Entry.Genesis begin) {
       start(out, begin.hasKeyPerCollection() ? GENESIS_KEY_PER_COLLECTION : GENESIS, 3);
       out.bytes(begin.certificate().bytes())
           .bytes(begin.name().bytes())
@@ -129,12 +129,12 @@ final class EntryCodec {
           .bytes(join.wrappedKey().bytes());
     } else if (entry instanceof Entry.Author author) {
       start(out, AUTHOR, 1).bytes(author.certificate().bytes());
-    } else if (entry instanceof Entry.Decide decide) {
+    } else if (entry instanceof Entry.AssignRole decide) {
       start(out, ASSIGN_ROLE, 4).bytes(decide.member().digest().bytes());
       decide.role().ifPresentOrElse(role -> out.int64(role.ordinal()), out::nil);
       scopes(out, decide.scopes());
       cutoff(out, decide.cutoff());
-    } else if (entry instanceof Entry.Out removal) {
+    } else if (entry instanceof Entry.RemoveDevice removal) {
       start(out, REMOVE_DEVICE, 2).bytes(removal.device().bytes());
       cutoff(out, removal.cutoff());
     } else if (entry instanceof Entry.Key key) {
@@ -142,7 +142,7 @@ final class EntryCodec {
       formerKeys(out, key.formerKeys());
     } else if (entry instanceof Entry.Scope scope) {
       start(out, SCOPE, 1).bytes(scope.secret().bytes());
-    } else if (entry instanceof Entry.TakeBack revokeInvite) {
+    } else if (entry instanceof Entry.RevokeInvite revokeInvite) {
       start(out, REVOKE_INVITE, 2).bytes(revokeInvite.invite().digest().bytes());
       cutoff(out, revokeInvite.cutoff());
     } else if (entry instanceof Entry.Label label) {

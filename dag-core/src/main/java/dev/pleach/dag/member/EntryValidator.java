@@ -71,13 +71,13 @@ final class EntryValidator {
     if (entry instanceof Entry.InviteDevice invite) {
       return checkInvite(invite.point(), invite.wrappedKey());
     }
-    if (entry instanceof Entry.Decide decide) {
+    if (entry instanceof Entry.AssignRole decide) {
       return checkRoleAssignment(decide);
     }
-    if (entry instanceof Entry.Out removal) {
+    if (entry instanceof Entry.RemoveDevice removal) {
       return checkDeviceRemoval(removal);
     }
-    if (entry instanceof Entry.TakeBack revocation) {
+    if (entry instanceof Entry.RevokeInvite revocation) {
       return checkInviteRevocation(revocation);
     }
     if (entry instanceof Entry.Label || entry instanceof Entry.Share) {
@@ -132,15 +132,15 @@ final class EntryValidator {
     if (entry instanceof Entry.Invite invite) {
       return Optional.of(atLeastAdmin(Optional.of(invite.role())));
     }
-    if (entry instanceof Entry.Decide decide) {
+    if (entry instanceof Entry.AssignRole decide) {
       return decide.member().equals(own) && doesNotIncreaseAccess(decide, role)
           ? decide.role()
           : Optional.of(max(atLeastAdmin(decide.role()), atLeastAdmin(roleOf(decide.member()))));
     }
-    if (entry instanceof Entry.Out removal) {
+    if (entry instanceof Entry.RemoveDevice removal) {
       return requiredRoleFor(before.devices().get(removal.device()), own);
     }
-    if (entry instanceof Entry.TakeBack revocation) {
+    if (entry instanceof Entry.RevokeInvite revocation) {
       return requiredRoleFor(before.invites().get(revocation.invite()), own);
     }
     if (entry instanceof Entry.InviteDevice || entry instanceof Entry.Share) {
@@ -160,7 +160,7 @@ final class EntryValidator {
    * choose which collections it reads, because that choice could win against a concurrent choice of
    * an admin.
    */
-  private boolean doesNotIncreaseAccess(Entry.Decide decide, Role role) {
+  private boolean doesNotIncreaseAccess(Entry.AssignRole decide, Role role) {
     if (decide.role().equals(Optional.of(Role.READ)) && !decide.scopes().isEmpty()) {
       return false;
     }
@@ -274,7 +274,7 @@ final class EntryValidator {
                 + " be used for encryption");
   }
 
-  private Optional<String> checkRoleAssignment(Entry.Decide decide) {
+  private Optional<String> checkRoleAssignment(Entry.AssignRole decide) {
     MemberRecord member = before.memberRecords().get(decide.member());
     if (member == null) {
       return reject("no member " + decide.member());
@@ -295,7 +295,7 @@ final class EntryValidator {
     return row != null && row.member().equals(member);
   }
 
-  private Optional<String> checkDeviceRemoval(Entry.Out removal) {
+  private Optional<String> checkDeviceRemoval(Entry.RemoveDevice removal) {
     DeviceRecord device = before.devices().get(removal.device());
     if (device == null || !device.isActive()) {
       return reject("no member has a device " + removal.device().hex());
@@ -303,7 +303,7 @@ final class EntryValidator {
     return before.ownerDevices().equals(Set.of(removal.device())) ? rejectNoOwner() : VALID;
   }
 
-  private Optional<String> checkInviteRevocation(Entry.TakeBack revocation) {
+  private Optional<String> checkInviteRevocation(Entry.RevokeInvite revocation) {
     DeviceRecord invite = before.invites().get(revocation.invite());
     if (invite == null || !invite.isActive()) {
       return reject("no such invite is open: " + revocation.invite());

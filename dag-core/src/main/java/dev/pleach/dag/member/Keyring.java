@@ -76,7 +76,7 @@ public final class Keyring {
   }
 
   private void read(DatabaseId database, Entry entry) {
-    if (entry instanceof Entry.Begin begin) {
+    if (entry instanceof Entry.Genesis begin) {
       hasKeyPerCollection = begin.hasKeyPerCollection();
       firstKeyId = Optional.of(begin.wrappedKey().id());
       unwrapAndAdd(DeviceCertificate.NO_DATABASE, begin.wrappedKey());

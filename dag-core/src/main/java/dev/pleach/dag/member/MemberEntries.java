@@ -91,7 +91,7 @@ public final class MemberEntries {
         DeviceCertificate.sign(DeviceCertificate.NO_DATABASE, peerKey, author);
     byte[] entry =
         EntryCodec.encode(
-            new Entry.Begin(
+            new Entry.Genesis(
                 hasKeyPerCollection,
                 certificate,
                 SealedName.encrypt(key, certificate.device(), name),
@@ -217,7 +217,7 @@ public final class MemberEntries {
         state,
         member,
         tips,
-        cutoff -> new Entry.Decide(member, role, new TreeSet<>(allowedScopes), cutoff));
+        cutoff -> new Entry.AssignRole(member, role, new TreeSet<>(allowedScopes), cutoff));
   }
 
   /**
@@ -230,7 +230,8 @@ public final class MemberEntries {
     if (row == null) {
       throw new IllegalStateException("no member has a device " + device.hex());
     }
-    return splitIntoEntries(state, row.member(), tips, cutoff -> new Entry.Out(device, cutoff));
+    return splitIntoEntries(
+        state, row.member(), tips, cutoff -> new Entry.RemoveDevice(device, cutoff));
   }
 
   /**
@@ -245,7 +246,7 @@ public final class MemberEntries {
     Map<ScopeId, List<Cid>> none = new HashMap<>();
     scopes.forEach(scope -> none.put(scope, List.of()));
     return validateAndEncode(
-        state, new Entry.TakeBack(invite, RevocationCutoff.of(none, Integer.MAX_VALUE).get(0)));
+        state, new Entry.RevokeInvite(invite, RevocationCutoff.of(none, Integer.MAX_VALUE).get(0)));
   }
 
   /**
@@ -264,7 +265,7 @@ public final class MemberEntries {
       entries.add(
           validateAndEncode(
               state,
-              new Entry.Decide(
+              new Entry.AssignRole(
                   member,
                   row == null ? Optional.empty() : row.role(),
                   new TreeSet<>(row == null ? Set.of() : row.scopes()),

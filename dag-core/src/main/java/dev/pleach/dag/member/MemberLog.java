@@ -87,16 +87,16 @@ public final class MemberLog {
       return decoded.refusal();
     }
     Entry entry = decoded.orThrow();
-    if (entry instanceof Entry.Begin != block.links().isEmpty()) {
+    if (entry instanceof Entry.Genesis != block.links().isEmpty()) {
       return Optional.of(
           "the first entry must have no links, and every other entry must have links");
     }
-    return entry instanceof Entry.Begin begin
+    return entry instanceof Entry.Genesis begin
         ? refusal(begin, block)
         : new EntryValidator(database, at(block.links()), block.author()).validate(entry);
   }
 
-  private Optional<String> refusal(Entry.Begin begin, Block block) {
+  private Optional<String> refusal(Entry.Genesis begin, Block block) {
     return databaseIdOf(block.payload()).equals(database)
             && begin.certificate().isValidFor(DeviceCertificate.NO_DATABASE, block.author())
         ? Optional.empty()
@@ -137,9 +137,9 @@ public final class MemberLog {
     boolean changesPermissions =
         entry instanceof Entry.Invite
             || entry instanceof Entry.InviteDevice
-            || entry instanceof Entry.Decide
-            || entry instanceof Entry.Out
-            || entry instanceof Entry.TakeBack;
+            || entry instanceof Entry.AssignRole
+            || entry instanceof Entry.RemoveDevice
+            || entry instanceof Entry.RevokeInvite;
     EntryNode node =
         new EntryNode(
             block.cid(),

@@ -409,11 +409,11 @@ public final class MemberState {
    */
   boolean affectsOwner(Entry entry) {
     Optional<Role> role = Optional.empty();
-    if (entry instanceof Entry.Decide decide) {
+    if (entry instanceof Entry.AssignRole decide) {
       role = requireMember(decide.member()).role();
-    } else if (entry instanceof Entry.Out removal) {
+    } else if (entry instanceof Entry.RemoveDevice removal) {
       role = role(removal.device());
-    } else if (entry instanceof Entry.TakeBack revocation) {
+    } else if (entry instanceof Entry.RevokeInvite revocation) {
       DeviceRecord invite = invites.get(revocation.invite());
       role = invite == null ? role : requireMember(invite.member()).role();
     }

@@ -119,7 +119,7 @@ class ExhaustiveRoleConflictsTest {
   private Optional<RoleChange> tryChange(
       Set<RoleChange> seen, TestDevice author, TestDevice subject, boolean isRemoval) {
     Entry entry =
-        new Entry.Decide(
+        new Entry.AssignRole(
             ids.get(seniorsFirst.indexOf(subject)),
             isRemoval ? Optional.empty() : Optional.of(Role.ADMIN),
             new TreeSet<>(),

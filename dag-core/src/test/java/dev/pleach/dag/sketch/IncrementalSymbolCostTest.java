@@ -8,10 +8,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that adding symbols one at a time costs at most a small multiple of adding them all at
- * once.
- */
+/** Tests that adding symbols one at a time needs few reallocations and few hash computations. */
 class IncrementalSymbolCostTest {
   private static final SketchKind KIND = SketchKind.TIPS;
 

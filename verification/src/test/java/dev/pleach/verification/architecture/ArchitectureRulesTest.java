@@ -23,16 +23,17 @@ class ArchitectureRulesTest {
 
   static Stream<Arguments> rulesAndViolators() {
     return Stream.of(
-        broken("arrows", ArchitectureRules::moduleDependencies, "UsesDataType"),
+        broken("moduledependency", ArchitectureRules::moduleDependencies, "UsesDataType"),
         broken("pure", ArchitectureRules::coreIsPure, "ReadsFile"),
         broken("clock", ArchitectureRules::coreReadsNoClock, "ReadsTheClock"),
-        broken("crdtsees", ArchitectureRules::crdtDoesNotUseSyncOrLibraries, "UsesSyncProtocol"),
+        broken(
+            "crdtdependency", ArchitectureRules::crdtDoesNotUseSyncOrLibraries, "UsesSyncProtocol"),
         broken("portlibrary", ArchitectureRules::portsUseNoLibrary, "PortWithGuavaType"),
         broken("portbehaviour", ArchitectureRules::portsContainNoBehaviour, "PortWithBehaviour"),
         broken("portsupport", ArchitectureRules::onlyAdaptersUsePortSupport, "OwnsThreads"),
         broken("adapters", ArchitectureRules::adaptersAreIndependent, "DependsOnRocks"),
-        broken("showslittle", ArchitectureRules::adaptersHaveMinimalApi, "Second"),
-        broken("showslittle", ArchitectureRules::adaptersHaveMinimalApi, "RocksProvider"),
+        broken("adapterexports", ArchitectureRules::adaptersHaveMinimalApi, "Second"),
+        broken("adapterexports", ArchitectureRules::adaptersHaveMinimalApi, "RocksProvider"),
         broken("signatures", ArchitectureRules::signaturesExposeNoLibrary, "ExposesGuava.names"),
         broken(
             "signatures",
@@ -83,7 +84,7 @@ class ArchitectureRulesTest {
 
   @Test
   void anApiPackageAndItsInternalPackagesMayReferToEachOther() {
-    EvaluationResult result = evaluate("doorcycle", ArchitectureRules::packagesFormNoCycle);
+    EvaluationResult result = evaluate("facadecycle", ArchitectureRules::packagesFormNoCycle);
 
     assertThat(result.hasViolation()).isFalse();
   }

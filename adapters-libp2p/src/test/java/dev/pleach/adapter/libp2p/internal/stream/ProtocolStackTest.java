@@ -124,7 +124,7 @@ class ProtocolStackTest {
     assertThat(listener.secured).isEmpty();
   }
 
-  /** N8: a node connects to itself. */
+  /** A node connects to itself. */
   @Test
   void connectionToSelf_isRejected() {
     Endpoint sameKeyListener = new Endpoint(false, 1, Optional.empty(), true);
@@ -133,7 +133,7 @@ class ProtocolStackTest {
     assertThat(self.stack.fault().orElseThrow().kind()).isEqualTo(WireFault.Kind.SELF);
   }
 
-  /** N4: sending one byte per second must not keep a connection open. */
+  /** Sending one byte per second must not keep a connection open. */
   @Test
   void setUp_after10Seconds_timesOut() {
     for (long millis = 1_000; millis < 10_000; millis += 1_000) {
@@ -209,11 +209,11 @@ class ProtocolStackTest {
   // ---- streams
 
   /**
-   * T19: small and large payloads arrive intact and in order in both directions, however the bytes
-   * are fragmented.
+   * Small and large payloads arrive intact and in order in both directions, however the bytes are
+   * fragmented.
    */
   @Property(tries = 12)
-  void t19_echo_returnsIntactData(
+  void echo_returnsIntactData(
       @ForAll long seed,
       @ForAll @IntRange(min = 1, max = 70_000) int fragmentMax,
       @ForAll @IntRange(min = 1, max = 1_500_000) int size) {
@@ -259,11 +259,10 @@ class ProtocolStackTest {
   }
 
   /**
-   * T1: the responder half-closes, so the ping streams that are opened every 10 s do not
-   * accumulate.
+   * The responder half-closes, so the ping streams that are opened every 10 s do not accumulate.
    */
   @Test
-  void t1_pings_leakNoStreams() {
+  void pings_leakNoStreams() {
     listener.offer(Ping.ID, 2, Ping::new);
     FragmentingPipe pipe = new FragmentingPipe(dialer.stack, listener.stack, 1, 100);
     pipe.runUntilIdle();

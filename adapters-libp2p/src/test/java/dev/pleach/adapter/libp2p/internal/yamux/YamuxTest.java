@@ -42,11 +42,10 @@ class YamuxTest {
   }
 
   /**
-   * T22: js-libp2p loses the data of a frame that has the FIN flag, so FIN is sent in a separate
-   * frame.
+   * Js-libp2p loses the data of a frame that has the FIN flag, so FIN is sent in a separate frame.
    */
   @Test
-  void t22_fin_followsTheDataInAFrameOfItsOwn() {
+  void fin_followsTheDataInAFrameOfItsOwn() {
     int id = dialer.open().orElseThrow();
     pollOutput(dialer);
     dialer.write(id, ByteBuffer.wrap(new byte[] {1}));
@@ -73,9 +72,9 @@ class YamuxTest {
     assertThat(pollOutput(listener)).isEqualTo(frame(Yamux.PING, Yamux.ACK, 0, 0xcafe));
   }
 
-  /** T4: js-libp2p aborts on a ping response that it did not request, so none may be sent. */
+  /** Js-libp2p aborts on a ping response that it did not request, so none may be sent. */
   @Test
-  void t4_pingAnswers_areNeverAnswered() throws WireFault {
+  void pingAnswers_areNeverAnswered() throws WireFault {
     listener.receive(wrap(frame(Yamux.PING, Yamux.ACK, 0, 5)));
     assertThat(pollOutput(listener)).isEmpty();
     assertThat(listener.pollEvent()).isEmpty();
@@ -92,11 +91,11 @@ class YamuxTest {
   // ---- flow control
 
   /**
-   * T2: a reader that stops consuming blocks the sender at the window, and unblocks the sender by
+   * A reader that stops consuming blocks the sender at the window, and unblocks the sender by
    * consuming.
    */
   @Test
-  void t2_windowIsGrantedOnConsumption() throws WireFault {
+  void windowIsGrantedOnConsumption() throws WireFault {
     int id = openBoth();
     dialer.write(id, ByteBuffer.wrap(new byte[1_000_000]));
     assertThat(transfer(dialer, listener)).isEqualTo(Yamux.WINDOW_BYTES);
@@ -128,9 +127,9 @@ class YamuxTest {
     }
   }
 
-  /** T5: a frame may be as long as the window, and its body is delivered as it arrives. */
+  /** A frame may be as long as the window, and its body is delivered as it arrives. */
   @Test
-  void t5_longFrame_isDeliveredInFragments() throws WireFault {
+  void longFrame_isDeliveredInFragments() throws WireFault {
     int id = openBoth();
     listener.receive(wrap(frame(Yamux.DATA, 0, id, Yamux.WINDOW_BYTES)));
     listener.receive(ByteBuffer.wrap(new byte[10]));
@@ -201,9 +200,9 @@ class YamuxTest {
     assertThat(dialer.openStreams() + listener.openStreams()).isZero();
   }
 
-  /** T15: a very large number of streams leaks no state. */
+  /** A very large number of streams leaks no state. */
   @Test
-  void t15_manyStreams_leakNoState() throws WireFault {
+  void manyStreams_leakNoState() throws WireFault {
     for (int i = 0; i < 100_000; i++) {
       int id = openBoth();
       dialer.write(id, ByteBuffer.wrap(new byte[1]));

@@ -8,7 +8,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Defines the options of {@code start} that control what the node stores, and where. */
+/**
+ * Defines the options of {@code start} that choose the node's store, its size limit, and the remote
+ * storages through which the node syncs.
+ */
 public final class StoreOptions {
   @Option(
       names = "--store",

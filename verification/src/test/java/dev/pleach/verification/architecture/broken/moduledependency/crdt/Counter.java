@@ -1,4 +1,4 @@
-package dev.pleach.verification.architecture.broken.arrows.crdt;
+package dev.pleach.verification.architecture.broken.moduledependency.crdt;
 
 /** A data type that the {@code dag} package must not depend on. */
 public final class Counter {}

@@ -1,6 +1,6 @@
-package dev.pleach.verification.architecture.broken.crdtsees.crdt;
+package dev.pleach.verification.architecture.broken.crdtdependency.crdt;
 
-import dev.pleach.verification.architecture.broken.crdtsees.dag.sync.Machine;
+import dev.pleach.verification.architecture.broken.crdtdependency.dag.sync.Machine;
 
 /** A data type that violates the rules by depending on the sync protocol. */
 public final class UsesSyncProtocol {

@@ -1,6 +1,6 @@
-package dev.pleach.verification.architecture.broken.doorcycle.replica.internal;
+package dev.pleach.verification.architecture.broken.facadecycle.replica.internal;
 
-import dev.pleach.verification.architecture.broken.doorcycle.replica.Facade;
+import dev.pleach.verification.architecture.broken.facadecycle.replica.Facade;
 
 /** An internal class that forms a cycle by depending on the public class that uses it. */
 public final class Inside {

@@ -1,6 +1,6 @@
-package dev.pleach.verification.architecture.broken.doorcycle.replica;
+package dev.pleach.verification.architecture.broken.facadecycle.replica;
 
-import dev.pleach.verification.architecture.broken.doorcycle.replica.internal.Inside;
+import dev.pleach.verification.architecture.broken.facadecycle.replica.internal.Inside;
 
 /** A public class that forms a cycle with an internal class. */
 public final class Facade {
