@@ -21,7 +21,13 @@ final class AwsSettings {
   private final Path home;
 
   /** The credentials that sign requests. The token is present for temporary credentials. */
-  record Credentials(String id, String secret, Optional<String> token) {}
+  record Credentials(String id, String secret, Optional<String> token) {
+    /** Omits the secret and the token, so that neither can reach a log. */
+    @Override
+    public String toString() {
+      return "Credentials[" + id + "]";
+    }
+  }
 
   AwsSettings(Map<String, String> environment, Path home) {
     this.environment = environment;

@@ -103,4 +103,11 @@ class AwsSettingsTest {
     assertThatThrownBy(settings(Map.of("AWS_PROFILE", "login"))::credentials)
         .hasMessageContaining("export-credentials --format env --profile login");
   }
+
+  @Test
+  void credentials_toString_omitsTheSecrets() {
+    assertThat(new AwsSettings.Credentials("id-1", "hidden-1", Optional.of("hidden-2")).toString())
+        .contains("id-1")
+        .doesNotContain("hidden");
+  }
 }

@@ -356,4 +356,22 @@ public record WebRtcOptions(
   public int limit(Limit limit) {
     return limits.getOrDefault(limit, limit.preset);
   }
+
+  /** Omits the join tokens, so that they cannot reach a log. */
+  @Override
+  public String toString() {
+    return "WebRtcOptions[servers="
+        + servers
+        + ", listen="
+        + listen
+        + ", iceServers="
+        + iceServers
+        + ", relayOnly="
+        + relayOnly
+        + ", ports="
+        + ports
+        + ", limits="
+        + limits
+        + "]";
+  }
 }
