@@ -19,7 +19,7 @@ export class PleachError extends Error {
    */
   readonly kind: 'DuplicateId' | 'InvalidArgument' | 'InvalidQuery' | 'InvalidDocument' | 'InvalidJson' |
     'UnknownCollection' | 'UnknownDatabase' | 'NotAMember' | 'NotAllowed' | 'BulkWrite' | 'Unavailable' | 'Timeout' |
-    'Interrupted' | 'Store' | 'Unsupported' | 'InvalidState' | (string & {})
+    'Interrupted' | 'InUse' | 'Store' | 'Unsupported' | 'InvalidState' | (string & {})
 }
 
 // ---------------------------------------------------------------- values

@@ -57,12 +57,13 @@ class QueryIsolationTest {
   private void transfer() {
     long amount = commits.incrementAndGet();
     var transaction = node.pleach().replica().transaction();
-    transaction
-        .edit(List.of(setBalance(0, -amount), setBalance(COUNT - 1, amount)))
-        .thenCompose(results -> transaction.commit(() -> true))
-        .toCompletableFuture()
-        .join()
-        .orElseThrow();
+    var blocks =
+        transaction
+            .edit(List.of(setBalance(0, -amount), setBalance(COUNT - 1, amount)))
+            .thenCompose(results -> transaction.commit(() -> true))
+            .toCompletableFuture()
+            .join();
+    assertThat(blocks).isPresent();
   }
 
   private DocumentEdit setBalance(int index, long balance) {
