@@ -87,7 +87,7 @@ class AggregationTest {
           {'$lookup':{'from':'a','pipeline':[]}} | unknown option 'pipeline'
           {'$lookup':{'from':'a'}} | 'localField' of $lookup takes a string
           {'$unwind':'a'} | a path that begins with $
-          {'$limit':0} | from 1
+          {'$limit':0} | at least 1
           {'$project':{'a':0,'b':'$c'}} | cannot mix included and excluded fields
           {'$skip':1,'$limit':1} | a stage must have exactly one field
           """)
