@@ -16,6 +16,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Topic;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -181,12 +182,16 @@ class SignalServerTest {
   }
 
   private static void sendFrame(Socket socket, int opcode, String text) throws IOException {
+    socket.getOutputStream().write(frame(opcode, text));
+  }
+
+  private static byte[] frame(int opcode, String text) {
     byte[] bytes = text.getBytes(java.nio.charset.StandardCharsets.US_ASCII);
     byte[] frame = new byte[6 + bytes.length]; // the masking key is all zeros
     frame[0] = (byte) (0x80 | opcode);
     frame[1] = (byte) (0x80 | bytes.length);
     System.arraycopy(bytes, 0, frame, 6, bytes.length);
-    socket.getOutputStream().write(frame);
+    return frame;
   }
 
   private static String metrics(SignalServer server) throws IOException, InterruptedException {
@@ -242,7 +247,7 @@ class SignalServerTest {
       await("the slow client is disconnected")
           .untilAsserted(
               () -> assertThat(metrics(server)).contains("pleach_signal_connections 1\n"));
-      assertThat(readLastChunk(nonReading)).doesNotEndWith("slow");
+      assertThat(readUntilClosed(nonReading)).doesNotEndWith("slow");
     }
   }
 
@@ -252,7 +257,7 @@ class SignalServerTest {
         Socket nonReading = openNonReadingSocket(server)) {
       makeSlow(server, nonReading);
       assertThat(metrics(server)).contains("pleach_signal_connections 2\n");
-      assertThat(readLastChunk(nonReading)).endsWith("slow");
+      assertThat(readUntilClosed(nonReading)).endsWith("slow");
     }
   }
 
@@ -286,19 +291,15 @@ class SignalServerTest {
     assertThat(alice.next()).contains("peer-left", id);
   }
 
-  /** Reads a socket to its end, and returns the last chunk of data. */
-  private static String readLastChunk(Socket socket) throws IOException {
-    byte[] last = {};
+  /** Reads a socket to its end, and returns all data that arrived. */
+  private static String readUntilClosed(Socket socket) throws IOException {
+    ByteArrayOutputStream received = new ByteArrayOutputStream();
     try {
-      byte[] next = socket.getInputStream().readNBytes(1 << 16);
-      while (next.length > 0) {
-        last = next;
-        next = socket.getInputStream().readNBytes(1 << 16);
-      }
+      socket.getInputStream().transferTo(received);
     } catch (java.net.SocketException reset) {
       assertThat(reset).isNotNull();
     }
-    return new String(last, java.nio.charset.StandardCharsets.US_ASCII);
+    return received.toString(java.nio.charset.StandardCharsets.US_ASCII);
   }
 
   /** Netty answers pings automatically, so pings never reach the message limit. */
@@ -308,10 +309,13 @@ class SignalServerTest {
         SignalOptions.on(ANY).withLimit(SignalOptions.Limit.FRAMES_PER_SECOND_MAX, 100);
     try (SignalServer server = start(options);
         Socket nonReading = openNonReadingSocket(server)) {
+      // One write, because a second write fails if the server has already disconnected.
+      ByteArrayOutputStream pings = new ByteArrayOutputStream();
       for (int i = 0; i < 2_000; i++) {
-        sendFrame(nonReading, 9, "ping");
+        pings.writeBytes(frame(9, "ping"));
       }
-      assertThat(readLastChunk(nonReading)).contains("too-many-messages");
+      pings.writeTo(nonReading.getOutputStream());
+      assertThat(readUntilClosed(nonReading)).contains("too-many-messages");
       RecordingListener alice = new RecordingListener();
       WebSocket socket = open(server, alice);
       for (int i = 0; i < 50; i++) {
