@@ -28,6 +28,8 @@ import java.util.TreeMap;
  *
  * <p>This class is not part of the API. Applications must not use the class, and any release may
  * change or remove its methods.
+ *
+ * @hidden
  */
 @InternalApi
 @SuppressWarnings("exports")

@@ -141,10 +141,10 @@ public abstract class BroadcasterTck extends PeerSuite {
     RecordingSubscriber closing = subscribe(bob(), TOPIC);
     RecordingSubscriber remaining = subscribe(bob(), TOPIC);
     publishUntilReceived(alice(), TOPIC, 100, closing, remaining);
-    closing.close();
+    closing.close(lastMessageNumber);
     closing.closeAgain();
     publishUntilReceived(alice(), TOPIC, 100, remaining);
-    remaining.close();
+    remaining.close(lastMessageNumber);
     RecordingSubscriber again = subscribe(bob(), TOPIC);
     publishUntilReceived(alice(), TOPIC, 100, again);
   }

@@ -26,7 +26,7 @@ final class RecordingSubscriber implements Broadcaster.Listener {
   private final Set<Integer> receivedNumbers = new HashSet<>();
   private final Broadcaster.Subscription subscription;
   private boolean isRunning;
-  private boolean hasClosed;
+  private int lastNumberBeforeClose = Integer.MAX_VALUE;
 
   /** Subscribes to the topic. The action runs inside every listener call. */
   RecordingSubscriber(TestPeer peer, Topic topic, ContractMonitor monitor, Runnable callAction) {
@@ -49,11 +49,16 @@ final class RecordingSubscriber implements Broadcaster.Listener {
     return bytes;
   }
 
-  /** Closes the subscription. Any later listener call is a violation. */
-  void close() {
+  /**
+   * Closes the subscription. The call for an earlier message may already be running, so only the
+   * delivery of a later message is a violation.
+   *
+   * @param lastPublished the number of the last message that was published
+   */
+  void close(int lastPublished) {
     subscription.close();
     synchronized (monitor) {
-      hasClosed = true;
+      lastNumberBeforeClose = lastPublished;
     }
   }
 
@@ -67,7 +72,8 @@ final class RecordingSubscriber implements Broadcaster.Listener {
       if (isRunning) {
         monitor.recordViolation("B3: Calls to one listener are serial: two calls overlapped");
       }
-      if (hasClosed) {
+      if (message.length >= MESSAGE_BYTES_MIN
+          && ByteBuffer.wrap(message).getInt(Integer.BYTES) > lastNumberBeforeClose) {
         monitor.recordViolation(
             "B3: A listener is not called after close of its subscription has returned: a"
                 + " message was delivered");

@@ -46,6 +46,7 @@ public class ClientCommandsTest {
     assertThat(runForValue(bob, "database", "join", database).path("address").asText())
         .isEqualTo(database);
     runForValue(bob, "p2p", "replicator", "add", alice.address());
+    awaitEqual();
   }
 
   @AfterAll
