@@ -71,7 +71,9 @@ final class ResultFile {
     String id =
         String.join(
             " ",
-            benchmark,
+            // The package is not part of the id, so results stay comparable after a class has
+            // moved.
+            benchmark.replaceFirst("^([a-z0-9]+\\.)+", ""),
             string(result, "mode"),
             result.get("threads").toString(),
             parameters.toString());

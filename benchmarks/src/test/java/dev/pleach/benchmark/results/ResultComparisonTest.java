@@ -51,6 +51,14 @@ class ResultComparisonTest {
   }
 
   @Test
+  void compare_classMovedToAnotherPackage_comparesTheResults() throws IOException {
+    String old = file("old.json", result("A.b", raw("us/op", STEADY), ""));
+    String current = file("new.json", result("jmh.A.b", raw("us/op", SLOWER), ""));
+
+    assertThat(compare(old, current)).containsPattern("1.30 +slower");
+  }
+
+  @Test
   void compare_allIterationsDiffer_reportsSlowerOrFaster() throws IOException {
     String old = file("old.json", result("A.b", raw("us/op", STEADY), ""));
     String current = file("new.json", result("A.b", raw("us/op", SLOWER), ""));
