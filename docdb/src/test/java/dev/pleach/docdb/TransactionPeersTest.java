@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the documents that are visible on a peer that has received only part of a transaction. */
 @Timeout(120)
+@Tag("long")
 class TransactionPeersTest {
   /** The number of documents, which is more than a peer receives in one batch. */
   private static final int COUNT = 400;

@@ -9,8 +9,10 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /** Tests the properties of undo and redo with random writes. */
+@Tag("long")
 class UndoProperties {
   private static final Filter DOCUMENT_A = Filter.eq("_id", "a");
 
