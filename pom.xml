@@ -621,6 +621,8 @@
             <doclint>all,-missing</doclint>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
+            <!-- The "Use" pages crash javadoc if a hidden method names a type of an internal package. -->
+            <use>false</use>
             <detectJavaApiLink>false</detectJavaApiLink>
             <detectLinks>false</detectLinks>
           </configuration>
