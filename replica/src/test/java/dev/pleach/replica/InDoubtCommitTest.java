@@ -44,6 +44,20 @@ class InDoubtCommitTest {
   }
 
   @Test
+  void expiry_storeIsDownWhileARemovalIsInDoubt_isRetried() {
+    sender.commitTransaction("a", "b");
+    device.receive(sender, "a");
+    device.isStoreDown = true;
+    assertThat(device.run(device.replica.discard(StandaloneReplica.ID))).isCompletedExceptionally();
+    device.scheduler.advance(Duration.ofMinutes(90));
+    device.isStoreDown = false;
+
+    device.scheduler.advance(Duration.ofDays(3));
+
+    assertThat(device.waitingDocuments()).isEmpty();
+  }
+
+  @Test
   void lastPartOfTransaction_failedWriteReachedTheStore_publishesTheRelease() {
     sender.commitTransaction("a", "b");
     device.receive(sender, "a");

@@ -37,6 +37,9 @@ final class SubscribedReplica {
   final List<DocumentChange> changes = new ArrayList<>();
   final Replica replica;
 
+  /** Fails every write while true. */
+  boolean isStoreDown;
+
   private Predicate<Batch> shouldFail = batch -> false;
   private boolean isFailedWriteStored;
 
@@ -150,6 +153,9 @@ final class SubscribedReplica {
 
     @Override
     public CommitResult commit(Batch batch) {
+      if (isStoreDown) {
+        throw new StoreException("the store is down");
+      }
       if (!shouldFail.test(batch)) {
         return store.commit(batch);
       }

@@ -71,6 +71,7 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
         commit(gate::planExpiry);
       } catch (StoreException e) {
         LOG.warn("documents continue to wait for their transactions: {}", e.getMessage());
+        expiryCheck.startAfter(EXPIRY_CHECK_INTERVAL);
       }
     }
   }
