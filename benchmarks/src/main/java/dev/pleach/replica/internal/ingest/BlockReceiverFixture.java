@@ -13,11 +13,11 @@ import dev.pleach.replica.internal.commit.StandaloneCommitter;
 import dev.pleach.replica.internal.scope.Scopes;
 import java.util.List;
 
-/** The intake of a replica without the session that feeds it and the lane that it runs on. */
+/** Validates and stores received blocks, without a peer session and without an engine thread. */
 public final class BlockReceiverFixture {
   private final BlockReceiver receiver;
 
-  /** Makes the intake of a member of one open scope. */
+  /** Creates the receiver of a replica that has joined one public scope. */
   public BlockReceiverFixture(Store store, ScopeSecret secret, SigningKey key) {
     ReplicaOptions options = ReplicaOptions.defaults();
     Scopes scopes = new Scopes();
@@ -37,7 +37,7 @@ public final class BlockReceiverFixture {
             new RejectionCache(options.rejectedMax()));
   }
 
-  /** Judges and stores a delivery, as the engine does on its lane. */
+  /** Validates and stores a delivery on the calling thread. */
   public DeliveryResult ingest(Delivery delivery, PeerId from) {
     return receiver.receive(List.of(delivery), from).get(0);
   }
