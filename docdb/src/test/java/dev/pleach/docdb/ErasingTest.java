@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * Tests erasing documents and collections, and purging history, with two devices that share one
  * collection.
  */
+@Tag("long")
 class ErasingTest {
   private final NodePair pair = new NodePair();
   private final Collection aliceCollection = pair.aliceCollection();
@@ -145,7 +146,6 @@ class ErasingTest {
   }
 
   @Test
-  @Tag("long")
   void eraseAndPurgeHistory_moreDocumentsThanFitInOneCommit_processAll() {
     aliceCollection.insertMany(
         IntStream.range(0, 300).mapToObj(i -> Document.of("_id", i).with("n", i)).toList());

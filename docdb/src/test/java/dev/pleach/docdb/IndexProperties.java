@@ -14,10 +14,12 @@ import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
 /** Tests that an index affects only the speed of a query and never its result. */
+@Tag("long")
 class IndexProperties {
   private static final List<Index> INDEXES =
       List.of(

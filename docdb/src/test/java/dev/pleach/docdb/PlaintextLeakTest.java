@@ -32,12 +32,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that only the readers of a private database can see its contents, by searching all stored
  * and transmitted bytes for plaintext markers.
  */
+@Tag("long")
 class PlaintextLeakTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

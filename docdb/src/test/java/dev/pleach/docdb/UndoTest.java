@@ -8,11 +8,13 @@ import dev.pleach.dag.Value;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests which writes form one undo step, and which changes remain after a step is undone. */
 @Timeout(120)
+@Tag("long")
 class UndoTest {
   private static final Filter DOCUMENT_A = Filter.eq("_id", "a");
 

@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests replicators that only pull or only push. Alice is the replica with the replicator. */
+@Tag("long")
 class OneWayReplicationTest {
   private static final Duration SYNC_TIME = Duration.ofSeconds(30);
 

@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests sync between two or three replicas that use the real head exchange protocol on one {@link
  * ManualScheduler}.
  */
+@Tag("long")
 class TwoReplicasTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 

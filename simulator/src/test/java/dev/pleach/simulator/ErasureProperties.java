@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
  * Tests erasure in random scenarios: regardless of who erases and which faults occur, all devices
  * converge, no erased data remains or reappears, and no other data is lost.
  */
+@Tag("long")
 class ErasureProperties {
   @Test
   void randomScenarios_eraseEverywhereAndLoseNoOtherData() {

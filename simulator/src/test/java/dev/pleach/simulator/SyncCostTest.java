@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * Tests that the measured cases stay within the costs that the design of the head exchange
  * guarantees.
  */
+@Tag("long")
 class SyncCostTest {
   private static final CaseConditions COLD = CaseConditions.DEFAULT;
   private static final Digest NO_TRACE = Digest.sha256(new byte[0]);
@@ -58,7 +59,6 @@ class SyncCostTest {
   }
 
   @Test
-  @Tag("long")
   void document_thousandEditsOnEachSide_transfersAtMost8000Bytes() {
     CaseResult result = document(12_000, 2_000, 2, Behind.BOTH);
     assertComplete(result, 2_000);
@@ -67,7 +67,6 @@ class SyncCostTest {
   }
 
   @Test
-  @Tag("long")
   void document_manyAuthors_overheadScalesWithDifferingTips() {
     CaseResult result = document(4_000, 400, 100, Behind.BOTH);
     assertComplete(result, 400);
@@ -80,7 +79,6 @@ class SyncCostTest {
     assertComplete(document(4_000, 4_000, 100, Behind.ONE), 4_000);
   }
 
-  @Tag("long")
   @Test
   void document_sparseSignatures_noBlockIsSentTwice() {
     int blocks = 12_000;
@@ -146,7 +144,6 @@ class SyncCostTest {
   }
 
   @Test
-  @Tag("long")
   void largeCollection_costScalesWithChangedDocuments() {
     assertWithinCost(new CollectionRuns(20_000, 0, COLD).run(1), 1, 174);
     assertWithinCost(new CollectionRuns(20_000, 10, COLD).run(1), 2, 2_000);
@@ -154,7 +151,6 @@ class SyncCostTest {
   }
 
   @Test
-  @Tag("long")
   void largeCollection_peersSyncedBefore_sketchIsSentWithHandshake() {
     CaseConditions warm = new CaseConditions(Duration.ofMillis(100), 0, 0, true);
     assertWithinCost(new CollectionRuns(20_000, 10, warm).run(1), 1.5, 2_000);
@@ -173,7 +169,6 @@ class SyncCostTest {
   }
 
   @Test
-  @Tag("long")
   void documentRuns_largeDocument_reusesSharedHistory() {
     DocumentCase large = new DocumentCase(9, DocumentRuns.LARGE, 10, 5, 5, Behind.ONE, 0, COLD);
     DocumentRuns runs = new DocumentRuns(large);
@@ -193,7 +188,6 @@ class SyncCostTest {
   }
 
   @Test
-  @Tag("long")
   void report_countsPacksAndComparesWithLimits() {
     CaseReport report = new DocumentCase(1, 9_000, 8_999, 5, 5, Behind.ONE, 0, COLD).measure();
     assertThat(report.packs()).isGreaterThan(1);
@@ -231,7 +225,6 @@ class SyncCostTest {
   }
 
   @Test
-  @Tag("long")
   void lossyNetwork_sameSeed_convergesWithSameResult() {
     CaseConditions lossy = new CaseConditions(Duration.ofMillis(100), 0.2, 0.1, false);
     long faults = 0;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * Tests, with two engines, that Pleach does not have bugs that other databases had. The method
  * names come from the list of these bugs and must never change.
  */
+@Tag("long")
 class TwoPeerRegressionTest {
   private static final Duration RTT = Duration.ofMillis(100);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -174,7 +175,6 @@ class TwoPeerRegressionTest {
    * Breaks the connection at each frame, one run per frame, of a fetch that needs several packs.
    */
   @Test
-  @Tag("long")
   void defra2721_partialFetchResumes() {
     SimulatedDisk full = diskWith(1_500);
     for (int frame = 1; frame <= 16; frame++) {
@@ -217,7 +217,6 @@ class TwoPeerRegressionTest {
    * Injects a power failure at each commit of a fetch, both before and after the commit is durable.
    */
   @Test
-  @Tag("long")
   void gods279_crashLeavesNoHole() {
     SimulatedDisk full = diskWith(2_500);
     createWorld(1, full.copy(), SimulatedDisk.empty());

@@ -20,11 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that each simulated fault has the documented effect. */
+@Tag("long")
 class FaultsTest {
   private final TestNetwork network = TestNetwork.of(2);
   private final TestDevice ann = network.device("ann");

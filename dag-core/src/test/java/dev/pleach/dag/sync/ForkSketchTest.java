@@ -21,9 +21,11 @@ import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the sync of an author whose forked chains have more blocks than a list can contain. */
+@Tag("long")
 class ForkSketchTest {
   private static final SigningKey FORKER = TestReplica.keyOf("forker");
   private static final int CHAIN_LENGTH = 2_400;
