@@ -2,6 +2,7 @@ package dev.pleach.crdt;
 
 import dev.pleach.crdt.internal.container.BlockApplier;
 import dev.pleach.crdt.internal.container.Container;
+import dev.pleach.crdt.internal.container.LiveContent;
 import dev.pleach.crdt.internal.container.TextContainer;
 import dev.pleach.crdt.internal.graph.BranchOrder;
 import dev.pleach.crdt.internal.graph.Causality;
@@ -10,6 +11,7 @@ import dev.pleach.crdt.internal.payload.FieldRunReader;
 import dev.pleach.crdt.internal.payload.ShortFormRun;
 import dev.pleach.dag.Value;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -21,6 +23,12 @@ import java.util.Optional;
  * next snapshot.
  */
 public final class DocumentState {
+  /**
+   * The value {@code {"$purged": true}}, which {@link #markingPurgedValues} shows in place of a
+   * purged value.
+   */
+  public static final Value PURGED_VALUE = Value.of(Map.of("$purged", Value.of(true)));
+
   private final Causality causality;
   private final ContainerType rootType;
   private Container root;
@@ -49,6 +57,34 @@ public final class DocumentState {
    */
   public DocumentState copy() {
     return new DocumentState(this);
+  }
+
+  /**
+   * Returns an empty state for reading earlier versions of a purged document. In this state a
+   * purged value is {@link #PURGED_VALUE}, and a purged key is {@code $purged-} followed by
+   * hexadecimal digits. In any other state both are absent.
+   */
+  public static DocumentState markingPurgedValues(ContainerType rootType) {
+    DocumentState state = new DocumentState(rootType);
+    state.causality.purges().markValues();
+    return state;
+  }
+
+  /**
+   * Returns true if this state, including its conflicts, would contain a value, character or key
+   * that a purge has removed.
+   */
+  public boolean lacksPurgedContent() {
+    if (!causality.purges().hasPurged()) {
+      return false;
+    }
+    LiveContent live = new LiveContent();
+    root.collectLive(live);
+    return live.lacksPurgedContent();
+  }
+
+  void collectLive(LiveContent live) {
+    root.collectLive(live);
   }
 
   /** Returns the number of merged events. */
@@ -97,14 +133,20 @@ public final class DocumentState {
     }
     causality.skips().advance(all, from, Payload::skips);
     causality.times().advance(all, from);
-    int first = from;
+    boolean mustReplay = false;
+    for (int event = from; event < all.size(); event++) {
+      Payload payload = all.op(event);
+      mustReplay |= payload.isPurged() && causality.purges().add(payload.nameTokens());
+    }
     // Only a map document is deleted as a unit. Clearing a list or text document deletes individual
     // elements.
-    if (rootType == ContainerType.MAP
-        && causality.deletes().advance(all, causality.skips(), from, DocumentState::isDelete)) {
+    mustReplay |=
+        rootType == ContainerType.MAP
+            && causality.deletes().advance(all, causality.skips(), from, DocumentState::isDelete);
+    if (mustReplay) {
       root = Container.create(rootType, causality, null);
-      first = 0;
     }
+    int first = mustReplay ? 0 : from;
     int event = first;
     while (event < all.size() && (event == first || causality.hasOnlyParent(event, event - 1))) {
       apply(event, all.op(event));

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +94,38 @@ public final class EventGraph<O> implements Events<O> {
 
   /** The skipped events, or null if no event is skipped. */
   private @Nullable BitSet skipped;
+
+  /** Loads the content of a block again, or null if the content always stays in memory. */
+  private final @Nullable Function<Cid, O> loader;
+
+  private int releasedEnd;
+  private int loadedEvent = -1;
+  private @Nullable O loadedOp;
+
+  /** Creates an empty graph that retains the content of all events. */
+  public EventGraph() {
+    loader = null;
+  }
+
+  /**
+   * Creates an empty graph that can {@linkplain #releaseOps release} the content of its events.
+   *
+   * @param loader returns the content of a block when a merge needs released content again
+   */
+  public EventGraph(Function<Cid, O> loader) {
+    this.loader = loader;
+  }
+
+  /**
+   * Releases the content of all current events, so that memory does not grow with the size of the
+   * history. The loader must be able to read all these blocks from now on. Does nothing if the
+   * graph has no loader.
+   */
+  public void releaseOps() {
+    for (; loader != null && releasedEnd < size; releasedEnd++) {
+      ops.clear(releasedEnd);
+    }
+  }
 
   /**
    * Appends a block that takes effect, as {@link #append(Block, Object, boolean)} does.
@@ -316,7 +349,18 @@ public final class EventGraph<O> implements Events<O> {
 
   @Override
   public O op(int event) {
-    return ops.get(event);
+    O op = ops.get(event);
+    return op != null || loader == null ? op : load(event, loader);
+  }
+
+  private O load(int event, Function<Cid, O> from) {
+    O op = loadedOp;
+    if (op == null || loadedEvent != event) {
+      op = from.apply(id(event));
+      loadedOp = op;
+      loadedEvent = event;
+    }
+    return op;
   }
 
   @Override
@@ -401,7 +445,7 @@ public final class EventGraph<O> implements Events<O> {
 
   /** Returns an independent graph with the same events. The two graphs share the op objects. */
   public EventGraph<O> copy() {
-    EventGraph<O> copy = new EventGraph<>();
+    EventGraph<O> copy = loader == null ? new EventGraph<>() : new EventGraph<>(loader);
     copy.authors.putAll(authors);
     copy.cids = cids.copy();
     copy.nonEventBlocks.putAll(nonEventBlocks);

@@ -1,19 +1,25 @@
 package dev.pleach.crdt;
 
+import dev.pleach.crdt.internal.graph.NameTokens;
 import dev.pleach.crdt.internal.payload.FieldRunReader;
 import dev.pleach.crdt.internal.payload.PayloadDecoder;
 import dev.pleach.crdt.internal.payload.PayloadEncoder;
 import dev.pleach.crdt.internal.payload.ShortFormRun;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,10 +61,25 @@ public final class Payload {
    */
   private @Nullable List<Op> ops;
 
+  /** The blanked items, or null if the payload was not purged. */
+  private final @Nullable Blanks blanks;
+
+  /**
+   * The blanked items of a purged payload.
+   *
+   * @param tokens the tokens that replace names in the ops
+   */
+  private record Blanks(DocumentId document, PurgeMask mask, Set<Value> tokens) {}
+
   private Payload(@Nullable List<Op> ops, int opCount, byte[] bytes) {
+    this(ops, opCount, bytes, null);
+  }
+
+  private Payload(@Nullable List<Op> ops, int opCount, byte[] bytes, @Nullable Blanks blanks) {
     this.ops = ops;
     this.opCount = opCount;
     this.bytes = bytes;
+    this.blanks = blanks;
   }
 
   /**
@@ -83,11 +104,86 @@ public final class Payload {
 
   /**
    * Returns the payload of an accepted block. The method never throws. A payload that cannot be
-   * decoded, or whose type is not {@link Block#TYPE_OPS}, is invalid and has no effect.
+   * decoded, or whose type is not {@link Block#TYPE_OPS}, is invalid and has no effect. A decrypted
+   * view of a {@linkplain Block#toStub stub} has a {@linkplain #isPurged purged} payload.
    */
   public static Payload of(Block block) {
+    if (block.isStub() && block.isOpened()) {
+      return ofStub(block);
+    }
     boolean isOps = block.payloadType() == Block.TYPE_OPS;
     return new Payload(isOps ? null : INVALID, block.opCount(), block.payload());
+  }
+
+  private static Payload ofStub(Block stub) {
+    try {
+      byte[] all = stub.payload();
+      ByteBuffer in = ByteBuffer.wrap(all);
+      PurgeMask mask = PurgeMask.read(in);
+      byte[] bytes = Arrays.copyOfRange(all, in.position(), all.length);
+      return purged(read(bytes, stub.opCount()), bytes, stub.document(), mask);
+    } catch (MalformedException | IllegalArgumentException e) {
+      return new Payload(INVALID, stub.opCount(), stub.payload());
+    }
+  }
+
+  private static Payload purged(List<Op> ops, byte[] bytes, DocumentId document, PurgeMask mask) {
+    List<Value> names = mask.containsAnyName() ? Blanker.namesOf(ops) : List.of();
+    Set<Value> tokens = names.isEmpty() ? Set.of() : new HashSet<>();
+    for (int i = 0; i < names.size(); i++) {
+      if (mask.containsName(i)) {
+        tokens.add(names.get(i));
+      }
+    }
+    return new Payload(ops, (int) count(ops), bytes, new Blanks(document, mask, tokens));
+  }
+
+  /**
+   * Returns this valid payload with the items of a mask blanked, in addition to the items that are
+   * already blank. The result depends only on the union of the masks.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Payload blank(DocumentId document, PurgeMask more) {
+    PurgeMask mask = mask().union(more);
+    List<Op> blanked = List.copyOf(Blanker.blank(ops(), mask(), mask, new NameTokens(document)));
+    return purged(blanked, PayloadEncoder.encode(blanked), document, mask);
+  }
+
+  /**
+   * Returns true if a purge has replaced values, characters or keys in the ops with placeholders.
+   * The ops keep their kinds, positions and lengths.
+   */
+  public boolean isPurged() {
+    return blanks != null;
+  }
+
+  /**
+   * Returns the blanked items.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public PurgeMask mask() {
+    return blanks == null ? PurgeMask.NONE : blanks.mask;
+  }
+
+  /**
+   * Returns true if a key or a removed value in the ops is a token that replaces a purged name.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean isToken(Value name) {
+    return blanks != null && blanks.tokens.contains(name);
+  }
+
+  /** Returns the token function of the document, or empty if the ops contain no token. */
+  Optional<NameTokens> nameTokens() {
+    return blanks == null || blanks.tokens.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new NameTokens(blanks.document));
   }
 
   /**
@@ -156,7 +252,7 @@ public final class Payload {
    */
   @SuppressWarnings("ReferenceEquality")
   boolean readInto(ShortFormRun run) {
-    if (ops == INVALID || !ShortFormRun.isShort(bytes)) {
+    if (ops == INVALID || blanks != null || !ShortFormRun.isShort(bytes)) {
       return false;
     }
     try {
@@ -251,7 +347,8 @@ public final class Payload {
     return other instanceof Payload that
         && opCount == that.opCount
         && Arrays.equals(bytes, that.bytes)
-        && isVoid() == that.isVoid();
+        && isVoid() == that.isVoid()
+        && mask().equals(that.mask());
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.pleach.dag.block;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
@@ -85,6 +86,14 @@ public final class Block {
   /** The payload type of erasures, which are never encrypted. */
   public static final int TYPE_ERASURE = 3;
 
+  /** The payload type of purge records, which contain the remaining ops of stubs. */
+  public static final int TYPE_PURGE = 4;
+
+  /**
+   * The payload type of a {@linkplain #toStub stub}, whose payload is the digest of its original.
+   */
+  public static final int TYPE_STUB = 5;
+
   /**
    * The topological order used in packs: by height, then author, sequence number and digest.
    * Ancestors always come before their descendants.
@@ -94,6 +103,8 @@ public final class Block {
           .thenComparing(Block::author)
           .thenComparingLong(Block::seq)
           .thenComparing(Block::cid);
+
+  private static final int DIGEST_BYTES = 32;
 
   private final BlockFields fields;
   private final Cid cid;
@@ -108,10 +119,17 @@ public final class Block {
 
   private final boolean isOpened;
 
+  private final boolean isStub;
+
   private Block(BlockFields fields, byte[] bytes) {
+    this(fields, Cid.ofDagCbor(bytes), bytes.length, false);
+  }
+
+  private Block(BlockFields fields, Cid cid, int length, boolean isStub) {
     this.fields = fields;
-    cid = Cid.ofDagCbor(bytes);
-    length = bytes.length;
+    this.cid = cid;
+    this.length = length;
+    this.isStub = isStub;
     encodedFields = fields;
     isOpened = false;
   }
@@ -121,6 +139,7 @@ public final class Block {
     cid = encrypted.cid;
     length = encrypted.length;
     encodedFields = encrypted.encodedFields;
+    isStub = encrypted.isStub;
     isOpened = true;
   }
 
@@ -240,6 +259,37 @@ public final class Block {
    */
   public boolean isOpened() {
     return isOpened;
+  }
+
+  /**
+   * Returns the stub that stands for this block after a purge. The stub has the CID and the header
+   * of this block. Its payload type is {@link #TYPE_STUB}, and its payload is the digest of the
+   * CID.
+   *
+   * <p>The bytes of a stub do not hash to its CID, so the author's signature does not prove its
+   * header. Only a purge record does (docs/spec/purges.md).
+   */
+  public Block toStub() {
+    BlockFields stub = encodedFields.withPayload(TYPE_STUB, cid.digest().bytes());
+    return new Block(stub, cid, BlockCodec.length(stub), true);
+  }
+
+  /**
+   * Interprets a decoded block: returns the stub that this block encodes, or this block if it does
+   * not have the form of a stub. The caller must check a stub against a purge record.
+   */
+  public Block resolveStub() {
+    return !isStub
+            && !isOpened
+            && payloadType() == TYPE_STUB
+            && fields.payloadLength() == DIGEST_BYTES
+        ? new Block(fields, Cid.ofBlock(Digest.of(fields.payload())), length, true)
+        : this;
+  }
+
+  /** Returns true for a {@linkplain #toStub stub}, and for a decrypted view of a stub. */
+  public boolean isStub() {
+    return isStub;
   }
 
   /** Returns the CID of this block. */

@@ -62,7 +62,7 @@ final class BlockCodec {
     return out.bytes;
   }
 
-  private static int length(BlockFields fields) {
+  static int length(BlockFields fields) {
     int links = fields.authority().size() + fields.parents().size();
     return FIXED_BYTES
         + (fields.back().isPresent() ? LINK_BYTES : 1)

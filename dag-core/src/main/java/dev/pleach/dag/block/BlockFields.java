@@ -130,6 +130,22 @@ public final class BlockFields {
     return payload.clone();
   }
 
+  /** Returns the same header with another payload. */
+  public BlockFields withPayload(long newType, byte[] newPayload) {
+    return new BlockFields(
+        author,
+        back,
+        authority,
+        document,
+        height,
+        lamport,
+        opCount,
+        newPayload,
+        parents,
+        seq,
+        newType);
+  }
+
   int payloadLength() {
     return payload.length;
   }

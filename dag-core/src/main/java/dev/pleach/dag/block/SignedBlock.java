@@ -64,6 +64,7 @@ public record SignedBlock(Block block, Optional<Signature> signature) {
 
   /**
    * Returns true if the signature is present and passes strict verification with the author's key.
+   * For a {@linkplain Block#toStub stub}, the signature covers only the CID and not the header.
    */
   public boolean isVerified() {
     return signature.isPresent()

@@ -173,7 +173,9 @@ public final class BlockColumns {
     try {
       MessageDigest hash = MessageDigest.getInstance("SHA-256");
       for (SignedBlock signed : blocks) {
-        hash.update(signed.block().cid().bytes());
+        // The CID of a stub does not cover its header.
+        hash.update(
+            signed.block().isStub() ? signed.block().bytes() : signed.block().cid().bytes());
         signed.signature().ifPresent(signature -> hash.update(signature.bytes()));
       }
       return Arrays.copyOf(hash.digest(), CHECKSUM_BYTES);

@@ -4,6 +4,7 @@ import dev.pleach.crdt.internal.graph.Causality;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 
@@ -129,9 +130,14 @@ class Antichain<T> {
 
   /** Returns the index of the op with the greatest order key, or -1 if the set is empty. */
   int greatest(Causality causality) {
+    return greatest(causality, index -> true);
+  }
+
+  /** Returns the included index whose op has the greatest order key, or -1 if there is none. */
+  int greatest(Causality causality, IntPredicate isIncluded) {
     int greatest = -1;
     for (int i = 0; i < contents.size(); i++) {
-      if (greatest < 0 || causality.compare(ops[i], ops[greatest]) > 0) {
+      if (isIncluded.test(i) && (greatest < 0 || causality.compare(ops[i], ops[greatest]) > 0)) {
         greatest = i;
       }
     }

@@ -202,6 +202,9 @@ public abstract class Container {
 
   abstract Node build();
 
+  /** Adds the live content of this container and its descendants. */
+  public abstract void collectLive(LiveContent live);
+
   /** Returns the visible child container at a path step, or an empty optional if there is none. */
   public Optional<Container> visibleChild(String step) {
     return Optional.empty();

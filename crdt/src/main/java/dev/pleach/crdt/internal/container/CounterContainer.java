@@ -28,7 +28,9 @@ final class CounterContainer extends Container {
 
   @Override
   void applyOwn(long first, Op run) {
-    if (run.kind() == OpKind.ADD && run.values().get(0) instanceof Value.Int delta) {
+    if (run.kind() == OpKind.ADD && causality.purges().isBlank(first)) {
+      adds.addPurged(first);
+    } else if (run.kind() == OpKind.ADD && run.values().get(0) instanceof Value.Int delta) {
       adds.add(first, new BigDecimal(delta.big()));
     }
   }
@@ -50,6 +52,14 @@ final class CounterContainer extends Container {
 
   @Override
   Node build() {
-    return new Node.OfCounter(adds.total());
+    return causality.purges().marksValues() && adds.hasPurged()
+        ? Node.purgedValue()
+        : new Node.OfCounter(adds.total());
+  }
+
+  @Override
+  public void collectLive(LiveContent live) {
+    adds.forEachOp(live::addOp);
+    live.addPurged(adds.hasPurged());
   }
 }

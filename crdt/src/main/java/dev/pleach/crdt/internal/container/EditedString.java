@@ -90,6 +90,16 @@ public final class EditedString extends Container implements RegisterContainer.W
   }
 
   @Override
+  public void collectLive(LiveContent live) {
+    text.collectLive(live, index -> live.addCharacter(writtenBy, index));
+  }
+
+  @Override
+  public boolean isIncomplete() {
+    return text.hasPurgedCharacters();
+  }
+
+  @Override
   public Value value() {
     return text.node().value();
   }
@@ -102,8 +112,7 @@ public final class EditedString extends Container implements RegisterContainer.W
     return causality
         .find(op)
         .flatMap(found -> written(found.run(), found.index()))
-        .filter(Value.Text.class::isInstance)
-        .map(value -> ((Value.Text) value).value());
+        .flatMap(value -> PurgedText.written(causality, op, value));
   }
 
   private static Optional<Value> written(Op run, int index) {

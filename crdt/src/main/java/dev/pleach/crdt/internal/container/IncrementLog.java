@@ -5,6 +5,8 @@ import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongConsumer;
 
 /**
  * Stores the increments of a counter or number. An op dominates a prefix of every chain, so the
@@ -40,6 +42,33 @@ final class IncrementLog {
         .values()
         .forEach(increments -> increments.first = increments.firstNotDominatedBy(op, causality));
     byChain.values().removeIf(ChainIncrements::isEmpty);
+  }
+
+  void forEachOp(LongConsumer action) {
+    for (ChainIncrements increments : byChain.values()) {
+      for (int i = increments.first; i < increments.end; i++) {
+        action.accept(increments.ops[i]);
+      }
+    }
+  }
+
+  /** Records an increment whose step is purged. The increment counts as zero. */
+  void addPurged(long op) {
+    add(op, BigDecimal.ZERO);
+    Objects.requireNonNull(byChain.get(causality.events().chain(Causality.event(op))))
+        .markLastPurged();
+  }
+
+  /** Returns true if the step of a live increment is purged. */
+  boolean hasPurged() {
+    return byChain.values().stream()
+        .anyMatch(increments -> increments.purgedEnd > increments.first);
+  }
+
+  /** Returns true if the op does not dominate all increments. */
+  boolean anyNotDominatedBy(long op) {
+    return byChain.values().stream()
+        .anyMatch(increments -> increments.firstNotDominatedBy(op, causality) < increments.end);
   }
 
   BigDecimal total() {
@@ -81,12 +110,20 @@ final class IncrementLog {
     private int first;
     private int end;
 
+    /** The index after the last increment whose step is purged. */
+    private int purgedEnd;
+
+    void markLastPurged() {
+      purgedEnd = end;
+    }
+
     ChainIncrements copy() {
       ChainIncrements copy = new ChainIncrements();
       copy.ops = ops.clone();
       copy.sums = sums.clone();
       copy.first = first;
       copy.end = end;
+      copy.purgedEnd = purgedEnd;
       return copy;
     }
 

@@ -318,6 +318,15 @@ final class ListContainer extends SequenceContainer {
   }
 
   @Override
+  public void collectLive(LiveContent live) {
+    for (Element element : elements) {
+      if (element != null) {
+        element.slot.collectLive(live);
+      }
+    }
+  }
+
+  @Override
   public Optional<Container> visibleChild(String step) {
     OptionalInt index = Node.OfList.index(step);
     Node.OfList visible = (Node.OfList) node();

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -89,9 +90,11 @@ final class LiveWrites<T> extends Antichain<T> {
    * index of the write that supplies its value.
    *
    * @param order compares the values of two writes, given their indexes
+   * @param isIncluded selects the writes by their indexes
    */
-  List<Integer> outcomes(Comparator<Integer> order, Causality causality) {
+  List<Integer> outcomes(Comparator<Integer> order, Causality causality, IntPredicate isIncluded) {
     List<Integer> ranked = ranked(causality);
+    ranked.removeIf(write -> !isIncluded.test(write));
     if (bounds.isEmpty()) {
       return ranked;
     }

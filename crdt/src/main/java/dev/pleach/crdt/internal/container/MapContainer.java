@@ -6,8 +6,10 @@ import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.Payload;
 import dev.pleach.crdt.internal.graph.Causality;
+import dev.pleach.crdt.internal.graph.NameTokens;
 import dev.pleach.dag.Value;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Merges a map. Deleting a key removes only the content that the delete dominates. Concurrent
@@ -45,6 +48,14 @@ final class MapContainer extends Container {
   /** The cached content of the atomic writes that lost a conflict. */
   private Map<Long, Node.OfMap> losingObjects = Map.of();
 
+  /** Null until the map is used in a document in which a purge has replaced names with tokens. */
+  private @Nullable PurgedKeys purgedKeys;
+
+  /**
+   * The entries of purged keys that no op has used in clear, by placeholder. They are not visible.
+   */
+  private Map<String, Slot> unnamedSlots = Map.of();
+
   MapContainer(Causality causality) {
     super(ContainerType.MAP, causality);
   }
@@ -52,6 +63,12 @@ final class MapContainer extends Container {
   private MapContainer(MapContainer original, Causality causality) {
     super(original, causality);
     original.slots.forEach((key, slot) -> slots.put(key, slot.copy(causality, this)));
+    if (original.purgedKeys != null) {
+      purgedKeys = original.purgedKeys.copy();
+      unnamedSlots = new HashMap<>();
+      original.unnamedSlots.forEach(
+          (key, slot) -> unnamedSlots.put(key, slot.copy(causality, this)));
+    }
     built = original.built;
     changedKeys.addAll(original.changedKeys);
     changeCount = original.changeCount;
@@ -79,27 +96,69 @@ final class MapContainer extends Container {
     }
   }
 
+  /** The position of a slot: the visible or the unnamed slots, and the key among them. */
+  private record Place(Map<String, Slot> slots, String key) {}
+
+  /**
+   * Returns the position of the slot that an op addresses, or null if the key is not valid in a
+   * map.
+   */
+  private @Nullable Place placeOf(Value key, long op) {
+    if (causality.purges().nameTokens().isPresent()) {
+      return placeAmongTokens(key, op, causality.purges().nameTokens().get());
+    }
+    return key instanceof Value.Text name ? new Place(slots, name.value()) : null;
+  }
+
+  private @Nullable Place placeAmongTokens(Value key, long op, NameTokens tokens) {
+    PurgedKeys known = purgedKeys;
+    if (known == null) {
+      known = new PurgedKeys(tokens);
+      purgedKeys = known;
+      unnamedSlots = new HashMap<>(0);
+    }
+    Map<String, Slot> unnamed = causality.purges().marksValues() ? slots : unnamedSlots;
+    if (key instanceof Value.Text name) {
+      known
+          .add(name.value())
+          .map(unnamed::remove)
+          .ifPresent(
+              slot -> {
+                slots.put(name.value(), slot);
+                changeCount = CHANGES_MAX + 1;
+                invalidate();
+              });
+      return new Place(slots, name.value());
+    }
+    if (!(key instanceof Value.ByteString) || !causality.purges().isToken(op, key)) {
+      return null;
+    }
+    String placeholder = PurgedKeys.placeholderOf(key);
+    return known
+        .keyOf(placeholder)
+        .map(name -> new Place(slots, name))
+        .orElseGet(() -> new Place(unnamed, placeholder));
+  }
+
   @Override
   void applyOwn(long first, Op run) {
-    if (run.kind() == OpKind.REMOVE && run.values().get(0) instanceof Value.Text key) {
-      Slot slot = slots.get(key.value());
-      if (slot != null) {
-        markChanged(key.value());
-        slot.clear(first);
-        if (slot.isEmpty()) {
-          slots.remove(key.value());
-        }
+    Place place = run.kind() == OpKind.REMOVE ? placeOf(run.values().get(0), first) : null;
+    Slot slot = place == null ? null : place.slots.get(place.key);
+    if (place != null && slot != null) {
+      markChanged(place.key);
+      slot.clear(first);
+      if (slot.isEmpty()) {
+        place.slots.remove(place.key);
       }
     }
   }
 
   @Override
   void skip(long first, Op run) {
-    if (run.kind() == OpKind.REMOVE && run.values().get(0) instanceof Value.Text key) {
-      Slot slot = slots.get(key.value());
-      if (slot != null) {
-        slot.recordIneffectiveClear(first);
-      }
+    Place place = run.kind() == OpKind.REMOVE ? placeOf(run.values().get(0), first) : null;
+    Slot slot = place == null ? null : place.slots.get(place.key);
+    if (slot != null) {
+      slot.recordIneffectiveClear(first);
     }
   }
 
@@ -111,12 +170,14 @@ final class MapContainer extends Container {
     }
     slots.values().forEach(slot -> slot.clear(op));
     slots.values().removeIf(Slot::isEmpty);
+    unnamedSlots.values().forEach(slot -> slot.clear(op));
   }
 
   @Override
   void recordIneffectiveClear(long op) {
     changeCount = CHANGES_MAX + 1;
     slots.values().forEach(slot -> slot.recordIneffectiveClear(op));
+    unnamedSlots.values().forEach(slot -> slot.recordIneffectiveClear(op));
   }
 
   @Override
@@ -131,7 +192,7 @@ final class MapContainer extends Container {
 
   @Override
   boolean isDiscardable() {
-    return super.isDiscardable() && slots.isEmpty();
+    return super.isDiscardable() && slots.isEmpty() && purgedKeys == null;
   }
 
   @Override
@@ -230,11 +291,52 @@ final class MapContainer extends Container {
 
   @Override
   Optional<Container> child(ContainerRef ref, long op) {
-    if (ref.key().isPresent() && ref.key().get() instanceof Value.Text key) {
-      markChanged(key.value());
-      return ContainerType.of(ref.type())
-          .map(type -> slots.computeIfAbsent(key.value(), k -> new Slot()).child(type, this));
+    Place place = ref.key().isPresent() ? placeOf(ref.key().get(), op) : null;
+    if (place == null) {
+      return Optional.empty();
     }
-    return Optional.empty();
+    markChanged(place.key);
+    return ContainerType.of(ref.type())
+        .map(type -> place.slots.computeIfAbsent(place.key, k -> new Slot()).child(type, this));
+  }
+
+  @Override
+  public void collectLive(LiveContent live) {
+    slots.forEach(
+        (key, slot) -> {
+          if (slot.isVisible()) {
+            live.addName(Value.of(key));
+          }
+          slot.collectLive(live);
+        });
+    for (Slot slot : unnamedSlots.values()) {
+      live.addPurged(slot.isVisible());
+      slot.collectLive(live);
+    }
+    List<Integer> ranked = atomicWrites.ranked(causality);
+    for (int i = 1; i < ranked.size(); i++) {
+      collectLosingObject(atomicWrites.op(ranked.get(i)), live);
+    }
+  }
+
+  /**
+   * A losing object is shown as its block wrote it, so all ops of the block in this map are live.
+   */
+  private void collectLosingObject(long make, LiveContent live) {
+    ContainerRef object = causality.find(make).orElseThrow().run().container();
+    long first = Causality.op(Causality.event(make), 0);
+    for (Op run : ((Payload) causality.events().op(Causality.event(make))).ops()) {
+      List<Value> keys = new ArrayList<>();
+      Optional<ContainerRef> at = Optional.of(run.container());
+      for (; at.isPresent() && !at.get().equals(object); at = at.get().parent()) {
+        at.get().key().ifPresent(keys::add);
+      }
+      for (int i = 0; at.isPresent() && i < run.opCount(); i++) {
+        keys.forEach(live::addName);
+        live.addOp(first + i);
+        live.addPurged(causality.purges().isBlank(first + i));
+      }
+      first += run.opCount();
+    }
   }
 }

@@ -2,6 +2,7 @@ package dev.pleach.crdt.internal.container;
 
 import com.google.common.collect.Maps;
 import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.DocumentState;
 import dev.pleach.crdt.internal.sequence.Span;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;
@@ -64,6 +65,11 @@ public sealed interface Node {
     tagged.add(Value.of((long) type.number()));
     tagged.addAll(List.of(parts));
     return Value.of(tagged);
+  }
+
+  /** Returns the node that marks a purged number in an earlier version of a document. */
+  static Node purgedValue() {
+    return new OfRegister(List.of(DocumentState.PURGED_VALUE), -1, Map.of());
   }
 
   /** Returns the node of an empty container. */

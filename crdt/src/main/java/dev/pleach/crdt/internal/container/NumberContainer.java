@@ -4,10 +4,12 @@ import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.internal.graph.Causality;
+import dev.pleach.crdt.internal.graph.PurgeTracker;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Merges a number. The value is the undominated write with the greatest order key (0 if there is
@@ -16,7 +18,9 @@ import java.util.List;
  * dominates them.
  */
 final class NumberContainer extends Container {
-  private final LiveWrites<BigDecimal> writes;
+  /** The live writes. A write whose value is purged is empty, but still replaces earlier writes. */
+  private final LiveWrites<Optional<BigDecimal>> writes;
+
   private final IncrementLog adds;
 
   NumberContainer(Causality causality) {
@@ -38,8 +42,14 @@ final class NumberContainer extends Container {
 
   @Override
   void applyOwn(long first, Op run) {
+    boolean isPurged = causality.purges().isBlank(first);
     if (run.kind() == OpKind.SET) {
-      Numbers.exact(run.values().get(0)).ifPresent(v -> writes.add(first, v, causality));
+      Optional<BigDecimal> value = isPurged ? Optional.empty() : Numbers.exact(run.values().get(0));
+      if (isPurged || value.isPresent()) {
+        writes.add(first, value, causality);
+      }
+    } else if (run.kind() == OpKind.ADD && isPurged) {
+      adds.addPurged(first);
     } else if (run.kind() == OpKind.ADD) {
       Numbers.exact(run.values().get(0)).ifPresent(v -> adds.add(first, v));
     } else if (run.kind() == OpKind.AT_LEAST || run.kind() == OpKind.AT_MOST) {
@@ -53,37 +63,80 @@ final class NumberContainer extends Container {
     adds.removePast(op);
   }
 
+  private boolean isPresent(int write) {
+    return writes.content(write).isPresent();
+  }
+
+  private boolean hasPurged() {
+    return adds.hasPurged() || writes.greatest(causality, write -> !isPresent(write)) >= 0;
+  }
+
   @Override
   boolean hasContent() {
-    return !writes.isEmpty() || !adds.isEmpty();
+    if (writes.isEmpty()) {
+      return !adds.isEmpty();
+    }
+    return !hasOnlyIncrements() || adds.anyNotDominatedBy(writes.op(writes.greatest(causality)));
+  }
+
+  @Override
+  boolean isDiscardable() {
+    return super.isDiscardable() && writes.isEmpty();
   }
 
   @Override
   boolean hasOnlyIncrements() {
-    return writes.isEmpty();
+    return greatestWrite() < 0;
+  }
+
+  private int greatestWrite() {
+    PurgeTracker purges = causality.purges();
+    return purges.hasPurged() && !purges.marksValues()
+        ? writes.greatest(causality, this::isPresent)
+        : writes.greatest(causality);
   }
 
   @Override
   long greatestOwn() {
-    int write = writes.greatest(causality);
+    int write = greatestWrite();
     return maxOp(write < 0 ? -1 : writes.op(write), adds.isEmpty() ? -1 : adds.greatest());
   }
 
   @Override
   Node build() {
+    if (causality.purges().marksValues() && hasPurged()) {
+      return Node.purgedValue();
+    }
     if (writes.isEmpty()) {
       return new Node.OfNumber(List.of(adds.total()), 0);
     }
-    if (writes.size() == 1) {
-      BigDecimal total = writes.content(0).add(adds.totalNotDominatedBy(writes.op(0)));
-      return new Node.OfNumber(List.of(total), causality.fingerprint(writes.op(0)));
+    if (writes.size() == 1 || hasOnlyIncrements()) {
+      int write = writes.greatest(causality);
+      return new Node.OfNumber(List.of(totalAfter(write)), causality.fingerprint(writes.op(write)));
     }
     List<BigDecimal> totals = new ArrayList<>(writes.size());
     for (int i = 0; i < writes.size(); i++) {
-      totals.add(writes.content(i).add(adds.totalNotDominatedBy(writes.op(i))));
+      totals.add(totalAfter(i));
     }
-    List<Integer> ranked = writes.outcomes(Comparator.comparing(totals::get), causality);
+    List<Integer> ranked =
+        writes.outcomes(Comparator.comparing(totals::get), causality, this::isPresent);
     return new Node.OfNumber(
         ranked.stream().map(totals::get).toList(), causality.fingerprint(writes.op(ranked.get(0))));
+  }
+
+  private BigDecimal totalAfter(int write) {
+    return writes
+        .content(write)
+        .orElse(BigDecimal.ZERO)
+        .add(adds.totalNotDominatedBy(writes.op(write)));
+  }
+
+  @Override
+  public void collectLive(LiveContent live) {
+    for (int i = 0; i < writes.size(); i++) {
+      live.addOp(writes.op(i));
+    }
+    adds.forEachOp(live::addOp);
+    live.addPurged(hasPurged());
   }
 }

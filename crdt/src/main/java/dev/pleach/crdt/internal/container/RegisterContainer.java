@@ -2,10 +2,12 @@ package dev.pleach.crdt.internal.container;
 
 import dev.pleach.crdt.ContainerRef;
 import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.DocumentState;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.ValueOrder;
 import dev.pleach.crdt.internal.graph.Causality;
+import dev.pleach.crdt.internal.graph.PurgeTracker;
 import dev.pleach.dag.Value;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,7 +24,13 @@ public final class RegisterContainer extends Container {
   /** The content of a write, which is either a value that was set or a string that was edited. */
   interface WriteContent {
     Value value();
+
+    /** Returns true if the value is purged, or if it is a string with purged characters. */
+    boolean isIncomplete();
   }
+
+  /** The content of a write whose value is purged. The write still replaces earlier writes. */
+  private static final WriteContent ABSENT = new PlainValue(Value.NULL, true);
 
   /**
    * A value that was set. Instances are compared by identity, because equal values that were set
@@ -31,8 +39,16 @@ public final class RegisterContainer extends Container {
   private static final class PlainValue implements WriteContent {
     private final Value value;
 
-    PlainValue(Value value) {
+    private final boolean isIncomplete;
+
+    PlainValue(Value value, boolean isIncomplete) {
       this.value = value;
+      this.isIncomplete = isIncomplete;
+    }
+
+    @Override
+    public boolean isIncomplete() {
+      return isIncomplete;
     }
 
     @Override
@@ -76,12 +92,29 @@ public final class RegisterContainer extends Container {
   @Override
   void applyOwn(long first, Op run) {
     if (run.kind() == OpKind.SET) {
-      write(first, new PlainValue(run.values().get(0)));
+      write(first, contentOf(first, run.values().get(0)));
     } else if (run.kind() == OpKind.SET_TIMED) {
-      timed(run.values().get(0)).ifPresent(value -> write(first, new PlainValue(value)));
+      timed(run.values().get(0)).ifPresent(value -> write(first, contentOf(first, value)));
     } else if (run.kind() == OpKind.AT_LEAST || run.kind() == OpKind.AT_MOST) {
       writes.declareBound(first, run.kind());
     }
+  }
+
+  private WriteContent contentOf(long op, Value value) {
+    PurgeTracker purges = causality.purges();
+    if (purges.isBlank(op)) {
+      return purges.marksValues() ? new PlainValue(DocumentState.PURGED_VALUE, true) : ABSENT;
+    }
+    if (value instanceof Value.Text && !purges.maskOf(op).isEmpty()) {
+      String written = PurgedText.written(causality, op, value).orElseThrow();
+      String visible = PurgedText.visible(written);
+      return new PlainValue(Value.of(visible), !visible.equals(written));
+    }
+    return new PlainValue(value, false);
+  }
+
+  private boolean isPresent(int write) {
+    return writes.content(write) != ABSENT;
   }
 
   void write(long op, WriteContent written) {
@@ -107,27 +140,39 @@ public final class RegisterContainer extends Container {
 
   @Override
   boolean hasContent() {
-    return !writes.isEmpty();
+    for (int i = 0; i < writes.size(); i++) {
+      if (isPresent(i)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override
   boolean isDiscardable() {
-    return super.isDiscardable() && strings.isEmpty();
+    return super.isDiscardable() && strings.isEmpty() && writes.isEmpty();
   }
 
   @Override
   long greatestOwn() {
-    return writes.op(writes.greatest(causality));
+    return writes.op(writes.greatest(causality, this::isPresent));
   }
 
   @Override
   Node build() {
-    if (writes.size() == 1 && writes.content(0) instanceof PlainValue only) { // the common case
+    if (writes.size() == 1
+        && writes.content(0) instanceof PlainValue only
+        && isPresent(0)) { // the common case
       return new Node.OfRegister(List.of(only.value()), writes.op(0), Map.of());
     }
     List<Integer> ranked =
         writes.outcomes(
-            Comparator.comparing(i -> writes.content(i).value(), ValueOrder.INSTANCE), causality);
+            Comparator.comparing(i -> writes.content(i).value(), ValueOrder.INSTANCE),
+            causality,
+            this::isPresent);
+    if (causality.purges().hasPurged() && !causality.purges().marksValues()) {
+      ranked.sort(Comparator.comparing(i -> writes.content(i).isIncomplete()));
+    }
     if (ranked.isEmpty()) {
       return Node.empty(ContainerType.REGISTER);
     }
@@ -142,6 +187,18 @@ public final class RegisterContainer extends Container {
         all.get(0) instanceof EditedString string ? string.writtenBy : writes.op(ranked.get(0));
     return new Node.OfRegister(
         all.stream().map(WriteContent::value).toList(), writtenBy, Map.copyOf(edited));
+  }
+
+  @Override
+  public void collectLive(LiveContent live) {
+    for (int i = 0; i < writes.size(); i++) {
+      if (writes.content(i) instanceof EditedString string) {
+        string.collectLive(live);
+      } else {
+        live.addOp(writes.op(i));
+        live.addPurged(writes.content(i).isIncomplete());
+      }
+    }
   }
 
   @Override

@@ -7,6 +7,8 @@ import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -21,6 +23,12 @@ final class SetContainer extends Container {
    */
   private final SortedMap<byte[], Member> members = new TreeMap<>(Arrays::compareUnsigned);
 
+  /**
+   * The values that were ever added, by their tokens. Empty unless a purge has replaced names with
+   * tokens.
+   */
+  private final Map<Value, Value> byToken = new HashMap<>(0);
+
   private record Member(Value value, Antichain<Boolean> adds) {}
 
   SetContainer(Causality causality) {
@@ -29,6 +37,7 @@ final class SetContainer extends Container {
 
   private SetContainer(SetContainer original, Causality causality) {
     super(original, causality);
+    byToken.putAll(original.byToken);
     original.members.forEach(
         (bytes, member) -> members.put(bytes, new Member(member.value(), member.adds().copy())));
   }
@@ -40,14 +49,20 @@ final class SetContainer extends Container {
 
   @Override
   void applyOwn(long first, Op run) {
-    if (run.kind() == OpKind.ADD) {
+    if (run.kind() == OpKind.ADD && !causality.purges().isBlank(first)) {
       Value value = run.values().get(0);
       members
           .computeIfAbsent(DagCbor.encode(value), bytes -> new Member(value, new Antichain<>()))
           .adds()
           .add(first, true, causality);
+      causality
+          .purges()
+          .nameTokens()
+          .ifPresent(tokens -> byToken.put(tokens.tokenOf(value), value));
     } else if (run.kind() == OpKind.REMOVE) {
-      byte[] bytes = DagCbor.encode(run.values().get(0));
+      Value name = run.values().get(0);
+      Value removed = causality.purges().isToken(first, name) ? byToken.get(name) : name;
+      byte[] bytes = removed == null ? new byte[0] : DagCbor.encode(removed);
       Member member = members.get(bytes);
       if (member != null && member.adds().removePast(first, causality) && member.adds().isEmpty()) {
         members.remove(bytes);
@@ -73,6 +88,16 @@ final class SetContainer extends Container {
       greatest = maxOp(greatest, member.adds().op(member.adds().greatest(causality)));
     }
     return greatest;
+  }
+
+  @Override
+  public void collectLive(LiveContent live) {
+    for (Member member : members.values()) {
+      live.addName(member.value());
+      for (int i = 0; i < member.adds().size(); i++) {
+        live.addOp(member.adds().op(i));
+      }
+    }
   }
 
   @Override

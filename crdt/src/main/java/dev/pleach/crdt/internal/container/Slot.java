@@ -79,6 +79,10 @@ public final class Slot {
     return same;
   }
 
+  void collectLive(LiveContent live) {
+    containers.forEach(container -> container.collectLive(live));
+  }
+
   boolean isEmpty() {
     return containers.isEmpty();
   }

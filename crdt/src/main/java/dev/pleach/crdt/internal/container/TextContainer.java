@@ -12,6 +12,7 @@ import dev.pleach.crdt.internal.sequence.SequenceLog;
 import dev.pleach.crdt.internal.sequence.SequenceWalker;
 import dev.pleach.crdt.internal.sequence.TextIds;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,7 +137,12 @@ public final class TextContainer extends SequenceContainer {
   @Override
   boolean applyContent(long first, Op run) {
     if (run.kind() == OpKind.INSERT_TEXT) {
-      appendRun(SequenceLog.Kind.INSERT, first, run.position(), run.length(), run.text());
+      appendRun(
+          SequenceLog.Kind.INSERT,
+          first,
+          run.position(),
+          run.length(),
+          PurgedText.inserted(causality, first, run.text()));
     } else if (run.kind() == OpKind.MARK && causality.takesEffect(first)) {
       marks().add(first, run);
     }
@@ -293,10 +299,46 @@ public final class TextContainer extends SequenceContainer {
   @Override
   Node build() {
     flush();
+    String text =
+        causality.purges().hasPurged() ? PurgedText.visible(rope.toString()) : rope.toString();
     return marks == null
-        ? new Node.OfText(rope.toString(), List.of(), List.of())
-        : new Node.OfText(
-            rope.toString(), marks.spans(rope.length()), marks.insertionSpans(rope.length()));
+        ? new Node.OfText(text, List.of(), List.of())
+        : new Node.OfText(text, marks.spans(rope.length()), marks.insertionSpans(rope.length()));
+  }
+
+  /** Returns true if a visible character is purged. */
+  boolean hasPurgedCharacters() {
+    flush();
+    return causality.purges().hasPurged()
+        && !PurgedText.visible(rope.toString()).equals(rope.toString());
+  }
+
+  @Override
+  public void collectLive(LiveContent live) {
+    collectLive(live, index -> {});
+  }
+
+  /**
+   * Adds the live content, and reports the remaining characters of the initial string by their
+   * indexes.
+   */
+  void collectLive(LiveContent live, IntConsumer initialCharacters) {
+    live.addPurged(hasPurgedCharacters());
+    if (live.collectsOps()) {
+      TextIds all = ids();
+      all.visibleIds()
+          .forEach(
+              id -> {
+                if (id < all.startLength()) {
+                  initialCharacters.accept(id);
+                } else {
+                  live.addOp(all.opOf(id));
+                }
+              });
+      if (marks != null) {
+        marks.forEachEffective(rope.length(), live::addOp);
+      }
+    }
   }
 
   /** Applies the effects of ops to the rope. */

@@ -163,6 +163,12 @@ final class TreeContainer extends Container {
   }
 
   @Override
+  public void collectLive(LiveContent live) {
+    TreeItem.forEach(
+        ((Node.OfTree) node()).top(), (item, parent) -> node(item.id).fields.collectLive(live));
+  }
+
+  @Override
   public Optional<Container> visibleChild(String step) {
     return ((Node.OfTree) node()).find(step).map(item -> node(item.id).fields);
   }

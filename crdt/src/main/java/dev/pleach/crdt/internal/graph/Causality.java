@@ -30,6 +30,7 @@ public final class Causality {
   private final DocumentDeletes deletes;
   private final SkipTracker skips;
   private final EventTimes times;
+  private final PurgeTracker purges = new PurgeTracker(this);
   private Events<?> events;
 
   /**
@@ -60,6 +61,7 @@ public final class Causality {
   public Causality copy() {
     Causality copy = new Causality(events, deletes.copy(), skips.copy(), times.copy());
     copy.vectors = vectors;
+    copy.purges.copyFrom(purges);
     copy.firstNumbers.putAll(firstNumbers);
     return copy;
   }
@@ -113,6 +115,11 @@ public final class Causality {
   /** Returns the times of the events. */
   public EventTimes times() {
     return times;
+  }
+
+  /** Returns the tracker of purged payloads. */
+  public PurgeTracker purges() {
+    return purges;
   }
 
   public static long op(int event, int number) {

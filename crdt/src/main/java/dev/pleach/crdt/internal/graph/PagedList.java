@@ -37,6 +37,12 @@ public final class PagedList<T> {
     return (T) pages[index >>> BITS][index & (LENGTH - 1)];
   }
 
+  /** Sets an element to null, also in the copies that share its page. */
+  @SuppressWarnings("NullAway")
+  public void clear(int index) {
+    pages[index >>> BITS][index & (LENGTH - 1)] = null;
+  }
+
   public void add(T value) {
     int at = size & (LENGTH - 1);
     if (at == last.length || (at == 0 && size > 0)) {

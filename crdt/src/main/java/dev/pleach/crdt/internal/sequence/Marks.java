@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /**
  * Merges the marks of a text, such as bold, links and comments (Litt, Lim, Kleppmann, van
@@ -81,7 +83,30 @@ public final class Marks {
     return spans(length, true);
   }
 
+  /**
+   * Reports the ops of the marks that win on some character, or would win on a character inserted
+   * after one.
+   */
+  public void forEachEffective(int length, LongConsumer action) {
+    for (boolean isForInsertion : new boolean[] {false, true}) {
+      for (TreeMap<Integer, Value> winners :
+          assignAll(length, isForInsertion, mark -> Value.of(mark.op)).values()) {
+        for (Value winner : winners.values()) {
+          if (winner instanceof Value.Int op) {
+            action.accept(op.int64());
+          }
+        }
+      }
+    }
+  }
+
   private List<Span> spans(int length, boolean isForInsertion) {
+    return spans(assignAll(length, isForInsertion, Mark::value), length);
+  }
+
+  /** Returns, for each name, the ranges on which each mark wins. */
+  private Map<String, TreeMap<Integer, Value>> assignAll(
+      int length, boolean isForInsertion, Function<Mark, Value> valueOf) {
     Map<String, TreeMap<Integer, Value>> byName = new HashMap<>();
     marks.sort((left, right) -> causality.compare(left.op, right.op));
     for (Mark mark : marks) {
@@ -89,10 +114,13 @@ public final class Marks {
       int to = mark.to == END ? length : end(mark, isForInsertion);
       if (from < to) {
         assignRange(
-            byName.computeIfAbsent(mark.name, name -> new TreeMap<>()), from, to, mark.value);
+            byName.computeIfAbsent(mark.name, name -> new TreeMap<>()),
+            from,
+            to,
+            valueOf.apply(mark));
       }
     }
-    return spans(byName, length);
+    return byName;
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.pleach.crdt.internal.sequence;
 
 import dev.pleach.crdt.internal.graph.Causality;
+import dev.pleach.crdt.internal.graph.IntList;
 import java.util.Arrays;
 import java.util.OptionalInt;
 import java.util.function.LongPredicate;
@@ -43,6 +44,11 @@ public final class TextIds {
    */
   public int startLength() {
     return startLength;
+  }
+
+  /** Returns the ids of the visible characters, in text order. */
+  public IntList visibleIds() {
+    return walker().visibleIds();
   }
 
   /** Returns the id of the visible character at an index. */

@@ -201,18 +201,19 @@ public final class ColumnsReader {
     }
     try {
       return Block.of(
-          new BlockFields(
-              blockAuthor.id,
-              back,
-              authority,
-              document,
-              height,
-              lamport,
-              ops,
-              payload,
-              parents,
-              seq,
-              type));
+              new BlockFields(
+                  blockAuthor.id,
+                  back,
+                  authority,
+                  document,
+                  height,
+                  lamport,
+                  ops,
+                  payload,
+                  parents,
+                  seq,
+                  type))
+          .resolveStub();
     } catch (IllegalArgumentException e) {
       throw new MalformedException("invalid block: " + e.getMessage());
     }

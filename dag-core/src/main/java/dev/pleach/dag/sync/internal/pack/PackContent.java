@@ -112,7 +112,10 @@ public final class PackContent {
     Map<Integer, Signature> signed = readSignatures(signatures, blocks.size());
     List<PackRecord> records = new ArrayList<>(blocks.size());
     for (int i = 0; i < blocks.size(); i++) {
-      records.add(new PackRecord(blocks.get(i), Optional.ofNullable(signed.get(i))));
+      records.add(
+          new PackRecord(
+              Block.decode(blocks.get(i)).map(Block::resolveStub),
+              Optional.ofNullable(signed.get(i))));
     }
     return records;
   }
