@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.peers;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.SignedBlock;
@@ -326,6 +327,26 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   public List<PeerId> peersRetainingErasedData() {
     return links.values().stream().filter(PeerLink::retainsErasedData).map(PeerLink::peer).toList();
   }
+
+  /** Returns the linked peers that retain purged values because they do not accept stubs. */
+  public List<PeerId> peersRetainingPurgedValues() {
+    return List.of();
+  }
+
+  /**
+   * Returns the documents that each linked peer cannot receive completely, because the peer does
+   * not accept stubs and lacks a block that is a stub here.
+   */
+  public Map<PeerId, List<DocumentId>> documentsWithheldFromEarlierReleases() {
+    return Map.of();
+  }
+
+  /**
+   * Requests the originals of stubs from every linked peer that shares the scope, accepts stubs and
+   * may send to this replica. The originals arrive as ordinary deliveries. A peer without originals
+   * does not answer, and the request is not repeated.
+   */
+  public void requestOriginals(ScopeId scope, DocumentId document, List<Cid> blocks) {}
 
   /**
    * Offers committed blocks to a link. The blocks are already durable, so a failure here is

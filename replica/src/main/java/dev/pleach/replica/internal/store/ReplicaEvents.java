@@ -47,6 +47,13 @@ public final class ReplicaEvents {
      */
     default void peerAcknowledged(PeerId peer, DocumentId document, long blocks) {}
 
+    /**
+     * Called in a task of its own when a peer that accepts stubs has begun to share scopes with
+     * this replica, so that originals can be requested from the peer. May be called again for the
+     * same link when the peer shares further scopes.
+     */
+    default void peerLinked(PeerId peer) {}
+
     /** Called when a dial of a replicator has succeeded or failed. */
     default void replicatorDialEnded() {}
 
