@@ -179,7 +179,7 @@ public final class Erasures {
 
   /** Returns the last 100 erased documents in which this device lost edits, oldest first. */
   public CompletionStage<List<LostEdits>> lostEdits() {
-    return executor.call(() -> engine.erasures().rebaser().lostEdits());
+    return executor.call(() -> engine.erasures().lostEditsReporter().lostEdits());
   }
 
   /**
@@ -188,7 +188,7 @@ public final class Erasures {
    * @param listener called on the engine thread; must return quickly
    */
   public Subscription onLostEdits(Consumer<LostEdits> listener) {
-    return engine.erasures().rebaser().listen(listener);
+    return engine.erasures().lostEditsReporter().listen(listener);
   }
 
   /**

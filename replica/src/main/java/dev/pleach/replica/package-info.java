@@ -57,6 +57,7 @@
  *   <li>{@code store} maintains the index rows of blocks and tracks corruption.
  *   <li>{@code view} maintains the views.
  *   <li>{@code archive} reads and writes archives.
+ *   <li>{@code legacy} applies the history generations that earlier releases write.
  *   <li>{@code migration} upgrades stores of earlier formats.
  * </ul>
  */

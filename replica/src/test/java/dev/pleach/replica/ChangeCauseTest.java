@@ -70,15 +70,13 @@ class ChangeCauseTest {
   }
 
   @Test
-  void subscriber_historyIsPurged_receivesErasedAndThenReplaced() {
+  void subscriber_generationReplacesDocument_receivesErasedAndThenReplaced() {
     device.setTitle("a", "one").join();
     Erasures erasures = device.replica.erasures();
 
     device.await(
-        erasures.forgetHistory(
-            StandaloneReplica.ID,
-            StandaloneReplica.SCOPE,
-            List.of(SubscribedReplica.titleEdit("a", "two"))));
+        LegacyPurgeWriter.purge(
+            device.replica, StandaloneReplica.ID, StandaloneReplica.SCOPE, Histories.name("a")));
 
     List<DocumentChange> changes =
         device.changes.stream().filter(change -> change.cause() != ChangeCause.COMMITTED).toList();

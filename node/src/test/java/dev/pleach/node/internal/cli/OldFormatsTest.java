@@ -1,15 +1,24 @@
 package dev.pleach.node.internal.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.pleach.adapter.inmem.InMemKeyStore;
+import dev.pleach.adapter.inmem.InMemNetwork;
+import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.Update;
 import dev.pleach.node.CommandRun;
 import dev.pleach.node.internal.runtime.DataDirectory;
+import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +26,11 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,6 +51,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * these nodes. The folder of format 2 contains a document of 201 blocks, each in its own record.
  * The folders of formats 3 and 4 contain a packed text: 120,000 characters that were pasted twice,
  * and 100 edits.
+ *
+ * <p>The folder "generations" has format 4, and contains a public and a private database with
+ * history generations. Each database has the notes "never", "once" and "twice", which are named
+ * after the number of their purges, and the note "edited", which was edited after its purge.
  */
 class OldFormatsTest {
   @TempDir private Path folder;
@@ -47,6 +65,7 @@ class OldFormatsTest {
     unpack("/golden/format-2.zip");
     unpack("/golden/format-3.zip");
     unpack("/golden/format-4.zip");
+    unpack("/golden/generations.zip");
   }
 
   private void unpack(String name) throws IOException {
@@ -158,5 +177,68 @@ class OldFormatsTest {
       }
       assertVerifies(data);
     }
+  }
+
+  @Test
+  @Tag("long")
+  void generations_purgedDocuments_areCompleteAndEditableAndSyncToNewDevice() {
+    assertVerifies("generations");
+    for (int start = 0; start < 2; start++) {
+      InMemNetwork network = InMemNetwork.create();
+      DataDirectory directory = DataDirectory.of(folder.resolve("generations"));
+      try (Store store = directory.openStore();
+          Pleach pleach = open(store, directory.keys(), network)) {
+        assertThat(pleach.databases())
+            .extracting(Database::isPrivate)
+            .containsExactlyInAnyOrder(false, true);
+        for (Database database : pleach.databases()) {
+          Collection notes = database.collection("notes");
+          assertNotes(notes, start);
+          notes.updateMany(
+              Filter.all(),
+              Update.combine(Update.inc("count", 1), Update.editText("text", 0, 0, "!")));
+          assertNotes(notes, start + 1);
+          assertNewDeviceReceivesNotes(pleach, database, network, start + 1);
+        }
+      }
+      assertVerifies("generations");
+    }
+  }
+
+  private static Pleach open(Store store, KeyStore keys, InMemNetwork network) {
+    return Pleach.open(
+        PleachOptions.builder(store, keys)
+            .offline()
+            .findsPeers(false)
+            .transport(network.transport(keys.peerKey()))
+            .build());
+  }
+
+  private static void assertNewDeviceReceivesNotes(
+      Pleach source, Database database, InMemNetwork network, int edits) {
+    Invite invite = new Invite(database.id(), source.replica().listenAddresses());
+    if (database.isPrivate()) {
+      invite =
+          invite.withSecret(
+              database.members().invite(InviteTerms.of(Role.WRITE)).secret().orElseThrow());
+    }
+    try (Pleach device =
+        open(InMemStore.create(), InMemKeyStore.create(new SecureRandom()::nextBytes), network)) {
+      Collection notes = device.join(invite, "new").awaitCollection("notes", Duration.ofMinutes(1));
+      await("the new device has the notes").untilAsserted(() -> assertNotes(notes, edits));
+    }
+  }
+
+  private static void assertNotes(Collection notes, int edits) {
+    List<Document> expected = new ArrayList<>();
+    Map.of("never", 1, "once", 1, "twice", 2, "edited", 3)
+        .forEach(
+            (id, count) ->
+                expected.add(
+                    Document.of("_id", id)
+                        .with("title", id)
+                        .with("count", count + edits)
+                        .with("text", "!".repeat(edits) + "hedge")));
+    assertThat(notes.find(Filter.all()).toList()).containsExactlyInAnyOrderElementsOf(expected);
   }
 }

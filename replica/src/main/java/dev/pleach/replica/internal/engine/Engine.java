@@ -61,12 +61,13 @@ import dev.pleach.replica.internal.commit.TransactionReleaser;
 import dev.pleach.replica.internal.commit.TransactionWorkspace;
 import dev.pleach.replica.internal.erasure.ErasureApplier;
 import dev.pleach.replica.internal.erasure.ErasureWriter;
-import dev.pleach.replica.internal.erasure.LocalEditRebaser;
+import dev.pleach.replica.internal.erasure.UnseenEditFinder;
 import dev.pleach.replica.internal.ingest.BlockReceiver;
 import dev.pleach.replica.internal.ingest.OrphanBuffer;
 import dev.pleach.replica.internal.ingest.QuotaEnforcer;
 import dev.pleach.replica.internal.ingest.RejectionCache;
 import dev.pleach.replica.internal.ingest.UnsignedBlockBuffer;
+import dev.pleach.replica.internal.legacy.GenerationApplier;
 import dev.pleach.replica.internal.migration.OldStatesCleanup;
 import dev.pleach.replica.internal.pack.HistoryCompactor;
 import dev.pleach.replica.internal.peers.PeerClocks;
@@ -194,10 +195,7 @@ public final class Engine {
             commits,
             this::join,
             links::readvertise);
-    var rebaser =
-        new LocalEditRebaser(local, scopes, histories, author, commits, ports.wallClock());
-    erasures =
-        new ErasureApplier(executor, jobs, local, scopes, committer, rebaser, this::leaveAndDrop);
+    erasures = newErasureApplier();
 
     // Listeners are notified in this order.
     List.of(roots, publisher, releaser, links, quotas, changes, views).forEach(events::addListener);
@@ -232,6 +230,13 @@ public final class Engine {
         publisher,
         releaser,
         reevaluator);
+  }
+
+  private ErasureApplier newErasureApplier() {
+    var finder = new UnseenEditFinder(local, histories, author);
+    var generations = new GenerationApplier(executor, local, scopes, finder, commits);
+    return new ErasureApplier(
+        jobs, local, scopes, committer, finder, ports.wallClock(), generations, this::leaveAndDrop);
   }
 
   private PeerLinks newPeerLinks(PeerClocks clocks) {

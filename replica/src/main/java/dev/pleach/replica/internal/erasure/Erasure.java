@@ -24,7 +24,7 @@ import java.util.Optional;
  * @param isEntireScope true if the entire scope is erased
  * @param entries the affected documents, unless the entire scope is erased
  */
-record Erasure(ScopeSecret secret, boolean isEntireScope, List<Entry> entries) {
+public record Erasure(ScopeSecret secret, boolean isEntireScope, List<Entry> entries) {
   private static final int DOCUMENTS = 0;
   private static final int ENTIRE_SCOPE = 1;
   private static final int ID_BYTES = 32;
@@ -38,22 +38,23 @@ record Erasure(ScopeSecret secret, boolean isEntireScope, List<Entry> entries) {
    *     history generation; empty if the document is erased, in which case the entry identifies its
    *     first generation
    */
-  record Entry(int rootType, Digest idHash, SeenBlockSet seen, Optional<Cid> nextGenerationBlock) {
-    Entry(DocumentName name, SeenBlockSet seen, Optional<Cid> nextGenerationBlock) {
+  public record Entry(
+      int rootType, Digest idHash, SeenBlockSet seen, Optional<Cid> nextGenerationBlock) {
+    public Entry(DocumentName name, SeenBlockSet seen, Optional<Cid> nextGenerationBlock) {
       this(name.rootType(), name.idHash(), seen, nextGenerationBlock);
     }
 
-    DocumentName name(ScopeId scope) {
+    public DocumentName name(ScopeId scope) {
       return new DocumentName(scope, rootType, idHash);
     }
 
-    void write(CborWriter out) {
+    public void write(CborWriter out) {
       out.startList(4).int64(rootType).bytes(idHash.bytes()).bytes(seen.bytes());
       nextGenerationBlock.ifPresentOrElse(block -> out.bytes(block.digest().bytes()), out::nil);
       out.endList();
     }
 
-    static Entry read(CborReader in) {
+    public static Entry read(CborReader in) {
       in.startList();
       int rootType = (int) in.int64("root type", 0, 255);
       Digest idHash = Digest.of(in.bytesOf("idHash", ID_BYTES));
@@ -75,7 +76,7 @@ record Erasure(ScopeSecret secret, boolean isEntireScope, List<Entry> entries) {
    */
   static final int SEEN_BYTES_MAX = 64_000;
 
-  byte[] toBytes() {
+  public byte[] toBytes() {
     return CborWriter.write(
         64 * (1 + entries.size()),
         out -> {
@@ -95,7 +96,7 @@ record Erasure(ScopeSecret secret, boolean isEntireScope, List<Entry> entries) {
    * Decodes the erasure in a block. Returns empty if the block is of another kind, such as one from
    * a later release.
    */
-  static Optional<Erasure> of(Block block) {
+  public static Optional<Erasure> of(Block block) {
     return block.payloadType() == Block.TYPE_ERASURE
         ? DagCbor.decodeLenient(block.payload(), Block.PAYLOAD_BYTES_MAX, Erasure::read).value()
         : Optional.empty();
@@ -121,30 +122,12 @@ record Erasure(ScopeSecret secret, boolean isEntireScope, List<Entry> entries) {
    * Returns the target scope of this erasure when it is stored in the erasure list of the given
    * scope.
    */
-  ScopeId scope(ScopeMembership list) {
+  public ScopeId scope(ScopeMembership list) {
     return new ScopeMembership(secret, list.policy()).scopeId();
   }
 
   /** Returns true if a document is an erasure list. Erasure lists are never removed. */
   static boolean isErasureList(DocumentName name) {
     return name.equals(ScopeMembership.erasureListName(name.scope()));
-  }
-
-  /**
-   * Returns the part of this erasure that applies even if it is not authorized. That part records
-   * that the next history generations exist, so that they are erased together with their documents.
-   * Each entry waits for a block that does not exist, so no history is purged.
-   */
-  Erasure asUnauthorized() {
-    Optional<Cid> nonexistentBlock = Optional.of(Cid.ofBlock(Digest.of(new byte[ID_BYTES])));
-    return new Erasure(
-        secret,
-        false,
-        entries.stream()
-            .filter(entry -> entry.nextGenerationBlock().isPresent())
-            .map(
-                entry ->
-                    new Entry(entry.rootType(), entry.idHash(), entry.seen(), nonexistentBlock))
-            .toList());
   }
 }

@@ -1,18 +1,17 @@
 package dev.pleach.replica.internal.erasure;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
+import dev.pleach.port.WallClock;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
-import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ArrivalOrderReader;
@@ -26,9 +25,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,14 +59,14 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
 
   static final int DOCUMENTS_PER_STEP = 32;
 
-  private final EngineExecutor executor;
   private final LocalStore local;
   private final Scopes scopes;
   private final Committer committer;
 
   private final Consumer<ScopeId> leave;
-  private final PendingPurges pendingPurges;
-  private final LocalEditRebaser rebaser;
+  private final UnseenEditFinder finder;
+  private final LostEditsReporter lostEdits;
+  private final GenerationHandler generations;
   private final ScopeDiscarder discarder;
 
   /**
@@ -79,7 +76,6 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
   private final Map<ScopeId, Predicate<Block>> pendingLists = new LinkedHashMap<>();
 
   private final Set<ScopeId> scopesWithList = new HashSet<>();
-  private final Set<DocumentId> pendingGenerations = new LinkedHashSet<>();
   private final JobRunner.Handle job;
 
   /**
@@ -88,41 +84,43 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
    * @param leave leaves a scope and drops its views
    */
   public ErasureApplier(
-      EngineExecutor executor,
       JobRunner jobs,
       LocalStore local,
       Scopes scopes,
       Committer committer,
-      LocalEditRebaser rebaser,
+      UnseenEditFinder finder,
+      WallClock clock,
+      GenerationHandler generations,
       Consumer<ScopeId> leave) {
-    this.executor = executor;
     this.job = jobs.register(JobRunner.Policy.RETRYING, this::runStep);
     this.local = local;
     this.scopes = scopes;
     this.committer = committer;
 
     this.leave = leave;
-    this.pendingPurges = new PendingPurges(local.store().indexes());
-    this.rebaser = rebaser;
+    this.finder = finder;
+    this.lostEdits = new LostEditsReporter(local, finder, clock);
+    this.generations = generations;
     this.discarder = new ScopeDiscarder(local, committer);
   }
 
-  public LocalEditRebaser rebaser() {
-    return rebaser;
+  public LostEditsReporter lostEditsReporter() {
+    return lostEdits;
   }
 
   /** Returns the history generations that erasure entries wait for, sorted. */
   public List<DocumentId> awaitedGenerations() {
-    return pendingPurges.awaited();
+    return generations.awaitedGenerations();
   }
 
   /** Resumes the work that was unfinished when the process ended. */
   public void resume() {
-    pendingGenerations.addAll(pendingPurges.resume());
+    generations.resume();
     discarder.unfinished().forEach(this::beginDiscard);
     // Uses a copy, because a scope id caches the last document id derived from it, and the
     // originals stay in memory permanently.
     scopes.all().keySet().forEach(scope -> enqueueList(ScopeId.of(scope.bytes())));
+    scopesWithList.forEach(generations::requestValidation);
     startIfNeeded();
   }
 
@@ -130,39 +128,31 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
   public void scopeJoined(ScopeId scope) {
     discarder.cancel(scope);
     enqueueList(scope);
+    if (hasList(scope) || local.tombstones().mayHaveTombstones(scope)) {
+      generations.requestValidation(scope);
+      startIfNeeded();
+    }
   }
 
   @Override
   public void changed(ChangeEvent change) {
     switch (change.cause()) {
-      case COMMITTED -> onCommitted(change.scope(), change.document(), change.added());
-      case REPAIRED -> onRepaired(change.scope(), change.document());
-      case REEVALUATED -> onReevaluated(change.scope(), change.document());
+      case COMMITTED -> onCommitted(change.scope(), change.added());
+      // The blocks that a repair has received again may have lost their ordinals.
+      case REPAIRED, REEVALUATED -> onReevaluated(change.scope(), change.document());
       default -> {}
     }
-  }
-
-  private void onCommitted(ScopeId scope, DocumentId document, List<SignedBlock> added) {
-    if (pendingPurges.isAwaited(document)) {
-      pendingGenerations.add(document);
-      startIfNeeded();
-    } else if (added.stream().anyMatch(one -> one.block().payloadType() == Block.TYPE_ERASURE)) {
-      enqueueList(scope);
+    boolean wasIdle = generations.isIdle();
+    generations.onChanged(change);
+    if (wasIdle && !generations.isIdle()) {
+      job.start();
     }
   }
 
-  /**
-   * Handles a repaired document. The blocks that were received again may have lost their ordinals.
-   */
-  private void onRepaired(ScopeId scope, DocumentId document) {
-    onReevaluated(scope, document);
-    pendingGenerations.add(document);
-    local.rows().entry(document).ifPresent(entry -> enqueueNextGeneration(entry.name()));
-  }
-
-  private void enqueueNextGeneration(DocumentName name) {
-    pendingGenerations.add(Tombstones.nextGeneration(name).documentId());
-    startIfNeeded();
+  private void onCommitted(ScopeId scope, List<SignedBlock> added) {
+    if (added.stream().anyMatch(one -> one.block().payloadType() == Block.TYPE_ERASURE)) {
+      enqueueList(scope);
+    }
   }
 
   private static DocumentId erasureListId(ScopeId scope) {
@@ -196,7 +186,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
       return;
     }
     try {
-      ErasureBatch batch = new ErasureBatch(local, committer, pendingPurges, rebaser);
+      ErasureBatch batch = newBatch();
       Predicate<Block> isAuthorized = erasureFilter(scope);
       for (Block block : local.blocks().history(document)) {
         if (!isAuthorized.test(block)) {
@@ -208,6 +198,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
     } finally {
       local.tombstones().clearPending();
     }
+    generations.requestValidation(scope);
     enqueueList(scope);
   }
 
@@ -239,7 +230,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
   }
 
   private boolean isIdle() {
-    return pendingLists.isEmpty() && pendingGenerations.isEmpty() && discarder.isIdle();
+    return pendingLists.isEmpty() && generations.isIdle() && discarder.isIdle();
   }
 
   private void startIfNeeded() {
@@ -267,11 +258,16 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
       if (!applyNextBlocks(first.getKey(), first.getValue())) {
         pendingLists.remove(first.getKey());
       }
-    } else if (!pendingGenerations.isEmpty()) {
-      purgeNextHistories();
     } else if (!discarder.isIdle()) {
       discarder.step();
+    } else if (!generations.isIdle()) {
+      generations.step(newBatch());
     }
+  }
+
+  private ErasureBatch newBatch() {
+    finder.refreshAuthors();
+    return new ErasureBatch(local.tombstones(), committer, generations, lostEdits);
   }
 
   /** Applies the next blocks of an erasure list. Returns false if there are none. */
@@ -299,16 +295,15 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
 
   private void applyBlocks(
       ScopeMembership list, long applied, long last, Predicate<Block> isAuthorized) {
-    ErasureBatch batch = new ErasureBatch(local, committer, pendingPurges, rebaser);
+    ErasureBatch batch = newBatch();
     long reached = last;
     int documents = 0;
     boolean isLocal = true;
     for (ArrivalOrderReader.OrderedBlock next : blocks(list.scopeId(), applied, last)) {
       Block block = next.block().block();
-      Optional<Erasure> erasure =
-          Erasure.of(block).map(one -> isAuthorized.test(block) ? one : one.asUnauthorized());
-      erasure.ifPresent(one -> batch.apply(one, one.scope(list)));
-      isLocal &= rebaser.isLocalAuthor(block.author());
+      Optional<Erasure> erasure = Erasure.of(block);
+      erasure.ifPresent(one -> batch.apply(one, one.scope(list), isAuthorized.test(block)));
+      isLocal &= finder.isLocalAuthor(block.author());
       documents += erasure.map(one -> one.entries().size()).orElse(0);
       if (documents >= DOCUMENTS_PER_STEP && next.ordinal() > 0) {
         reached = next.ordinal();
@@ -317,7 +312,6 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
     }
     byte[] ord = ByteBuffer.allocate(Long.BYTES).putLong(reached).array();
     batch.removal().put(StateRecord.put(APPLIED_PREFIX + list.scopeId().hex(), ord));
-    pendingGenerations.addAll(batch.generationsToCheck());
     batch.commit(isLocal);
     batch.erasedScopes().forEach(this::beginDiscard);
   }
@@ -338,27 +332,5 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
                     Long.MAX_VALUE));
     found.sort(Comparator.comparingLong(ArrivalOrderReader.OrderedBlock::ordinal));
     return found;
-  }
-
-  private void purgeNextHistories() {
-    ErasureBatch batch = new ErasureBatch(local, committer, pendingPurges, rebaser);
-    List<DocumentId> processed = new ArrayList<>();
-    Iterator<DocumentId> next = pendingGenerations.iterator();
-    List<DocumentId> candidates = new ArrayList<>();
-    while (next.hasNext() && candidates.size() < DOCUMENTS_PER_STEP) {
-      candidates.add(next.next());
-    }
-    for (DocumentId generation : candidates) {
-      if (processed.isEmpty() || !executor.isTimeUp()) {
-        batch.replaceBy(generation);
-        processed.add(generation);
-      }
-    }
-    batch.commit(false);
-    processed.forEach(pendingGenerations::remove);
-    processed.forEach(pendingPurges::evictIfDone);
-    batch.generationsToCheck().stream()
-        .filter(pendingPurges::isAwaited)
-        .forEach(pendingGenerations::add);
   }
 }

@@ -23,7 +23,7 @@ import java.util.Set;
  *     chains are used
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record SeenBlockSet(byte[] bytes) {
+public record SeenBlockSet(byte[] bytes) {
   /**
    * The maximum number of listed blocks per chain. Earlier blocks are treated as seen based on
    * their sequence number.
@@ -32,14 +32,14 @@ record SeenBlockSet(byte[] bytes) {
 
   private static final int HEADER_BYTES = 2 * Integer.BYTES + 1;
 
-  static final SeenBlockSet NONE = new SeenBlockSet(new byte[0]);
+  public static final SeenBlockSet NONE = new SeenBlockSet(new byte[0]);
 
   /**
    * Encodes the tips and the blocks that precede them in their chains.
    *
    * @param history the blocks that may be listed; empty if the tips are sufficient
    */
-  static SeenBlockSet of(List<Tip> tips, List<Block> history) {
+  public static SeenBlockSet of(List<Tip> tips, List<Block> history) {
     Map<Cid, Cid> backs = new HashMap<>();
     history.forEach(block -> block.back().ifPresent(back -> backs.put(block.cid(), back)));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -87,7 +87,7 @@ record SeenBlockSet(byte[] bytes) {
   /**
    * Returns the given blocks that are not in this set. The blocks must be given in causal order.
    */
-  Set<Cid> unseen(List<Block> blocks) {
+  public Set<Cid> unseen(List<Block> blocks) {
     Set<Cid> seen = new HashSet<>();
     Set<Cid> unseen = new HashSet<>();
     for (int i = blocks.size() - 1; i >= 0; i--) {

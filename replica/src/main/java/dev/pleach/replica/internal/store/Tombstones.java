@@ -162,6 +162,22 @@ public final class Tombstones {
     return isFound[0];
   }
 
+  /** Returns true if any name is replaced. Scans the table up to the first such name. */
+  public boolean hasReplacedNames() {
+    boolean[] isFound = {false};
+    store
+        .indexes()
+        .scan(
+            TABLE,
+            new byte[0],
+            new byte[0],
+            (key, value) -> {
+              isFound[0] = value[0] != 0;
+              return !isFound[0];
+            });
+    return isFound[0];
+  }
+
   // ---- successor names
 
   /** Returns the name under which a document continues after its history is purged. */

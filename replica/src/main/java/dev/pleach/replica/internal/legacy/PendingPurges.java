@@ -1,6 +1,7 @@
-package dev.pleach.replica.internal.erasure;
+package dev.pleach.replica.internal.legacy;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
@@ -8,6 +9,7 @@ import dev.pleach.dag.codec.CborWriter;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
+import dev.pleach.replica.internal.erasure.Erasure;
 import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.nio.ByteBuffer;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -31,8 +34,20 @@ final class PendingPurges {
   private static final String TABLE = StoreSchema.Tables.PENDING_PURGES;
   private static final int ID_BYTES = 32;
 
+  /**
+   * The block that an unauthorized entry waits for. Such an entry replaces nothing, but records
+   * that the next generation exists, so that the generation is erased together with its document.
+   */
+  private static final Optional<Cid> NONEXISTENT_BLOCK =
+      Optional.of(Cid.ofBlock(Digest.of(new byte[ID_BYTES])));
+
   /** A pending erasure entry, and the document that it replaces. */
   record PendingPurge(DocumentName name, Erasure.Entry entry) {
+    static PendingPurge of(DocumentName name, Erasure.Entry entry, boolean isAuthorized) {
+      return new PendingPurge(
+          name, isAuthorized ? entry : new Erasure.Entry(name, entry.seen(), NONEXISTENT_BLOCK));
+    }
+
     DocumentName next() {
       return Tombstones.nextGeneration(name);
     }

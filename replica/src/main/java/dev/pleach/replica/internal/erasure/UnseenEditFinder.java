@@ -1,0 +1,59 @@
+package dev.pleach.replica.internal.erasure;
+
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.replica.internal.commit.LocalAuthor;
+import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.store.LocalStore;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Finds the local blocks of a document that the author of an erasure entry had not received. Must
+ * be used only on the engine thread.
+ */
+public final class UnseenEditFinder {
+  private final LocalStore local;
+  private final HistoryReader histories;
+  private final LocalAuthor author;
+  private Set<AuthorId> authors = Set.of();
+
+  public UnseenEditFinder(LocalStore local, HistoryReader histories, LocalAuthor author) {
+    this.local = local;
+    this.histories = histories;
+    this.author = author;
+  }
+
+  /** Reads the current and former author ids of this device. Called once for each batch. */
+  void refreshAuthors() {
+    authors = new HashSet<>(author.formerAuthors());
+    authors.add(author.id());
+  }
+
+  public boolean isLocalAuthor(AuthorId author) {
+    return authors.contains(author);
+  }
+
+  /**
+   * Returns all blocks of a document if the erasing device had not seen some local blocks.
+   * Otherwise returns an empty list.
+   */
+  public List<Block> historyIfUnseen(DocumentId document, SeenBlockSet seen) {
+    boolean isAny =
+        local.rows().tips(document).stream()
+            .anyMatch(tip -> isLocalAuthor(tip.author()) && !seen.contains(tip));
+    return isAny ? histories.read(document) : List.of();
+  }
+
+  /** Returns the local blocks of a history that are not in the given set. */
+  public Set<Cid> unseenLocalBlocks(List<Block> history, SeenBlockSet seen) {
+    Set<Cid> unseen = seen.unseen(history);
+    history.stream()
+        .filter(block -> !isLocalAuthor(block.author()))
+        .forEach(b -> unseen.remove(b.cid()));
+    return unseen;
+  }
+}

@@ -1,0 +1,112 @@
+package dev.pleach.replica.internal.legacy;
+
+import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.Crdt;
+import dev.pleach.crdt.DataType;
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.crdt.DocumentState;
+import dev.pleach.crdt.EventGraph;
+import dev.pleach.crdt.Payload;
+import dev.pleach.crdt.Transcript;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Tip;
+import dev.pleach.port.StateRecord;
+import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.commit.LocalCommitQueue;
+import dev.pleach.replica.internal.commit.LocalEdit;
+import dev.pleach.replica.internal.erasure.SeenBlockSet;
+import dev.pleach.replica.internal.erasure.UnseenEditFinder;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.StoreSchema;
+import dev.pleach.replica.internal.store.Tombstones;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rebases the local edits that the purging device had not received onto the next history generation
+ * of the document.
+ *
+ * <p>A state record named {@code carried/} and a document id in hexadecimal contains the {@link
+ * SeenBlockSet} of the edits that are already in the next generation. The record is written with
+ * those edits. The record remains after the replacement, because the edits must not be rebased
+ * twice if the replacement is reverted and the document is received again.
+ *
+ * <p>Must be used only on the engine thread.
+ */
+final class LocalEditRebaser {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalEditRebaser.class);
+  private static final String REBASED_PREFIX = StoreSchema.Records.REBASED_EDITS;
+
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final UnseenEditFinder finder;
+  private final LocalCommitQueue commits;
+
+  LocalEditRebaser(
+      LocalStore local, Scopes scopes, UnseenEditFinder finder, LocalCommitQueue commits) {
+    this.local = local;
+    this.scopes = scopes;
+    this.finder = finder;
+    this.commits = commits;
+  }
+
+  /**
+   * Rebases the unseen local edits onto the next history generation, in a separate durable commit.
+   *
+   * @throws RuntimeException if the edits cannot be rebased now; the document must then be retained
+   */
+  void rebase(DocumentName name, SeenBlockSet seen) {
+    DocumentId id = name.documentId();
+    List<Block> history = finder.historyIfUnseen(id, seen);
+    Set<Cid> unseen = finder.unseenLocalBlocks(history, seen);
+    String record = REBASED_PREFIX + id.hex();
+    Optional<byte[]> rebased = local.store().states().get(record);
+    rebased.ifPresent(before -> unseen.retainAll(new SeenBlockSet(before).unseen(history)));
+    if (unseen.isEmpty()) {
+      return;
+    }
+    List<Tip> localTips =
+        local.rows().tips(id).stream().filter(tip -> finder.isLocalAuthor(tip.author())).toList();
+    StateRecord done = StateRecord.put(record, SeenBlockSet.of(localTips, history).bytes());
+    commits.commitNow(List.of(rebaseEdit(name, history, unseen)), List.of(done));
+    LOG.info(
+        "the history of {} was purged; local edits that the purging device had not seen"
+            + " were rebased",
+        id);
+  }
+
+  /** Returns the deletion of the state record of a document that is erased. */
+  static StateRecord deleteRecord(DocumentName name) {
+    return StateRecord.delete(REBASED_PREFIX + name.documentId().hex());
+  }
+
+  private LocalEdit<?> rebaseEdit(DocumentName name, List<Block> history, Set<Cid> unseen) {
+    ScopeAccess access = scopes.access(name.scope());
+    Set<Cid> excluded = access.excludedBlocks(local.blocks().history(name.documentId()));
+    DocumentSnapshot with = mergeHistory(name, history, excluded::contains);
+    DocumentSnapshot without =
+        mergeHistory(name, history, cid -> excluded.contains(cid) || unseen.contains(cid));
+    return LocalEdit.withCommitsOnly(
+        new DocumentEdit(
+            Tombstones.nextGeneration(name),
+            (editor, now) -> Transcript.redo(without, with, now, editor)));
+  }
+
+  private static DocumentSnapshot mergeHistory(
+      DocumentName name, List<Block> history, Predicate<Cid> isExcluded) {
+    EventGraph<Payload> graph = new EventGraph<>();
+    history.forEach(block -> graph.append(block, Payload.of(block), !isExcluded.test(block.cid())));
+    Crdt<DocumentState, Payload> crdt =
+        DataType.of(ContainerType.of(name.rootType()).orElseThrow()).crdt();
+    return crdt.advance(crdt.empty(), graph, 0).snapshot();
+  }
+}
