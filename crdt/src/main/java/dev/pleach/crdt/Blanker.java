@@ -5,6 +5,7 @@ import dev.pleach.dag.Value;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,17 +25,19 @@ final class Blanker {
 
   private final PurgeMask before;
   private final PurgeMask mask;
+  private final NameTokens nameTokens;
   private final Map<Value, Value> tokens = new HashMap<>();
   private final Map<ContainerRef, ContainerRef> containers = new HashMap<>();
 
-  private Blanker(PurgeMask before, PurgeMask mask) {
+  private Blanker(PurgeMask before, PurgeMask mask, NameTokens nameTokens) {
+    this.nameTokens = nameTokens;
     this.before = before;
     this.mask = mask;
   }
 
   /** Blanks the items of {@code mask} in ops whose items of {@code before} are already blank. */
   static List<Op> blank(List<Op> ops, PurgeMask before, PurgeMask mask, NameTokens nameTokens) {
-    Blanker blanker = new Blanker(before, mask);
+    Blanker blanker = new Blanker(before, mask, nameTokens);
     List<Value> names = namesOf(ops);
     for (int i = 0; i < names.size(); i++) {
       if (mask.containsName(i) && !before.containsName(i)) {
@@ -66,6 +69,25 @@ final class Blanker {
     return List.copyOf(names);
   }
 
+  /** Returns the tokens in ops whose items of {@code mask} are blank. */
+  static Set<Value> tokensOf(List<Op> ops, PurgeMask mask) {
+    Set<Value> tokens = new HashSet<>();
+    List<Value> names = mask.containsAnyName() ? namesOf(ops) : List.of();
+    for (int i = 0; i < names.size(); i++) {
+      if (mask.containsName(i)) {
+        tokens.add(names.get(i));
+      }
+    }
+    int first = 0;
+    for (Op run : ops) {
+      if (run.kind() == OpKind.ADD && mask.containsMember(first)) {
+        tokens.add(run.values().get(0));
+      }
+      first += run.opCount();
+    }
+    return tokens.isEmpty() ? Set.of() : tokens;
+  }
+
   /** Returns true if the op has the form of the nonce that makes a block of a map unique. */
   static boolean isNonce(Op run) {
     return run.kind() == OpKind.REMOVE
@@ -95,6 +117,10 @@ final class Blanker {
       return mask.containsNonce() && isNonce(run)
           ? Value.of(new byte[0])
           : tokens.getOrDefault(value, value);
+    }
+    if (run.kind() == OpKind.ADD) {
+      boolean becomesToken = mask.containsMember(op) && !before.containsMember(op);
+      return mask.containsOp(op) ? Value.NULL : becomesToken ? nameTokens.tokenOf(value) : value;
     }
     boolean isPairKind = run.kind() == OpKind.MARK || run.kind() == OpKind.SET_TIMED;
     if (isPairKind && value instanceof Value.ListValue pair && pair.values().size() == 2) {

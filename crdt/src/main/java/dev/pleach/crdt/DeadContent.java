@@ -113,6 +113,12 @@ public final class DeadContent {
   }
 
   private void addDeadValues(PurgeMask.Builder dead, long first, Op run) {
+    if (run.kind() == OpKind.ADD && hasType(run.container(), ContainerType.SET)) {
+      if (!live.containsOp(first) && !live.containsName(run.values().get(0))) {
+        dead.addMember(Causality.number(first));
+      }
+      return;
+    }
     for (int i = 0; i < run.opCount(); i++) {
       long op = first + i;
       Optional<Value> value = live.containsOp(op) ? Optional.empty() : contentOf(run, i);
@@ -157,7 +163,6 @@ public final class DeadContent {
           case OpKind.ADD ->
               onlyIf(
                   isNumber
-                      || hasType(container, ContainerType.SET)
                       || (hasType(container, ContainerType.COUNTER) && value instanceof Value.Int),
                   value);
           case OpKind.INSERT, OpKind.INSERT_ONCE, OpKind.SET_AT ->

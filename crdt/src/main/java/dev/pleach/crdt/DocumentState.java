@@ -71,8 +71,9 @@ public final class DocumentState {
   }
 
   /**
-   * Returns true if this state, including its conflicts, would contain a value, character or key
-   * that a purge has removed.
+   * Returns true if this state, including its conflicts, would contain a value, character, mark,
+   * key or set member that a purge has removed. The result is also true if purged content might be
+   * hidden by a bound or by an equal value, because the comparison needs the purged content.
    */
   public boolean lacksPurgedContent() {
     if (!causality.purges().hasPurged()) {

@@ -15,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -128,24 +127,22 @@ public final class Payload {
   }
 
   private static Payload purged(List<Op> ops, byte[] bytes, DocumentId document, PurgeMask mask) {
-    List<Value> names = mask.containsAnyName() ? Blanker.namesOf(ops) : List.of();
-    Set<Value> tokens = names.isEmpty() ? Set.of() : new HashSet<>();
-    for (int i = 0; i < names.size(); i++) {
-      if (mask.containsName(i)) {
-        tokens.add(names.get(i));
-      }
-    }
+    Set<Value> tokens = Blanker.tokensOf(ops, mask);
     return new Payload(ops, (int) count(ops), bytes, new Blanks(document, mask, tokens));
   }
 
   /**
-   * Returns this valid payload with the items of a mask blanked, in addition to the items that are
-   * already blank. The result depends only on the union of the masks.
+   * Returns this payload with the items of a mask blanked, in addition to the items that are
+   * already blank. The result depends only on the union of the masks. An invalid payload is
+   * returned unchanged. Tokens can make the result larger than {@link Block#PAYLOAD_BYTES_MAX}.
    *
    * @hidden
    */
   @InternalApi
   public Payload blank(DocumentId document, PurgeMask more) {
+    if (isVoid()) {
+      return this;
+    }
     PurgeMask mask = mask().union(more);
     List<Op> blanked = List.copyOf(Blanker.blank(ops(), mask(), mask, new NameTokens(document)));
     return purged(blanked, PayloadEncoder.encode(blanked), document, mask);
@@ -170,7 +167,7 @@ public final class Payload {
   }
 
   /**
-   * Returns true if a key or a removed value in the ops is a token that replaces a purged name.
+   * Returns true if a key or a set member in the ops is a token that replaces a purged name.
    *
    * @hidden
    */

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The items of one payload that a purge has blanked. An item is the value of an op, one character
- * of a string value, a name, or the nonce. docs/spec/purges.md specifies the numbering and the
- * encoding.
+ * of a string value, the member that an op adds to a set, a name, or the nonce. docs/spec/purges.md
+ * specifies the numbering and the encoding.
  *
  * <p>Immutable. Instances are compared by content.
  *
@@ -56,6 +56,11 @@ public final class PurgeMask {
           (int) Math.max(0, bounds[i] - first), (int) Math.min(length, bounds[i + 1] - first));
     }
     return characters;
+  }
+
+  /** Returns true if the member that an op adds is replaced with a token. */
+  boolean containsMember(int op) {
+    return containsRange(firstItem(op), firstItem(op) + 1) && !containsOp(op);
   }
 
   boolean containsName(int index) {
@@ -169,6 +174,10 @@ public final class PurgeMask {
 
     void addCharacters(int op, int from, int to) {
       add(firstItem(op) + from, firstItem(op) + to);
+    }
+
+    void addMember(int op) {
+      add(firstItem(op), firstItem(op) + 1);
     }
 
     void addName(int index) {

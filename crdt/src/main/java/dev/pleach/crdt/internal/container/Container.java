@@ -148,6 +148,11 @@ public abstract class Container {
     return false;
   }
 
+  /** Returns true if the visible value is a string with purged characters. */
+  boolean hasPurgedCharacters() {
+    return false;
+  }
+
   /** Returns the live op with the greatest order key, or -1 if no op is live. */
   final long greatest() {
     // Each level calls this method twice, to rank and to compare. Without the cache, the cost would

@@ -65,6 +65,13 @@ final class IncrementLog {
         .anyMatch(increments -> increments.purgedEnd > increments.first);
   }
 
+  /** Returns true if the op does not dominate all live increments whose steps are purged. */
+  boolean hasPurgedNotDominatedBy(long op) {
+    return byChain.values().stream()
+        .anyMatch(
+            increments -> increments.purgedEnd > increments.firstNotDominatedBy(op, causality));
+  }
+
   /** Returns true if the op does not dominate all increments. */
   boolean anyNotDominatedBy(long op) {
     return byChain.values().stream()

@@ -319,8 +319,9 @@ final class ListContainer extends SequenceContainer {
 
   @Override
   public void collectLive(LiveContent live) {
-    for (Element element : elements) {
-      if (element != null) {
+    for (int id = 0; id < elements.size(); id++) {
+      Element element = elements.get(id);
+      if (element != null && element.id == id) { // a moved element occurs more than once
         element.slot.collectLive(live);
       }
     }

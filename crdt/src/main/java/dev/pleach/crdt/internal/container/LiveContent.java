@@ -57,7 +57,9 @@ public final class LiveContent {
   }
 
   void addName(Value name) {
-    names.add(name);
+    if (collectsOps()) {
+      names.add(name);
+    }
   }
 
   /** Records that content would be visible or a conflict if it had not been purged. */

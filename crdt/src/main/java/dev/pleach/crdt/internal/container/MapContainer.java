@@ -244,7 +244,8 @@ final class MapContainer extends Container {
     for (int index : ranked.subList(1, ranked.size())) {
       long make = atomicWrites.op(index);
       lost.add(Causality.event(make));
-      all.put(make, losingObjects.containsKey(make) ? losingObjects.get(make) : replayObject(make));
+      Node.OfMap cached = losingObjects.get(make);
+      all.put(make, cached != null ? cached : (Node.OfMap) replayObject(make).node());
     }
     losingObjects = all;
     SortedMap<String, Node.Slot> visible = new TreeMap<>(built);
@@ -264,13 +265,13 @@ final class MapContainer extends Container {
   }
 
   /** Returns an object exactly as its block wrote it. */
-  private Node.OfMap replayObject(long make) {
+  private MapContainer replayObject(long make) {
     int event = Causality.event(make);
     Payload payload = (Payload) causality.events().op(event);
     ContainerRef ref = causality.find(make).orElseThrow().run().container();
     MapContainer isolated = new MapContainer(causality);
     new BlockApplier(isolated, ref).apply(event, payload.ops());
-    return (Node.OfMap) isolated.node();
+    return isolated;
   }
 
   /** Marks a key as changed. Every write below a key passes through this method. */
@@ -315,28 +316,7 @@ final class MapContainer extends Container {
     }
     List<Integer> ranked = atomicWrites.ranked(causality);
     for (int i = 1; i < ranked.size(); i++) {
-      collectLosingObject(atomicWrites.op(ranked.get(i)), live);
-    }
-  }
-
-  /**
-   * A losing object is shown as its block wrote it, so all ops of the block in this map are live.
-   */
-  private void collectLosingObject(long make, LiveContent live) {
-    ContainerRef object = causality.find(make).orElseThrow().run().container();
-    long first = Causality.op(Causality.event(make), 0);
-    for (Op run : ((Payload) causality.events().op(Causality.event(make))).ops()) {
-      List<Value> keys = new ArrayList<>();
-      Optional<ContainerRef> at = Optional.of(run.container());
-      for (; at.isPresent() && !at.get().equals(object); at = at.get().parent()) {
-        at.get().key().ifPresent(keys::add);
-      }
-      for (int i = 0; at.isPresent() && i < run.opCount(); i++) {
-        keys.forEach(live::addName);
-        live.addOp(first + i);
-        live.addPurged(causality.purges().isBlank(first + i));
-      }
-      first += run.opCount();
+      replayObject(atomicWrites.op(ranked.get(i))).collectLive(live);
     }
   }
 }

@@ -4,7 +4,6 @@ import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.internal.graph.Causality;
-import dev.pleach.crdt.internal.graph.PurgeTracker;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,9 +17,13 @@ import java.util.Optional;
  * dominates them.
  */
 final class NumberContainer extends Container {
-  /** The live writes. A write whose value is purged is empty, but still replaces earlier writes. */
-  private final LiveWrites<Optional<BigDecimal>> writes;
+  /**
+   * The content of a write whose value is purged. The write counts as zero, and still replaces
+   * earlier writes. The instance is compared by identity.
+   */
+  private static final BigDecimal PURGED = new BigDecimal("0");
 
+  private final LiveWrites<BigDecimal> writes;
   private final IncrementLog adds;
 
   NumberContainer(Causality causality) {
@@ -44,9 +47,10 @@ final class NumberContainer extends Container {
   void applyOwn(long first, Op run) {
     boolean isPurged = causality.purges().isBlank(first);
     if (run.kind() == OpKind.SET) {
-      Optional<BigDecimal> value = isPurged ? Optional.empty() : Numbers.exact(run.values().get(0));
-      if (isPurged || value.isPresent()) {
-        writes.add(first, value, causality);
+      Optional<BigDecimal> value =
+          isPurged ? Optional.of(PURGED) : Numbers.exact(run.values().get(0));
+      if (value.isPresent()) {
+        writes.add(first, value.get(), causality);
       }
     } else if (run.kind() == OpKind.ADD && isPurged) {
       adds.addPurged(first);
@@ -63,12 +67,19 @@ final class NumberContainer extends Container {
     adds.removePast(op);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private boolean isPresent(int write) {
-    return writes.content(write).isPresent();
+    return writes.content(write) != PURGED;
   }
 
+  /** Returns true if a purged write or step is a part of the value or of a conflict. */
   private boolean hasPurged() {
-    return adds.hasPurged() || writes.greatest(causality, write -> !isPresent(write)) >= 0;
+    for (int i = 0; i < writes.size(); i++) {
+      if (!isPresent(i) || adds.hasPurgedNotDominatedBy(writes.op(i))) {
+        return true;
+      }
+    }
+    return writes.isEmpty() && adds.hasPurged();
   }
 
   @Override
@@ -86,12 +97,11 @@ final class NumberContainer extends Container {
 
   @Override
   boolean hasOnlyIncrements() {
-    return greatestWrite() < 0;
+    return causality.purges().omitsValues() ? greatestWrite() < 0 : writes.isEmpty();
   }
 
   private int greatestWrite() {
-    PurgeTracker purges = causality.purges();
-    return purges.hasPurged() && !purges.marksValues()
+    return causality.purges().omitsValues()
         ? writes.greatest(causality, this::isPresent)
         : writes.greatest(causality);
   }
@@ -125,10 +135,7 @@ final class NumberContainer extends Container {
   }
 
   private BigDecimal totalAfter(int write) {
-    return writes
-        .content(write)
-        .orElse(BigDecimal.ZERO)
-        .add(adds.totalNotDominatedBy(writes.op(write)));
+    return writes.content(write).add(adds.totalNotDominatedBy(writes.op(write)));
   }
 
   @Override

@@ -57,8 +57,15 @@ final class PurgedText {
     return result.toString();
   }
 
+  static boolean containsPurged(String text) {
+    return !visible(text).equals(text);
+  }
+
   /** Returns the text for readers. The result equals the argument unless a character is purged. */
   static String visible(String text) {
+    if (text.indexOf(PURGED) < 0) {
+      return text;
+    }
     char[] chars = text.toCharArray();
     for (int i = 0; i < chars.length; i++) {
       if (chars[i] == PURGED && (i == 0 || !Character.isHighSurrogate(chars[i - 1]))) {

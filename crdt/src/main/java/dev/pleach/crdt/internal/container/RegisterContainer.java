@@ -30,30 +30,39 @@ public final class RegisterContainer extends Container {
   }
 
   /** The content of a write whose value is purged. The write still replaces earlier writes. */
-  private static final WriteContent ABSENT = new PlainValue(Value.NULL, true);
+  private static final WriteContent ABSENT = new IncompleteValue(Value.NULL);
 
   /**
    * A value that was set. Instances are compared by identity, because equal values that were set
    * concurrently are separate writes.
    */
-  private static final class PlainValue implements WriteContent {
+  private static class PlainValue implements WriteContent {
     private final Value value;
 
-    private final boolean isIncomplete;
-
-    PlainValue(Value value, boolean isIncomplete) {
+    PlainValue(Value value) {
       this.value = value;
-      this.isIncomplete = isIncomplete;
     }
 
     @Override
     public boolean isIncomplete() {
-      return isIncomplete;
+      return false;
     }
 
     @Override
     public Value value() {
       return value;
+    }
+  }
+
+  /** A value that was set and then purged, completely or in part. */
+  private static final class IncompleteValue extends PlainValue {
+    IncompleteValue(Value value) {
+      super(value);
+    }
+
+    @Override
+    public boolean isIncomplete() {
+      return true;
     }
   }
 
@@ -103,14 +112,16 @@ public final class RegisterContainer extends Container {
   private WriteContent contentOf(long op, Value value) {
     PurgeTracker purges = causality.purges();
     if (purges.isBlank(op)) {
-      return purges.marksValues() ? new PlainValue(DocumentState.PURGED_VALUE, true) : ABSENT;
+      return purges.marksValues() ? new IncompleteValue(DocumentState.PURGED_VALUE) : ABSENT;
     }
     if (value instanceof Value.Text && !purges.maskOf(op).isEmpty()) {
       String written = PurgedText.written(causality, op, value).orElseThrow();
       String visible = PurgedText.visible(written);
-      return new PlainValue(Value.of(visible), !visible.equals(written));
+      return visible.equals(written)
+          ? new PlainValue(value)
+          : new IncompleteValue(Value.of(visible));
     }
-    return new PlainValue(value, false);
+    return new PlainValue(value);
   }
 
   private boolean isPresent(int write) {
@@ -155,7 +166,31 @@ public final class RegisterContainer extends Container {
 
   @Override
   long greatestOwn() {
-    return writes.op(writes.greatest(causality, this::isPresent));
+    return writes.op(writes.size() == 1 ? 0 : writes.greatest(causality, this::isPresent));
+  }
+
+  private boolean isComplete(int write) {
+    return !writes.content(write).isIncomplete();
+  }
+
+  @Override
+  boolean hasPurgedCharacters() {
+    return hasContent() && writes.greatest(causality, this::isComplete) < 0;
+  }
+
+  /**
+   * Returns the writes that supply the visible value and the conflicts. Strings with purged
+   * characters are last, and are not compared with complete bounds.
+   */
+  private List<Integer> rankedWrites() {
+    Comparator<Integer> order =
+        Comparator.comparing(i -> writes.content(i).value(), ValueOrder.INSTANCE);
+    if (writes.size() == 1 || !causality.purges().omitsValues()) {
+      return writes.outcomes(order, causality, this::isPresent);
+    }
+    List<Integer> ranked = writes.outcomes(order, causality, this::isComplete);
+    ranked.addAll(writes.outcomes(order, causality, i -> isPresent(i) && !isComplete(i)));
+    return ranked;
   }
 
   @Override
@@ -165,14 +200,7 @@ public final class RegisterContainer extends Container {
         && isPresent(0)) { // the common case
       return new Node.OfRegister(List.of(only.value()), writes.op(0), Map.of());
     }
-    List<Integer> ranked =
-        writes.outcomes(
-            Comparator.comparing(i -> writes.content(i).value(), ValueOrder.INSTANCE),
-            causality,
-            this::isPresent);
-    if (causality.purges().hasPurged() && !causality.purges().marksValues()) {
-      ranked.sort(Comparator.comparing(i -> writes.content(i).isIncomplete()));
-    }
+    List<Integer> ranked = rankedWrites();
     if (ranked.isEmpty()) {
       return Node.empty(ContainerType.REGISTER);
     }

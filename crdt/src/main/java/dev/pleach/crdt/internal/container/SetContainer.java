@@ -1,16 +1,21 @@
 package dev.pleach.crdt.internal.container;
 
 import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.DocumentState;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.internal.graph.Causality;
+import dev.pleach.crdt.internal.graph.NameTokens;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Merges an add-wins set. A value is a member if at least one add of the value is not dominated by
@@ -18,18 +23,15 @@ import java.util.TreeMap;
  */
 final class SetContainer extends Container {
   /**
-   * The members, by their canonical bytes. A sorted map is used because untrusted peers choose the
-   * members and could force hash collisions.
+   * The adds of each member, by the canonical bytes of the member. In a document that contains
+   * tokens, the key is the token of the member instead. A sorted map is used because untrusted
+   * peers choose the members and could force hash collisions.
    */
-  private final SortedMap<byte[], Member> members = new TreeMap<>(Arrays::compareUnsigned);
+  private final SortedMap<byte[], Antichain<Value>> members =
+      new TreeMap<>(Arrays::compareUnsigned);
 
-  /**
-   * The values that were ever added, by their tokens. Empty unless a purge has replaced names with
-   * tokens.
-   */
-  private final Map<Value, Value> byToken = new HashMap<>(0);
-
-  private record Member(Value value, Antichain<Boolean> adds) {}
+  /** The content of an add whose member is a token. The instance is compared by identity. */
+  private static final Value PURGED = Value.of(new byte[1]);
 
   SetContainer(Causality causality) {
     super(ContainerType.SET, causality);
@@ -37,9 +39,7 @@ final class SetContainer extends Container {
 
   private SetContainer(SetContainer original, Causality causality) {
     super(original, causality);
-    byToken.putAll(original.byToken);
-    original.members.forEach(
-        (bytes, member) -> members.put(bytes, new Member(member.value(), member.adds().copy())));
+    original.members.forEach((key, adds) -> members.put(key, adds.copy()));
   }
 
   @Override
@@ -52,56 +52,98 @@ final class SetContainer extends Container {
     if (run.kind() == OpKind.ADD && !causality.purges().isBlank(first)) {
       Value value = run.values().get(0);
       members
-          .computeIfAbsent(DagCbor.encode(value), bytes -> new Member(value, new Antichain<>()))
-          .adds()
-          .add(first, true, causality);
-      causality
-          .purges()
-          .nameTokens()
-          .ifPresent(tokens -> byToken.put(tokens.tokenOf(value), value));
+          .computeIfAbsent(keyOf(first, value), key -> new Antichain<>())
+          .add(first, causality.purges().isToken(first, value) ? PURGED : value, causality);
     } else if (run.kind() == OpKind.REMOVE) {
-      Value name = run.values().get(0);
-      Value removed = causality.purges().isToken(first, name) ? byToken.get(name) : name;
-      byte[] bytes = removed == null ? new byte[0] : DagCbor.encode(removed);
-      Member member = members.get(bytes);
-      if (member != null && member.adds().removePast(first, causality) && member.adds().isEmpty()) {
-        members.remove(bytes);
+      byte[] key = keyOf(first, run.values().get(0));
+      Antichain<Value> adds = members.get(key);
+      if (adds != null && adds.removePast(first, causality) && adds.isEmpty()) {
+        members.remove(key);
       }
     }
   }
 
+  private byte[] keyOf(long op, Value member) {
+    Optional<NameTokens> tokens = causality.purges().nameTokens();
+    boolean needsToken = tokens.isPresent() && !causality.purges().isToken(op, member);
+    return DagCbor.encode(needsToken ? tokens.get().tokenOf(member) : member);
+  }
+
+  /** Returns the member, or null if the member is a token in all its live adds. */
+  @SuppressWarnings("ReferenceEquality")
+  private static @Nullable Value memberOf(Antichain<Value> adds) {
+    for (int i = 0; i < adds.size(); i++) {
+      if (adds.content(i) != PURGED) {
+        return adds.content(i);
+      }
+    }
+    return null;
+  }
+
+  private boolean isShown(Antichain<Value> adds) {
+    return !causality.purges().omitsValues() || memberOf(adds) != null;
+  }
+
   @Override
   void clearOwn(long op) {
-    members.values().forEach(member -> member.adds().removePast(op, causality));
-    members.values().removeIf(member -> member.adds().isEmpty());
+    members.values().forEach(adds -> adds.removePast(op, causality));
+    members.values().removeIf(Antichain::isEmpty);
   }
 
   @Override
   boolean hasContent() {
-    return !members.isEmpty();
+    return causality.purges().omitsValues()
+        ? members.values().stream().anyMatch(this::isShown)
+        : !members.isEmpty();
+  }
+
+  @Override
+  boolean isDiscardable() {
+    return super.isDiscardable() && members.isEmpty();
   }
 
   @Override
   long greatestOwn() {
     long greatest = -1;
-    for (Member member : members.values()) {
-      greatest = maxOp(greatest, member.adds().op(member.adds().greatest(causality)));
+    for (Antichain<Value> adds : members.values()) {
+      if (isShown(adds)) {
+        greatest = maxOp(greatest, adds.op(adds.greatest(causality)));
+      }
     }
     return greatest;
   }
 
   @Override
   public void collectLive(LiveContent live) {
-    for (Member member : members.values()) {
-      live.addName(member.value());
-      for (int i = 0; i < member.adds().size(); i++) {
-        live.addOp(member.adds().op(i));
+    for (Antichain<Value> adds : members.values()) {
+      Value member = memberOf(adds);
+      live.addPurged(member == null);
+      if (member != null) {
+        live.addName(member);
+      }
+      for (int i = 0; i < adds.size(); i++) {
+        live.addOp(adds.op(i));
       }
     }
   }
 
   @Override
   Node build() {
-    return new Node.OfSet(members.values().stream().map(Member::value).toList());
+    List<Value> shown = new ArrayList<>(members.size());
+    for (Antichain<Value> adds : members.values()) {
+      if (isShown(adds)) {
+        Value member = memberOf(adds);
+        shown.add(member == null ? DocumentState.PURGED_VALUE : member);
+      }
+    }
+    if (causality.purges().nameTokens().isEmpty()) {
+      return new Node.OfSet(List.copyOf(shown));
+    }
+    return new Node.OfSet(
+        shown.stream()
+            .map(member -> Map.entry(DagCbor.encode(member), member))
+            .sorted(Map.Entry.comparingByKey(Arrays::compareUnsigned))
+            .map(Map.Entry::getValue)
+            .toList());
   }
 }

@@ -2,7 +2,9 @@ package dev.pleach.crdt.internal.container;
 
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.internal.graph.Causality;
+import dev.pleach.dag.Value;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +103,10 @@ public final class Slot {
     return ranked(causality).stream().findFirst();
   }
 
-  /** Returns the visible containers, by descending order key. */
+  /**
+   * Returns the visible containers, by descending order key. Strings with purged characters are
+   * last.
+   */
   List<Container> ranked(Causality causality) {
     if (containers.size() == 1) {
       return containers.get(0).isVisible() ? containers : List.of();
@@ -109,7 +114,17 @@ public final class Slot {
     List<Container> visible =
         new ArrayList<>(containers.stream().filter(Container::isVisible).toList());
     visible.sort((left, right) -> compare(left, right, causality));
+    if (causality.purges().omitsValues() && visible.stream().anyMatch(Slot::isCompleteValue)) {
+      visible.sort(Comparator.comparing(Container::hasPurgedCharacters));
+    }
     return visible;
+  }
+
+  /** A null does not count, because a list element retains a null beside its containers. */
+  private static boolean isCompleteValue(Container container) {
+    return !container.hasPurgedCharacters()
+        && !(container.type() == ContainerType.REGISTER
+            && container.node().value().equals(Value.NULL));
   }
 
   /**

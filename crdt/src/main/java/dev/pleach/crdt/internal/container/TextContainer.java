@@ -306,11 +306,10 @@ public final class TextContainer extends SequenceContainer {
         : new Node.OfText(text, marks.spans(rope.length()), marks.insertionSpans(rope.length()));
   }
 
-  /** Returns true if a visible character is purged. */
+  @Override
   boolean hasPurgedCharacters() {
     flush();
-    return causality.purges().hasPurged()
-        && !PurgedText.visible(rope.toString()).equals(rope.toString());
+    return causality.purges().hasPurged() && PurgedText.containsPurged(rope.toString());
   }
 
   @Override
@@ -323,7 +322,7 @@ public final class TextContainer extends SequenceContainer {
    * indexes.
    */
   void collectLive(LiveContent live, IntConsumer initialCharacters) {
-    live.addPurged(hasPurgedCharacters());
+    live.addPurged(hasPurgedCharacters() || (marks != null && marks.lacksPurged(rope.length())));
     if (live.collectsOps()) {
       TextIds all = ids();
       all.visibleIds()

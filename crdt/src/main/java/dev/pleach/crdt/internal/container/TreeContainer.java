@@ -155,6 +155,8 @@ final class TreeContainer extends Container {
       TreeNode node = node(id.value());
       if (causality.takesEffect(op)) {
         touch(node, op);
+      } else {
+        node.invalidate(); // a skipped op can supply the name of a purged key
       }
       invalidate(); // the node is live even if the op's lookup fails
       return Optional.of(node.fields);

@@ -26,8 +26,8 @@ public final class PurgeTracker {
    * Records a purged payload.
    *
    * @param tokens the token function, if the payload contains tokens
-   * @return true if these are the first tokens. Maps record their keys only from then on, so the
-   *     earlier events must be merged again.
+   * @return true if these are the first tokens. Maps and sets compute tokens only from then on, so
+   *     the earlier events must be merged again.
    */
   public boolean add(Optional<NameTokens> tokens) {
     hasPurged = true;
@@ -55,6 +55,11 @@ public final class PurgeTracker {
     return marksValues;
   }
 
+  /** Returns true if purged values may exist, and are absent instead of marked. */
+  public boolean omitsValues() {
+    return hasPurged && !marksValues;
+  }
+
   /** Returns the mask of the payload that contains the op. */
   public PurgeMask maskOf(long op) {
     return hasPurged ? payloadOf(op).mask() : PurgeMask.NONE;
@@ -65,7 +70,7 @@ public final class PurgeTracker {
     return hasPurged && maskOf(op).containsOp(Causality.number(op));
   }
 
-  /** Returns true if a key or a removed value of the op is a token. */
+  /** Returns true if a key or a set member of the op is a token. */
   public boolean isToken(long op, Value name) {
     return nameTokens.isPresent() && payloadOf(op).isToken(name);
   }

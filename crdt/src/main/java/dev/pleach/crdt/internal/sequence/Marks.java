@@ -1,6 +1,7 @@
 package dev.pleach.crdt.internal.sequence;
 
 import com.google.common.collect.ImmutableSortedMap;
+import dev.pleach.crdt.DocumentState;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
@@ -34,7 +35,7 @@ public final class Marks {
    * A mark that starts at the character {@code from}. An expanding mark ends before the character
    * {@code to}, and any other mark includes that character.
    */
-  private record Mark(long op, String name, Value value, int from, int to) {}
+  private record Mark(long op, String name, Value value, int from, int to, boolean isPurged) {}
 
   private final Causality causality;
   private final TextIds ids;
@@ -67,7 +68,10 @@ public final class Marks {
       String name = ((Value.Text) pair.get(0)).value();
       int next = end < length ? ids.idAt(op, end) : END;
       int to = Span.expands(name) ? next : ids.idAt(op, end - 1);
-      marks.add(new Mark(op, name, pair.get(1), ids.idAt(op, run.position()), to));
+      boolean isPurged = causality.purges().isBlank(op);
+      Value value =
+          isPurged && causality.purges().marksValues() ? DocumentState.PURGED_VALUE : pair.get(1);
+      marks.add(new Mark(op, name, value, ids.idAt(op, run.position()), to, isPurged));
     }
   }
 
@@ -98,6 +102,12 @@ public final class Marks {
         }
       }
     }
+  }
+
+  /** Returns true if a mark whose value is purged wins on some character. */
+  public boolean lacksPurged(int length) {
+    return assignAll(length, false, mark -> Value.of(mark.isPurged)).values().stream()
+        .anyMatch(winners -> winners.containsValue(Value.of(true)));
   }
 
   private List<Span> spans(int length, boolean isForInsertion) {
