@@ -1,13 +1,16 @@
 package dev.pleach.replica;
 
+import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.erasure.ErasureWriter;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.store.Tombstones;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -25,10 +28,9 @@ import java.util.function.Function;
  * joined only some of the scopes. In a private database only an admin may erase, and an erasure
  * stays in effect as long as the other writes of its author do.
  *
- * <p>The key of an erased document can be used again, and a document continues to exist after its
- * history is purged. In both cases the document gets a new name ({@link #current}). Edits and
- * {@link DocumentHandle}s take the original name of the key and resolve the current name
- * automatically.
+ * <p>The key of an erased document can be used again, and the new document gets a new name ({@link
+ * #current}). So did a document whose history an earlier release has purged. Edits and {@link
+ * DocumentHandle}s take the original name of the key and resolve the current name automatically.
  *
  * <p>Listeners receive an erasure as a change to the empty state, without heads. They receive a
  * replacement document as a change from the last state of the replaced document. {@link
@@ -68,21 +70,45 @@ public final class Erasures {
   }
 
   /**
-   * Purges the history of documents. The current state of each document is written to a new
-   * document, the next <i>history generation</i>, which replaces the old document on each device as
-   * soon as it arrives there. A device with edits that this device has not seen rebases those edits
-   * onto the new generation. Of an unresolved conflict, only the visible value is retained. See
-   * {@link dev.pleach.crdt.Transcript#writeOnce} for the other effects.
+   * Applies edits, and then {@linkplain Purges#purge purges} the histories of their documents. The
+   * edits of documents that are deleted or not stored are skipped.
    *
-   * @param documents the container documents to purge, each listed once under the original name of
-   *     its key. Each edit is applied to the new generation, in the same commit
-   * @return the number of replaced documents; a document that is not stored locally or has no
-   *     content is not replaced
+   * @param list a scope that this replica has joined; purges are recorded in the documents' own
+   *     scope
+   * @return the number of purged documents. The result fails with {@link IllegalStateException} if
+   *     a document could not be purged; all other documents are purged then.
+   * @deprecated use {@link Purges#purge}, which reports the documents that it has skipped
    */
+  @Deprecated
   public CompletionStage<Integer> forgetHistory(
       ScopeId list, ScopeMembership scope, List<DocumentEdit> documents) {
     documents.forEach(edit -> requireInScope(scope, edit.name()));
-    return writeInBatches(List.copyOf(documents), part -> eraser(list, scope).purgeHistory(part));
+    List<DocumentName> names = documents.stream().map(DocumentEdit::name).distinct().toList();
+    return writeInBatches(List.copyOf(documents), this::editExisting)
+        .thenCompose(edited -> executor.call(() -> engine.purges().purge(names)))
+        .thenCompose(result -> result)
+        .thenApply(
+            result -> {
+              if (!result.skipped().isEmpty()) {
+                throw new IllegalStateException(
+                    "some documents were not purged: " + result.skipped());
+              }
+              return result.purged();
+            });
+  }
+
+  private int editExisting(List<DocumentEdit> edits) {
+    List<LocalEdit<?>> existing = new ArrayList<>();
+    for (DocumentEdit edit : edits) {
+      if (engine
+          .read(current(edit.name()).documentId())
+          .filter(DocumentSnapshot::exists)
+          .isPresent()) {
+        existing.add(LocalEdit.withCommitsOnly(edit));
+      }
+    }
+    engine.commits().commitNow(existing, List.of());
+    return existing.size();
   }
 
   /**
@@ -170,8 +196,9 @@ public final class Erasures {
   }
 
   /**
-   * Returns the replacement documents that this replica waits for. A peer has announced each with
-   * {@link #forgetHistory}, and the former document stays visible until its replacement arrives.
+   * Returns the replacement documents that this replica waits for. A peer of an earlier release has
+   * announced each by purging a history, and the former document stays visible until its
+   * replacement arrives.
    */
   public CompletionStage<List<DocumentId>> awaitedEditions() {
     return executor.call(() -> engine.erasures().awaitedGenerations());

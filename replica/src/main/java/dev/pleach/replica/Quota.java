@@ -16,6 +16,18 @@ public interface Quota {
    */
   boolean admits(List<Block> blocks);
 
+  /**
+   * Returns true if the quota has space for blocks that a purge needs before the purge can free
+   * space. These are the blocks of a document whose purge record has arrived before them. An
+   * implementation should admit them although the quota is full, or else the space is never freed.
+   *
+   * @param bytesToBeFreed the total {@link Block#length} of the stored blocks that the purge will
+   *     replace with stubs
+   */
+  default boolean admitsBeforePurge(List<Block> blocks, long bytesToBeFreed) {
+    return admits(blocks);
+  }
+
   /** Called after local or remote blocks have become durable. */
   void added(List<Block> blocks);
 

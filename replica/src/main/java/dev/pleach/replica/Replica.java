@@ -157,6 +157,11 @@ public final class Replica implements AutoCloseable {
     return executor.call(() -> engine.discard(scope)).thenCompose(done -> done);
   }
 
+  /** Returns the API that purges former values from the histories of documents on all devices. */
+  public Purges purges() {
+    return new Purges(executor, engine.purges());
+  }
+
   /** Returns the API that erases documents permanently on all devices. */
   public Erasures erasures() {
     return new Erasures(executor, engine);

@@ -19,6 +19,7 @@ import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.PackIndex;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
+import dev.pleach.replica.internal.store.StubStore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -76,7 +77,7 @@ public final class StoreCheck {
   }
 
   private StoreCheck(Store store, LongConsumer progress) {
-    this.store = store;
+    this.store = new StubStore(store);
     this.rows = new DocumentRows(store.indexes());
     this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.changeLog = new ChangeLog(store.indexes());

@@ -14,6 +14,7 @@ import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
 import dev.pleach.replica.internal.scope.StoredDocument;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
+import dev.pleach.replica.internal.store.StubStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class StoreExport {
   private final Predicate<ScopeId> scopes;
 
   private StoreExport(Store store, Predicate<ScopeId> scopes) {
-    this.store = store;
+    this.store = new StubStore(store);
     this.rows = new DocumentRows(store.indexes());
     this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.chunks = new ChunkTable(store);

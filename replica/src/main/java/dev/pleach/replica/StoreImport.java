@@ -31,7 +31,9 @@ import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
 import dev.pleach.replica.internal.store.BlockReader;
 import dev.pleach.replica.internal.store.CorruptionTracker;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
+import dev.pleach.replica.internal.store.StubStore;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,6 +67,7 @@ public final class StoreImport {
   private final BlockValidator validator;
   private final BufferedSignatures bufferedSignatures;
   private final BlockReader blocks;
+  private final PurgeIndex purges;
 
   /** The member logs of the private databases in the archive. */
   private final Map<DocumentId, ScopeAccess> logs = new HashMap<>();
@@ -83,15 +86,16 @@ public final class StoreImport {
   private long added;
   private long skipped;
 
-  private StoreImport(Store store, PeerId self, TransferProgress progress) {
+  private StoreImport(Store port, PeerId self, TransferProgress progress) {
     ReplicaOptions options = ReplicaOptions.defaults();
-    this.store = store;
+    this.store = new StubStore(port);
     this.rows = new DocumentRows(store.indexes());
     this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.progress = progress;
     this.sender = self;
     this.orphans = new OrphanBuffer(options);
     this.corruption = new CorruptionTracker(store, rows);
+    this.purges = new PurgeIndex(store, rows, corruption);
     this.tombstones = new Tombstones(store);
     this.blocks = new BlockReader(store, rows, signatureBlocks, corruption);
     this.awaitingSignature = UnsignedBlockBuffer.forSingleSource(options, blocks::contains);
@@ -219,7 +223,9 @@ public final class StoreImport {
     WriteBatch writeBatch = newWriteBatch();
     Set<DocumentId> inBatch = new HashSet<>();
     for (BlockRun blockRun : list) {
-      if (!inBatch.add(blockRun.document())) {
+      // Stubs are checked against their purge records, which must be stored first.
+      if (!inBatch.add(blockRun.document())
+          || blockRun.blocks().stream().anyMatch(one -> one.block().isStub())) {
         commit(writeBatch);
         writeBatch = newWriteBatch();
       }
@@ -253,12 +259,27 @@ public final class StoreImport {
     }
   }
 
-  private void validate(WriteBatch writeBatch, DocumentName name, List<SignedBlock> blocks) {
+  private void validate(WriteBatch writeBatch, DocumentName name, List<SignedBlock> received) {
     if (tombstones.isErased(name.scope(), name.documentId())) {
-      skipped += blocks.size();
+      skipped += received.size();
       return;
     }
-    if (!rows.packs().indexOf(name.documentId()).isIntact()) {
+    boolean isIntact = rows.packs().indexOf(name.documentId()).isIntact();
+    List<SignedBlock> blocks =
+        purges
+            .admit(
+                name,
+                received,
+                cid -> isIntact && writeBatch.contains(name.documentId(), cid),
+                record -> true)
+            .orElseThrow(
+                () ->
+                    new MalformedException(
+                        "document "
+                            + name.documentId()
+                            + " has a stub that no purge record lists"));
+    skipped += received.size() - blocks.size();
+    if (!isIntact) {
       unreadable.computeIfAbsent(name.documentId(), any -> new ArrayList<>()).addAll(blocks);
       skipped += blocks.size();
       return;

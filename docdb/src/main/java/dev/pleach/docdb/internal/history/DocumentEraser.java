@@ -1,27 +1,29 @@
 package dev.pleach.docdb.internal.history;
 
-import dev.pleach.crdt.Path;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.PurgeIncompleteException;
 import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
-import dev.pleach.docdb.internal.value.TypedValue;
 import dev.pleach.replica.Changes;
-import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.Position;
+import dev.pleach.replica.PurgeResult;
 import dev.pleach.replica.Replica;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -31,7 +33,7 @@ import java.util.stream.Stream;
  * not be called on the engine thread.
  */
 public final class DocumentEraser {
-  private static final Path ID_PATH = Path.of(Document.ID);
+
   private static final FieldPath ID_FIELD = FieldPath.parse(Document.ID);
 
   private final CollectionScope scope;
@@ -133,24 +135,28 @@ public final class DocumentEraser {
                     .findIdInHistory(document, executor.await(() -> replica.history(document))));
   }
 
-  public long purgeHistory(Filter filter) {
-    List<DocumentEdit> documents =
-        access.ids(indexes.bindTextSearch(filter)).stream().map(this::restoreIdEdit).toList();
-    return executor.await(
-        () -> replica.erasures().forgetHistory(scope.erasureList(), scope.membership(), documents));
-  }
-
   /**
-   * Returns an edit that restores the {@code _id} field if necessary, because the {@code _id} may
-   * exist only in the history.
+   * Purges the former values of the matching documents, and returns the number of those documents.
+   *
+   * @throws PurgeIncompleteException if some documents were skipped
    */
-  private DocumentEdit restoreIdEdit(Value id) {
-    return access.newEdit(
-        id,
-        (editor, state) -> {
-          if (!state.get(ID_PATH).equals(Optional.of(id))) {
-            editor.treatAsScalar(TypedValue::isTyped).set(ID_PATH, id);
-          }
-        });
+  public long purgeHistory(Filter filter) {
+    Map<DocumentId, Value> ids = new HashMap<>();
+    List<DocumentName> names = new ArrayList<>();
+    for (Value id : access.ids(indexes.bindTextSearch(filter))) {
+      ids.put(scope.idMapper().currentName(id).documentId(), id);
+      names.add(scope.idMapper().originalName(id));
+    }
+    PurgeResult result = executor.await(() -> replica.purges().purge(names));
+    Map<Value, String> skipped = new LinkedHashMap<>();
+    result
+        .skipped()
+        .forEach(
+            (document, reason) ->
+                skipped.put(ids.getOrDefault(document, Value.of(document.hex())), reason));
+    if (!skipped.isEmpty()) {
+      throw new PurgeIncompleteException(result.purged(), skipped);
+    }
+    return result.purged();
   }
 }

@@ -18,6 +18,7 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.Purges;
 import dev.pleach.replica.Quota;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
@@ -52,8 +53,8 @@ public final class DatabaseHost {
   private static final int BLOCK_OVERHEAD_BYTES = 32;
 
   /**
-   * The number of bytes by which erasures and member log entries may exceed the quota. Erasures
-   * free disk space, and the member log controls write access.
+   * The number of bytes by which erasures, purges and member log entries may exceed the quota.
+   * Erasures and purges free disk space, and the member log controls write access.
    */
   private static final long RESERVE_BYTES = 16 << 20;
 
@@ -215,7 +216,10 @@ public final class DatabaseHost {
     for (Block block : blocks) {
       byte[] payload = block.payload();
       sum += BLOCK_OVERHEAD_BYTES + payload.length;
-      for (ChunkSet attachment : new AttachmentFinder().in(payload)) {
+      // The references of a purged block are in its purge record.
+      byte[] content =
+          block.payloadType() == Block.TYPE_PURGE ? Purges.plainContentsOf(block) : payload;
+      for (ChunkSet attachment : new AttachmentFinder().in(content)) {
         sum +=
             Math.min(
                 attachment.length(),
@@ -249,17 +253,20 @@ public final class DatabaseHost {
     }
 
     private boolean hasCapacity(List<Block> blocks, boolean isMemberLog) {
+      boolean isPurge = blocks.stream().allMatch(block -> block.payloadType() == Block.TYPE_PURGE);
       boolean mayUseReserve =
           isMemberLog
+              || isPurge
               || blocks.stream().allMatch(entry -> entry.payloadType() == Block.TYPE_ERASURE);
+      // The attachments that a purge record refers to are already counted for its originals.
+      long bytes = isPurge ? blocks.stream().mapToLong(Block::length).sum() : estimateBytes(blocks);
       boolean hasCapacity =
-          user.bytes + estimateBytes(blocks) - (mayUseReserve ? RESERVE_BYTES : 0)
-              <= terms.bytesMax();
+          user.bytes + bytes - (mayUseReserve ? RESERVE_BYTES : 0) <= terms.bytesMax();
       if (!hasCapacity && !user.isFull) {
         user.isFull = true;
         LOG.warn(
             "user '{}' uses {} of {} bytes, so {} more bytes were rejected and stay on the"
-                + " user's device; raise the limit, or ask the user to erase data",
+                + " user's device; raise the limit, or ask the user to erase data or purge history",
             user.name,
             user.bytes,
             terms.bytesMax(),
@@ -273,6 +280,12 @@ public final class DatabaseHost {
         @Override
         public boolean admits(List<Block> blocks) {
           return hasCapacity(blocks, scope.isMemberLog());
+        }
+
+        @Override
+        public boolean admitsBeforePurge(List<Block> blocks, long bytesToBeFreed) {
+          return user.bytes + estimateBytes(blocks) - bytesToBeFreed - RESERVE_BYTES
+              <= terms.bytesMax();
         }
 
         @Override

@@ -114,13 +114,36 @@ final class PrivateScopeAccess implements ScopeAccess {
   }
 
   @Override
-  public Block authorizeErasure(Block block) {
+  public void requireAdmin() {
     if (log.role().filter(Role::mayInvite).isEmpty()) {
       throw new NotAllowedException(
-          "erasing requires an admin, and this device's role is '"
+          "erasing and purging require an admin, and this device's role is '"
               + log.role().map(Role::word).orElse("none")
               + "'; delete the document, or ask an admin");
     }
+  }
+
+  @Override
+  public boolean isFromAdmin(Block block) {
+    List<Cid> state = block.fields().authority();
+    return !state.isEmpty()
+        && log.log().knows(state)
+        && log.log().at(state).role(block.author()).filter(Role::mayInvite).isPresent();
+  }
+
+  @Override
+  public Block encryptPurgeContents(Block plain) {
+    return log.currentKey(scope).seal(plain, log.heads());
+  }
+
+  @Override
+  public boolean isFullyAuthorized(AuthorId author) {
+    return authorizedBlocks(author).isAll();
+  }
+
+  @Override
+  public Block authorizeErasure(Block block) {
+    requireAdmin();
     BlockFields fields = block.fields();
     return Block.of(
         new BlockFields(
@@ -145,10 +168,7 @@ final class PrivateScopeAccess implements ScopeAccess {
   public Predicate<Block> erasureFilter(Supplier<List<Block>> history) {
     List<Set<Cid>> revoked = new ArrayList<>(1);
     return block -> {
-      List<Cid> state = block.fields().authority();
-      if (state.isEmpty()
-          || !log.log().knows(state)
-          || log.log().at(state).role(block.author()).filter(Role::mayInvite).isEmpty()) {
+      if (!isFromAdmin(block)) {
         return false;
       }
       if (authorizedBlocks(block.author()).isAll()) {
@@ -232,12 +252,23 @@ final class PrivateScopeAccess implements ScopeAccess {
       return revoked;
     }
     Set<Cid> all = new HashSet<>(revoked);
+    all.addAll(ruleViolations(blocks));
+    return all;
+  }
+
+  @Override
+  public Set<Cid> ruleViolations(List<Block> blocks) {
+    if (rule.isEmpty()) {
+      return Set.of();
+    }
+    Set<Cid> violations = new HashSet<>();
     for (Block block : blocks) {
-      if (violatesRule(decrypt(block), log.log().at(block.fields().authority()))) {
-        all.add(block.cid());
+      boolean isExempt = block.isStub() || block.payloadType() == Block.TYPE_PURGE;
+      if (!isExempt && violatesRule(decrypt(block), log.log().at(block.fields().authority()))) {
+        violations.add(block.cid());
       }
     }
-    return all;
+    return violations;
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.access;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.block.Block;
@@ -73,6 +74,41 @@ public interface ScopeAccess {
    */
   default Predicate<Block> erasureFilter(Supplier<List<Block>> history) {
     return block -> true;
+  }
+
+  /**
+   * Returns true if the author of a block had the right to erase and purge when writing the block.
+   */
+  default boolean isFromAdmin(Block block) {
+    return true;
+  }
+
+  /**
+   * Checks that this device may erase and purge now.
+   *
+   * @throws dev.pleach.replica.NotAllowedException if it may not
+   */
+  default void requireAdmin() {}
+
+  /**
+   * Encrypts the contents of a purge record. Unlike {@link #encrypt}, this method ignores the write
+   * rule.
+   */
+  default Block encryptPurgeContents(Block plain) {
+    return plain;
+  }
+
+  /** Returns true if no block of an author is revoked. */
+  default boolean isFullyAuthorized(AuthorId author) {
+    return true;
+  }
+
+  /**
+   * Returns the blocks that the write rule rejects. A stub always passes, because its values are
+   * blank.
+   */
+  default Set<Cid> ruleViolations(List<Block> blocks) {
+    return Set.of();
   }
 
   /** Decrypts a block. Returns the block unchanged if this device cannot decrypt it. */

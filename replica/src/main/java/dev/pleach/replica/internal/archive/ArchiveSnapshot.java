@@ -67,7 +67,7 @@ public final class ArchiveSnapshot implements ArchiveWriter.BlockSource, AutoClo
 
   /** Copies the given documents, skipping those that are not stored here. */
   public void copyDocuments(List<DocumentName> names) {
-    copy(SnapshotReader.ofDocuments(local, scopes, names));
+    copy(engineCalls.call(() -> SnapshotReader.ofDocuments(local, scopes, names)));
   }
 
   private void copy(SnapshotReader reader) {

@@ -9,12 +9,14 @@ import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.sync.DocumentBlocks;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ChunkSet;
-import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.scope.BlockOpener;
+import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredDocument;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -96,16 +99,33 @@ final class SnapshotReader implements ReplicaEvents.Listener {
   }
 
   static SnapshotReader ofDocuments(LocalStore local, Scopes scopes, List<DocumentName> names) {
+    List<DocumentId> ids = names.stream().map(DocumentName::documentId).toList();
     SnapshotReader reader =
         new SnapshotReader(
             local,
             scopes,
             scope -> names.stream().anyMatch(name -> name.scope().equals(scope)),
-            names::contains,
+            name -> names.contains(name) || isRecordOfAny(local, name, ids),
             bytes -> List.of(),
             Optional.empty());
-    names.stream().map(DocumentName::documentId).sorted().forEach(reader.queue::add);
+    Set<DocumentId> withRecords = new TreeSet<>(ids);
+    names.forEach(
+        name ->
+            local
+                .purges()
+                .entries(new PurgeIndex.Target(name.scope(), name.documentId()))
+                .forEach(entry -> withRecords.add(entry.id())));
+    reader.queue.addAll(withRecords);
     return reader;
+  }
+
+  private static boolean isRecordOfAny(
+      LocalStore local, DocumentName name, List<DocumentId> targets) {
+    return local
+        .purges()
+        .read(name)
+        .filter(record -> targets.contains(record.target()))
+        .isPresent();
   }
 
   @Override
@@ -199,12 +219,12 @@ final class SnapshotReader implements ReplicaEvents.Listener {
    */
   private long read(DocumentCursor document, Slice slice) {
     List<SignedBlock> blocks = new ArrayList<>();
-    ScopeAccess access = scopes.access(document.name().scope());
+    BlockOpener opener = new HistoryReader(local, scopes).opener(document.name().scope());
     long work = 0;
     while (work < BLOCKS_PER_SLICE && document.blocks().hasNext()) {
       SignedBlock next = document.blocks().next();
       blocks.add(next);
-      slice.sets().addAll(finder.in(access.decrypt(next.block()).payload()));
+      slice.sets().addAll(finder.in(opener.open(next.block()).payload()));
       work += 1 + next.block().length() / (ArchiveFormat.LIST_BYTES_THRESHOLD / BLOCKS_PER_SLICE);
     }
     if (!blocks.isEmpty()) {

@@ -12,8 +12,8 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ChunkSet;
-import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.CommitSequence;
@@ -62,6 +62,14 @@ final class ChunkReferrers {
   private static final class PendingScan {
     final Map<Digest, ChunkSet> mentioned = new HashMap<>();
     boolean needsFullHistory;
+
+    /**
+     * The results of the last read of the whole history. A purge may have removed references from
+     * it.
+     */
+    final Set<Digest> mentionedInHistory = new HashSet<>();
+
+    boolean hasUnreadableBlocks;
   }
 
   private final ChunkRefCounts refCounts;
@@ -136,9 +144,9 @@ final class ChunkReferrers {
   }
 
   void onCommitted(ScopeId scope, DocumentId document, List<SignedBlock> added) {
-    ScopeAccess access = scopes.access(scope);
+    BlockOpener opener = histories.opener(scope);
     for (SignedBlock block : added) {
-      for (ChunkSet set : finder.in(access.decrypt(block.block()).payload())) {
+      for (ChunkSet set : finder.in(opener.open(block.block()).payload())) {
         pendingScanOf(document).mentioned.put(set.id(), set);
         hasRows = true;
       }
@@ -258,8 +266,10 @@ final class ChunkReferrers {
 
   private void scanDocument(DocumentId document, PendingScan scan, ChunkRefCounts.Edit edit) {
     Optional<DocumentName> name = local.rows().entry(document).map(DocumentRows.Entry::name);
+    boolean isHistoryKnown = false;
     if (scan.needsFullHistory) {
       boolean isRead = name.map(one -> readHistory(one, scan)).orElse(true);
+      isHistoryKnown = isRead && !scan.hasUnreadableBlocks;
       if (isRead == refCounts.get(UNREADABLE_TABLE, document.bytes()).isPresent()) {
         Optional<byte[]> value = isRead ? Optional.empty() : Optional.of(ChunkRefCounts.EMPTY_KEY);
         edit.add(new IndexRow(UNREADABLE_TABLE, document.bytes(), value));
@@ -279,7 +289,9 @@ final class ChunkReferrers {
     Optional<Set<Digest>> current = name.map(one -> currentReferences(one).orElse(everReferenced));
     for (Digest id : everReferenced) {
       Optional<Boolean> oldReference = Optional.ofNullable(before.get(id));
-      Optional<Boolean> newReference = current.map(named -> named.contains(id));
+      boolean isPurged = isHistoryKnown && !scan.mentionedInHistory.contains(id);
+      Optional<Boolean> newReference =
+          current.map(named -> named.contains(id)).filter(isCurrent -> isCurrent || !isPurged);
       if (!oldReference.equals(newReference) || scan.mentioned.containsKey(id)) {
         updateReference(document, id, oldReference, newReference, edit);
       }
@@ -314,12 +326,19 @@ final class ChunkReferrers {
    */
   private boolean readHistory(DocumentName name, PendingScan scan) {
     try {
-      boolean isEncrypted = false;
-      for (Block block : histories.read(name.documentId())) {
-        isEncrypted |= block.payloadType() == Block.TYPE_SEALED;
-        finder.in(block.payload()).forEach(set -> scan.mentioned.put(set.id(), set));
-      }
-      return !isEncrypted || isJoined(name);
+      scan.hasUnreadableBlocks = false;
+      scan.mentionedInHistory.clear();
+      histories.forEach(
+          name,
+          block -> {
+            scan.hasUnreadableBlocks |=
+                block.payloadType() == Block.TYPE_SEALED || (block.isStub() && !block.isOpened());
+            for (ChunkSet set : finder.in(block.payload())) {
+              scan.mentioned.put(set.id(), set);
+              scan.mentionedInHistory.add(set.id());
+            }
+          });
+      return !scan.hasUnreadableBlocks || isJoined(name);
     } catch (CorruptDataException e) {
       return false;
     }

@@ -6,6 +6,7 @@ import dev.pleach.crdt.DocumentCrdt;
 import dev.pleach.crdt.DocumentEditor;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.crdt.DocumentState;
+import dev.pleach.crdt.Events;
 import dev.pleach.crdt.Payload;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
@@ -16,6 +17,8 @@ import dev.pleach.port.Entropy;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.scope.BlockOpener;
+import dev.pleach.replica.internal.scope.HistoryReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -23,11 +26,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -42,6 +45,12 @@ public final class CachedDocument {
   private static final int BLOCK_WEIGHT = 1_024;
   private static final int PAYLOAD_BYTE_WEIGHT = 4;
 
+  /** The memory of a block whose payload is released, in bytes. */
+  private static final int RELEASED_BLOCK_WEIGHT = 250;
+
+  /** The weight of the retained payloads above which they are released, in bytes. */
+  private static final long RETAINED_WEIGHT_MAX = 1 << 20;
+
   private static final int NONCE_BYTES = 8;
   private static final long SECONDS_MAX = (1L << Integer.SIZE) - 1;
 
@@ -53,6 +62,7 @@ public final class CachedDocument {
   private final Entropy entropy;
   private final MergedState<?, ?, ?> merged;
   private final ScopeAccess access;
+  private final HistoryReader histories;
   private final WallClock clock;
 
   /**
@@ -62,13 +72,23 @@ public final class CachedDocument {
    */
   private final Map<Cid, Block> heads = new TreeMap<>();
 
-  /** The hidden blocks, retained so that the ancestors of their descendants can be traversed. */
-  private final Map<Cid, Block> hiddenBlocks = new HashMap<>();
+  /**
+   * The links of the hidden blocks, retained so that the ancestors of their descendants can be
+   * traversed.
+   */
+  private final Map<Cid, List<Cid>> hiddenBlocks = new HashMap<>();
 
   /** The state that subscribers last received, which excludes edits that are not durable yet. */
   private DocumentSnapshot publishedState;
 
   private long weight = DOCUMENT_WEIGHT;
+
+  /** The weight of the payloads that were merged since the last release. */
+  private long retainedWeight;
+
+  /** The weight after it was last estimated from the live content. */
+  private long estimatedWeight;
+
   private LongConsumer growthListener = addedBytes -> {};
   private Optional<Block> latestOwnBlock = Optional.empty();
 
@@ -84,7 +104,9 @@ public final class CachedDocument {
       Entropy entropy,
       MergedState<?, ?, ?> merged,
       ScopeAccess access,
+      HistoryReader histories,
       WallClock clock) {
+    this.histories = histories;
     this.id = name.documentId();
     this.name = name;
     this.access = access;
@@ -102,7 +124,7 @@ public final class CachedDocument {
   CachedDocument copy() {
     MergedState<?, ?, ?> mergedCopy = merged.as(containerType()).copy(DocumentState::copy);
     CachedDocument copy =
-        new CachedDocument(name, author, entropy, mergedCopy, ScopeAccess.PUBLIC, clock);
+        new CachedDocument(name, author, entropy, mergedCopy, ScopeAccess.PUBLIC, histories, clock);
     copy.heads.putAll(heads);
     copy.hiddenBlocks.putAll(hiddenBlocks);
     copy.latestOwnBlock = latestOwnBlock;
@@ -122,7 +144,7 @@ public final class CachedDocument {
     return weight;
   }
 
-  /** Sets the listener that receives each increase of the weight, in bytes. */
+  /** Sets the listener that receives each change of the weight, in bytes. */
   void onGrowth(LongConsumer listener) {
     growthListener = listener;
   }
@@ -158,6 +180,71 @@ public final class CachedDocument {
   void mergeDurable(List<Block> blocks) {
     merge(blocks);
     publishedState = snapshot();
+    releasePayloadsIfLarge();
+    if (retainedWeight == 0 && weight > 2 * estimatedWeight + RETAINED_WEIGHT_MAX) {
+      estimateWeight();
+    }
+  }
+
+  /**
+   * Merges the selected blocks of the stored history, which must include their ancestors, and
+   * updates the published state.
+   */
+  void mergeStored(Predicate<Cid> isSelected) {
+    histories.forEachPage(
+        name,
+        (page, isExcluded) -> {
+          merge(page.stream().filter(block -> isSelected.test(block.cid())).toList(), isExcluded);
+          releasePayloadsIfLarge();
+        });
+    publishedState = snapshot();
+    if (weight > RETAINED_WEIGHT_MAX && retainedWeight < weight - DOCUMENT_WEIGHT) {
+      estimateWeight();
+    }
+  }
+
+  /**
+   * Only the built-in types release payloads, because their states retain little besides the live
+   * content.
+   */
+  private void releasePayloadsIfLarge() {
+    if (retainedWeight > RETAINED_WEIGHT_MAX && ContainerType.of(name.rootType()).isPresent()) {
+      merged.releasePayloads();
+      retainedWeight = 0;
+    }
+  }
+
+  private void estimateWeight() {
+    estimatedWeight =
+        DOCUMENT_WEIGHT
+            + retainedWeight
+            + (long) RELEASED_BLOCK_WEIGHT * merged.events().size()
+            + (long) PAYLOAD_BYTE_WEIGHT * publishedState.canonicalBytes().length;
+    growthListener.accept(estimatedWeight - weight);
+    weight = estimatedWeight;
+  }
+
+  /**
+   * Returns true if a merge has failed because the store could not be read, so the document must be
+   * loaded again.
+   */
+  boolean isInterrupted() {
+    return merged.isInterrupted();
+  }
+
+  /**
+   * Returns the events of a container document. They must not be retained beyond the current task.
+   */
+  public Events<Payload> events() {
+    return merged.as(containerType()).events();
+  }
+
+  /**
+   * Returns the state of a container document. The state must not be retained beyond the current
+   * task.
+   */
+  public DocumentState state() {
+    return merged.as(containerType()).state();
   }
 
   /** Returns the state that subscribers last received. */
@@ -167,11 +254,15 @@ public final class CachedDocument {
 
   /** Merges blocks, given in causal order. Blocks that are already merged are skipped. */
   void merge(List<Block> blocks) {
-    Set<Cid> hidden = access.excludedBlocks(blocks);
+    merge(blocks, access.excludedBlocks(blocks)::contains);
+  }
+
+  private void merge(List<Block> blocks, Predicate<Cid> isExcluded) {
+    BlockOpener opener = histories.opener(name.scope());
     for (Block block : blocks) {
       if (!merged.contains(block)) {
-        boolean isVisible = !hidden.contains(block.cid());
-        merged.append(access.decrypt(block), isVisible);
+        boolean isVisible = !isExcluded.test(block.cid());
+        merged.append(opener.open(block), isVisible);
         trackBlock(block, isVisible);
       }
     }
@@ -181,12 +272,13 @@ public final class CachedDocument {
   private void trackBlock(Block block, boolean isVisible) {
     long addedBytes = BLOCK_WEIGHT + (long) PAYLOAD_BYTE_WEIGHT * block.payload().length;
     weight += addedBytes;
+    retainedWeight += addedBytes;
     growthListener.accept(addedBytes);
     if (isVisible) {
       removeAncestorsFromHeads(block);
       heads.put(block.cid(), block);
     } else {
-      hiddenBlocks.put(block.cid(), block);
+      hiddenBlocks.put(block.cid(), block.links());
     }
     boolean isNewest =
         block.author().equals(author.get())
@@ -197,9 +289,9 @@ public final class CachedDocument {
   }
 
   private void removeAncestorsFromHeads(Block block) {
-    Deque<Block> toVisit = new ArrayDeque<>(List.of(block));
+    Deque<List<Cid>> toVisit = new ArrayDeque<>(List.of(block.links()));
     while (!toVisit.isEmpty()) {
-      for (Cid link : toVisit.pop().links()) {
+      for (Cid link : toVisit.pop()) {
         heads.remove(link);
         Optional.ofNullable(hiddenBlocks.remove(link)).ifPresent(toVisit::push);
       }
@@ -342,6 +434,13 @@ public final class CachedDocument {
         Block.append(author.get(), id, latestOwnBlock, parents, Block.TYPE_ERASURE, 1, payload);
     created.add(mergeCreated(access.authorizeErasure(block)));
     return created;
+  }
+
+  /** Creates the only block of a purge record. */
+  public List<Block> appendPurgeRecord(byte[] payload) {
+    Block block =
+        Block.append(author.get(), id, Optional.empty(), List.of(), Block.TYPE_PURGE, 1, payload);
+    return List.of(mergeCreated(access.authorizeErasure(block)));
   }
 
   private List<Block> foreignHeads() {

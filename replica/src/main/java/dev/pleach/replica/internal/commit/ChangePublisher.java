@@ -3,20 +3,21 @@ package dev.pleach.replica.internal.commit;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.DocumentChange;
-import dev.pleach.replica.internal.access.ScopeAccess;
-import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +30,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(ChangePublisher.class);
 
   private final LocalStore local;
-  private final Scopes scopes;
+  private final HistoryReader histories;
   private final DocumentCache documents;
   private final PinnedDocuments pins;
   private final TransactionGate gate;
@@ -38,14 +39,14 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
 
   public ChangePublisher(
       LocalStore local,
-      Scopes scopes,
+      HistoryReader histories,
       DocumentCache documents,
       PinnedDocuments pins,
       TransactionGate gate,
       Subscriptions subscriptions,
       ReplicaEvents events) {
     this.local = local;
-    this.scopes = scopes;
+    this.histories = histories;
     this.documents = documents;
     this.pins = pins;
     this.gate = gate;
@@ -63,7 +64,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   /** Records the state of a watched document before the store changes. */
   void beforeNewBlocks(DocumentId id, WriteBatch.DocumentWrite write) {
     DocumentName name = write.name();
-    if (isWatchedAndReadable(name.scope(), id)) {
+    if (isWatchedAndReadable(name, id)) {
       write.stateBefore(
           write.isNew() ? documents.emptyState(name) : documents.open(name).publishedState());
       documents.trimBytes();
@@ -129,9 +130,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   /** Returns the state of a document that is watched and readable, without caching the document. */
   Optional<DocumentSnapshot> stateIfWatched(DocumentName name) {
     try {
-      return subscriptions.isWatched(name.scope(), name.documentId())
-          ? Optional.of(documents.readWithoutCaching(name))
-          : Optional.empty();
+      return isWatched(name) ? Optional.of(documents.readWithoutCaching(name)) : Optional.empty();
     } catch (CorruptDataException e) {
       LOG.debug(
           "subscribers get no change of the corrupt document {}: {}",
@@ -160,6 +159,45 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
                     local.blocks().history(name.documentId())));
   }
 
+  // ---- purges
+
+  void notifyListeners(Consumer<ReplicaEvents.Listener> event) {
+    events.notifyListeners(event);
+  }
+
+  /**
+   * Returns the state that the subscribers of a document last received, or empty if there are none.
+   */
+  Optional<DocumentSnapshot> beforePurge(DocumentName name) {
+    DocumentId id = name.documentId();
+    return isWatchedAndReadable(name, id)
+        ? gate.visibleVersion(id).map(CachedDocument::snapshot).or(() -> stateIfWatched(name))
+        : Optional.empty();
+  }
+
+  /**
+   * Evicts a document whose stubs have changed. Subscribers are notified only if its state has
+   * changed.
+   */
+  void afterPurge(DocumentName name, Optional<DocumentSnapshot> before) {
+    DocumentId id = name.documentId();
+    documents.evict(id);
+    if (before.isEmpty() && !pins.contains(id)) {
+      return;
+    }
+    try {
+      DocumentSnapshot latest = documents.open(name).snapshot();
+      DocumentSnapshot after = gate.visibleVersion(id).map(CachedDocument::snapshot).orElse(latest);
+      if (before.isPresent()
+          && !Arrays.equals(before.get().canonicalBytes(), after.canonicalBytes())) {
+        notifySubscribers(ChangeCause.REEVALUATED, name, false, before.get(), after, List.of());
+      }
+      documents.trimBytes();
+    } catch (StoreException e) {
+      logUnreadable(id, e);
+    }
+  }
+
   // ---- reevaluations and repairs
 
   /** Evicts a document. A watched or pinned document is merged again from the store. */
@@ -178,9 +216,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
 
   private void republish(ChangeCause cause, DocumentId id, Optional<DocumentSnapshot> cached) {
     Optional<DocumentName> name =
-        local
-            .name(id)
-            .filter(found -> isWatchedAndReadable(found.scope(), id) || pins.contains(id));
+        local.name(id).filter(found -> isWatchedAndReadable(found, id) || pins.contains(id));
     if (name.isEmpty()) {
       return;
     }
@@ -195,9 +231,15 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   }
 
   /** A corrupt document that is not cached is published after its repair. */
-  private boolean isWatchedAndReadable(ScopeId scope, DocumentId id) {
-    return subscriptions.isWatched(scope, id)
+  private boolean isWatchedAndReadable(DocumentName name, DocumentId id) {
+    return isWatched(name)
         && (!local.corruption().isCorrupt(id) || documents.findCached(id).isPresent());
+  }
+
+  /** Subscribers are not notified of purge records, which have no state. */
+  private boolean isWatched(DocumentName name) {
+    return name.rootType() != PurgeRecord.ROOT_TYPE
+        && subscriptions.isWatched(name.scope(), name.documentId());
   }
 
   private void notifySubscribers(
@@ -215,8 +257,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   }
 
   private List<Block> decrypt(DocumentName name, List<Block> blocks) {
-    ScopeAccess access = scopes.access(name.scope());
-    return access == ScopeAccess.PUBLIC ? blocks : blocks.stream().map(access::decrypt).toList();
+    return blocks.stream().map(histories.opener(name.scope())::open).toList();
   }
 
   private static void logUnreadable(DocumentId document, StoreException cause) {

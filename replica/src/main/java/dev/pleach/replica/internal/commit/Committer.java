@@ -78,6 +78,16 @@ public final class Committer {
   }
 
   /**
+   * Begins a commit that applies purge records or restores originals.
+   *
+   * @throws StoreException if an earlier commit is in doubt, and the store accepts no writes yet
+   */
+  public PurgeCommit newPurgeCommit() {
+    recoverInDoubtCommits();
+    return new PurgeCommit(local, pipeline, derived, publisher, newRemoval(ChangeCause.ERASED));
+  }
+
+  /**
    * Resolves in-doubt commits. A local request calls this method before it reads anything: an
    * in-doubt erasure changes the current name of a document, and recovery reloads cached documents.
    *

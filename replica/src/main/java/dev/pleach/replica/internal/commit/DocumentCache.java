@@ -4,21 +4,18 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.ScopeId;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.ReplicaOptions;
-import dev.pleach.replica.internal.access.ScopeAccess;
-import dev.pleach.replica.internal.store.BlockReader;
+import dev.pleach.replica.internal.scope.HistoryReader;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -41,7 +38,7 @@ public final class DocumentCache {
 
   private final Supplier<AuthorId> author;
   private final Entropy entropy;
-  private final BlockReader blocks;
+  private final HistoryReader histories;
   private final Ticker ticker;
   private final DataTypeRegistry types = new DataTypeRegistry();
   private final int max;
@@ -56,7 +53,6 @@ public final class DocumentCache {
   /** The load time of each document that was slow to load, and the end of its protection. */
   private final Map<DocumentId, Retention> retentions = new HashMap<>();
 
-  private final Function<ScopeId, ScopeAccess> access;
   private final WallClock clock;
 
   private record Retention(long loadNanos, long untilNanos) {}
@@ -72,17 +68,16 @@ public final class DocumentCache {
       Entropy entropy,
       Ticker ticker,
       ReplicaOptions options,
-      BlockReader blocks,
-      Function<ScopeId, ScopeAccess> access,
+      HistoryReader histories,
       WallClock clock,
       Set<DocumentId> pinned) {
-    this.access = access;
+
     this.clock = clock;
     this.pinned = pinned;
     this.ticker = ticker;
     this.author = author;
     this.entropy = entropy;
-    this.blocks = blocks;
+    this.histories = histories;
     this.max = options.documentsHotMax();
     this.bytesMax = options.documentsHotBytesMax();
   }
@@ -98,8 +93,9 @@ public final class DocumentCache {
         name,
         author,
         entropy,
-        new MergedState<>(types.of(name.rootType())),
-        access.apply(name.scope()),
+        new MergedState<>(types.of(name.rootType()), cid -> histories.read(name, cid)),
+        histories.access(name.scope()),
+        histories,
         clock);
   }
 
@@ -118,7 +114,7 @@ public final class DocumentCache {
         .orElseGet(
             () -> {
               CachedDocument read = empty(name);
-              read.merge(blocks.history(name.documentId()));
+              read.mergeStored(cid -> true);
               return read;
             })
         .snapshot();
@@ -168,7 +164,7 @@ public final class DocumentCache {
     DocumentId id = name.documentId();
     CachedDocument loaded = empty(name);
     long startNanos = ticker.nanos();
-    loaded.mergeDurable(blocks.history(id));
+    loaded.mergeStored(cid -> true);
     long elapsedNanos = ticker.nanos() - startNanos;
     put(loaded);
     if (elapsedNanos > FAST_LOAD_NANOS) {
@@ -211,7 +207,12 @@ public final class DocumentCache {
     if (cached != null) {
       extendRetention(document, cached.loadNanos);
     }
-    return Optional.ofNullable(cache.get(document));
+    CachedDocument found = cache.get(document);
+    if (found != null && found.isInterrupted()) {
+      evict(document);
+      return Optional.empty();
+    }
+    return Optional.ofNullable(found);
   }
 
   void evict(DocumentId document) {

@@ -20,6 +20,8 @@ import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.CorruptionTracker;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeIndex;
+import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -84,13 +86,59 @@ public final class DocumentRemoval {
       removed.put(name.documentId(), name);
       publisher.beforeRemoval(name);
     }
+    removePurgeRecords(name);
+  }
+
+  /**
+   * The purge records of a document contain its values, so they are erased with the document. A
+   * discarded document may return with any of its records, so their tombstones are cleared.
+   */
+  private void removePurgeRecords(DocumentName name) {
+    boolean isRecord = name.rootType() == PurgeRecord.ROOT_TYPE;
+    if (isRecord && cause == ChangeCause.ERASED) {
+      return;
+    }
+    DocumentId target =
+        local.purges().read(name).map(PurgeRecord::target).orElse(name.documentId());
+    for (PurgeIndex.Entry entry :
+        local.purges().entries(new PurgeIndex.Target(name.scope(), target))) {
+      boolean isDeleted = entry.state() == PurgeIndex.State.DELETED;
+      if (cause == ChangeCause.ERASED && !isDeleted) {
+        deletePurgeRecord(entry);
+      } else if (cause == ChangeCause.DISCARDED && isDeleted) {
+        allowPurgeRecord(entry);
+      } else if (cause == ChangeCause.DISCARDED && entry.id().equals(name.documentId())) {
+        rows.add(entry.deletion());
+      }
+    }
+  }
+
+  /**
+   * Removes a purge record, and gives its name a tombstone, so that peers do not send the record
+   * again.
+   */
+  public void deletePurgeRecord(PurgeIndex.Entry entry) {
+    rows.add(entry.withState(PurgeIndex.State.DELETED).row());
+    setTombstone(entry.scope(), entry.id(), Optional.of(Tombstones.Tombstone.ERASED));
+    local.name(entry.id()).ifPresent(this::remove);
+  }
+
+  /** Clears the tombstone of a deleted purge record, so that peers may send the record again. */
+  public void allowPurgeRecord(PurgeIndex.Entry entry) {
+    rows.add(entry.deletion());
+    setTombstone(entry.scope(), entry.id(), Optional.empty());
   }
 
   /** Sets or clears the tombstone of a name. The change takes effect immediately. */
   public void setTombstone(DocumentName name, Optional<Tombstones.Tombstone> tombstone) {
-    rows.add(local.tombstones().put(name.documentId(), tombstone));
+    setTombstone(name.scope(), name.documentId(), tombstone);
+  }
+
+  private void setTombstone(
+      ScopeId scope, DocumentId document, Optional<Tombstones.Tombstone> tombstone) {
+    rows.add(local.tombstones().put(document, tombstone));
     updateRemovals(
-        name.scope(),
+        scope,
         tombstone.isPresent()
             ? Tombstones.Removals::withErasure
             : Tombstones.Removals::withDiscard);
@@ -122,27 +170,33 @@ public final class DocumentRemoval {
    * @throws StoreException if the store fails
    */
   public void commit(boolean isLocal) {
-    if (removed.isEmpty() && rows.isEmpty() && states.isEmpty()) {
-      return;
+    if (!isEmpty()) {
+      pipeline.commit(toCommit(isLocal));
     }
-    pipeline.commit(
-        new PendingCommit() {
-          @Override
-          public Batch toBatch() {
-            replacements.keySet().removeIf(name -> !isPublishable(name.documentId()));
-            return buildBatch();
-          }
+  }
 
-          @Override
-          public void publish() {
-            publishRemoval(isLocal);
-          }
+  boolean isEmpty() {
+    return removed.isEmpty() && rows.isEmpty() && states.isEmpty() && removals.isEmpty();
+  }
 
-          @Override
-          public void recover() {
-            publishIfWritten(isLocal);
-          }
-        });
+  PendingCommit toCommit(boolean isLocal) {
+    return new PendingCommit() {
+      @Override
+      public Batch toBatch() {
+        replacements.keySet().removeIf(name -> !isPublishable(name.documentId()));
+        return buildBatch();
+      }
+
+      @Override
+      public void publish() {
+        publishRemoval(isLocal);
+      }
+
+      @Override
+      public void recover() {
+        publishIfWritten(isLocal);
+      }
+    };
   }
 
   private boolean isPublishable(DocumentId document) {
@@ -225,6 +279,7 @@ public final class DocumentRemoval {
         (id, name) -> {
           local.rows().packs().invalidate(id);
           documents.evict(id);
+          local.purges().evict(id);
           replica.onHeadsChanged(
               name.scope(), id, heads.getOrDefault(id, Frontier.EMPTY), Frontier.EMPTY);
           local.corruption().clearMark(id);

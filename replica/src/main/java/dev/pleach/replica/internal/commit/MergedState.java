@@ -2,8 +2,12 @@ package dev.pleach.replica.internal.commit;
 
 import dev.pleach.crdt.DataType;
 import dev.pleach.crdt.EventGraph;
+import dev.pleach.crdt.Events;
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
+import dev.pleach.port.StoreException;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -18,8 +22,36 @@ final class MergedState<S, V, O> {
   private int eventCount;
   private Optional<Throwable> failure = Optional.empty();
 
-  MergedState(DataType<S, V, O> type) {
-    this(type, new EventGraph<>(), type.crdt().empty());
+  /**
+   * Creates an empty state.
+   *
+   * @param storedBlocks returns the readable view of a stored block
+   */
+  MergedState(DataType<S, V, O> type, Function<Cid, Block> storedBlocks) {
+    this(
+        type,
+        new EventGraph<>(cid -> type.read(storedBlocks.apply(cid)).orElseThrow()),
+        type.crdt().empty());
+  }
+
+  Events<O> events() {
+    return graph;
+  }
+
+  /**
+   * Releases the payloads of all blocks, which must be stored. A merge reads them again if it needs
+   * them.
+   */
+  void releasePayloads() {
+    graph.releaseOps();
+  }
+
+  /**
+   * Returns true if a merge has failed because the store could not be read. A new instance may
+   * succeed.
+   */
+  boolean isInterrupted() {
+    return failure.filter(StoreException.class::isInstance).isPresent();
   }
 
   private MergedState(DataType<S, V, O> type, EventGraph<O> graph, S state) {
@@ -69,6 +101,9 @@ final class MergedState<S, V, O> {
     if (graph.size() > eventCount && failure.isEmpty()) {
       try {
         state = type.crdt().advance(state, graph, eventCount);
+      } catch (StoreException e) {
+        failure = Optional.of(e);
+        throw e;
       } catch (RuntimeException | StackOverflowError e) {
         failure = Optional.of(e);
       }

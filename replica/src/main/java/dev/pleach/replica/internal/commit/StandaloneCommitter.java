@@ -37,24 +37,16 @@ public record StandaloneCommitter(
     LocalAuthor author = new LocalAuthor(keys, store);
     PinnedDocuments pins = new PinnedDocuments(store);
     ForkTracker forks = new ForkTracker(local.rows());
+    var histories = new HistoryReader(local, scopes);
     var documents =
-        new DocumentCache(
-            author::id,
-            bytes -> {},
-            ticker,
-            options,
-            local.blocks(),
-            scopes::access,
-            () -> 0,
-            pins.ids());
-    var gate = new TransactionGate(local, scopes, documents, () -> 0, (peer, scope) -> true);
-    var pipeline = new CommitPipeline(store, jobs);
+        new DocumentCache(author::id, bytes -> {}, ticker, options, histories, () -> 0, pins.ids());
+    var gate =
+        new TransactionGate(local, scopes, histories, documents, () -> 0, (peer, scope) -> true);
+    var pipeline = new CommitPipeline(local.store(), jobs);
     var replica = new StoredReplica(local, scopes, events, pipeline::isInDoubt);
-    var derived =
-        new DerivedRows(
-            documents, new HistoryReader(local, scopes), new NoIndexes(), id -> List.of());
+    var derived = new DerivedRows(documents, histories, new NoIndexes(), id -> List.of());
     var publisher =
-        new ChangePublisher(local, scopes, documents, pins, gate, new Subscriptions(), events);
+        new ChangePublisher(local, histories, documents, pins, gate, new Subscriptions(), events);
     var releaser = new TransactionReleaser(local, gate, pipeline, derived, publisher, jobs);
     var reevaluator = new Reevaluator(local, documents, pipeline, derived, publisher);
     return new StandaloneCommitter(

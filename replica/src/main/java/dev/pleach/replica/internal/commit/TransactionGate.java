@@ -7,11 +7,14 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.walk.Walk;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.WallClock;
-import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.scope.BlockOpener;
+import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.StoreSchema;
@@ -56,6 +59,7 @@ public final class TransactionGate {
 
   private final LocalStore local;
   private final Scopes scopes;
+  private final HistoryReader histories;
   private final DocumentCache documents;
 
   private final Map<DocumentId, WaitState> waiting = new HashMap<>();
@@ -88,11 +92,13 @@ public final class TransactionGate {
   public TransactionGate(
       LocalStore local,
       Scopes scopes,
+      HistoryReader histories,
       DocumentCache documents,
       WallClock clock,
       BiPredicate<PeerId, ScopeId> maySync) {
     this.local = local;
     this.scopes = scopes;
+    this.histories = histories;
     this.documents = documents;
     this.clock = clock;
     this.maySync = maySync;
@@ -106,7 +112,8 @@ public final class TransactionGate {
     return waiting().isEmpty();
   }
 
-  boolean contains(DocumentId document) {
+  /** Returns true if a document is waiting. */
+  public boolean contains(DocumentId document) {
     return waiting().containsKey(document);
   }
 
@@ -276,10 +283,10 @@ public final class TransactionGate {
 
   private List<TransactionDependencies.Dependency> dependenciesOf(
       DocumentName name, List<Block> blocks) {
-    ScopeAccess access = scopes.access(name.scope());
+    BlockOpener opener = histories.opener(name.scope());
     List<TransactionDependencies.Dependency> required = new ArrayList<>(0);
     for (Block block : blocks) {
-      for (TransactionMarker.Part part : TransactionMarker.partsIn(access.decrypt(block))) {
+      for (TransactionMarker.Part part : TransactionMarker.partsIn(opener.open(block))) {
         required.add(new TransactionDependencies.Dependency(part, block.author()));
       }
     }
@@ -304,28 +311,32 @@ public final class TransactionGate {
   CachedDocument mergeUpTo(DocumentName name, Frontier heads) {
     CachedDocument earlier = documents.empty(name);
     if (!heads.isEmpty()) {
-      List<Block> history = local.blocks().history(name.documentId());
-      Set<Cid> ancestors = headsAndAncestors(history, heads);
-      earlier.merge(history.stream().filter(block -> ancestors.contains(block.cid())).toList());
+      Set<Cid> later = new HashSet<>();
+      blocksAfter(name.documentId(), heads).forEach(block -> later.add(block.cid()));
+      earlier.mergeStored(cid -> !later.contains(cid));
     }
     return earlier;
   }
 
-  /** Returns the stored blocks that are neither the given heads nor their ancestors. */
+  /**
+   * Returns the stored blocks that are neither the given heads nor their ancestors, in causal
+   * order.
+   */
   List<Block> blocksAfter(DocumentId document, Frontier heads) {
-    List<Block> history = local.blocks().history(document);
-    Set<Cid> ancestors = headsAndAncestors(history, heads);
-    return history.stream().filter(block -> !ancestors.contains(block.cid())).toList();
+    Frontier latest = local.heads(document);
+    return latest.isEmpty()
+        ? List.of()
+        : Walk.missing(
+            read(document, latest.heads()),
+            read(document, heads.heads()),
+            Block.TOPOLOGICAL,
+            block -> read(document, block.links()));
   }
 
-  /** Returns the heads and all their ancestors. The history must be in causal order. */
-  private static Set<Cid> headsAndAncestors(List<Block> history, Frontier heads) {
-    Set<Cid> ancestors = new HashSet<>(heads.heads());
-    for (int i = history.size() - 1; i >= 0; i--) {
-      if (ancestors.contains(history.get(i).cid())) {
-        ancestors.addAll(history.get(i).links());
-      }
-    }
-    return ancestors;
+  private List<Block> read(DocumentId document, List<Cid> cids) {
+    return cids.stream()
+        .flatMap(cid -> local.blocks().get(document, cid).stream())
+        .map(SignedBlock::block)
+        .toList();
   }
 }

@@ -22,6 +22,7 @@ import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.CorruptionTracker;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.SignatureChainFinder;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 import java.util.ArrayList;
@@ -276,6 +277,7 @@ public final class WriteBatch {
     indexRows.add(DocumentRows.putSeq(block, write.ordinal));
     block.back().ifPresent(back -> deleteTip(block, back));
     indexRows.add(DocumentRows.putTip(block.document(), block.tip(), write.ordinal));
+    indexRows.addAll(PurgeIndex.rowsFor(name, block));
     if (signatureBlocks.contains(block.cid())) {
       indexRows.addAll(DocumentRows.deleteSignatureBlock(block));
     }

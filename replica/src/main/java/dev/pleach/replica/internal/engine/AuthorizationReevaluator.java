@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,18 +58,22 @@ final class AuthorizationReevaluator {
   private final ReplicaEvents events;
 
   private final Consumer<List<DocumentId>> reevaluate;
+  private final Function<ScopeId, BackgroundJob> reauthorizePurges;
 
   /**
    * Creates an idle instance.
    *
    * @param reevaluate merges documents again and notifies their subscribers and views
+   * @param reauthorizePurges returns the job that checks the purge records of a scope
    */
   AuthorizationReevaluator(
       JobRunner jobs,
       LocalStore local,
       Scopes scopes,
       ReplicaEvents events,
-      Consumer<List<DocumentId>> reevaluate) {
+      Consumer<List<DocumentId>> reevaluate,
+      Function<ScopeId, BackgroundJob> reauthorizePurges) {
+    this.reauthorizePurges = reauthorizePurges;
     this.jobs = jobs;
     this.local = local;
     this.scopes = scopes;
@@ -143,6 +148,10 @@ final class AuthorizationReevaluator {
     List<BackgroundJob> parts = new ArrayList<>();
     run.scopes()
         .forEach(scope -> parts.add(BackgroundJob.scanning(from -> step(run, scope, from))));
+    if (!run.scopes().isEmpty()) {
+      // An erasure that has lost its effect may concern any scope of the database.
+      scopes(run.log()).forEach(scope -> parts.add(reauthorizePurges.apply(scope)));
+    }
     parts.add(
         () -> {
           recordCompletion(run);

@@ -73,6 +73,7 @@ import dev.pleach.replica.internal.pack.HistoryCompactor;
 import dev.pleach.replica.internal.peers.PeerClocks;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.Replicators;
+import dev.pleach.replica.internal.purge.PurgeService;
 import dev.pleach.replica.internal.remote.BlockingEngineCalls;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
@@ -96,6 +97,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -139,6 +141,7 @@ public final class Engine {
   private final AuthorizationReevaluator authorization;
   private final MembershipChangeHandler members;
   private final ErasureApplier erasures;
+  private final PurgeService purges;
   private Optional<AttachmentGc> attachmentGc = Optional.empty();
 
   public Engine(ReplicaPorts ports, EngineExecutor executor, ReplicaOptions options) {
@@ -156,7 +159,8 @@ public final class Engine {
     scopes = new Scopes(new MemberLogs(ports, author::id, local.blocks(), events));
     histories = new HistoryReader(local, scopes);
     documents = newDocumentCache(options, clocks);
-    gate = new TransactionGate(local, scopes, documents, ports.wallClock(), this::maySync);
+    gate =
+        new TransactionGate(local, scopes, histories, documents, ports.wallClock(), this::maySync);
     compactor = new HistoryCompactor(executor, jobs, ports.ticker(), local, scopes, documents);
     reader = new DocumentReader(documents, compactor, gate, local.tombstones());
     views = new ViewManager(store, executor, jobs, scopes, histories, documents, reader::visible);
@@ -164,11 +168,11 @@ public final class Engine {
     changes = new ChangeFeed(scopes, new ChangeLog(store.indexes()));
 
     // The commit pipeline.
-    pipeline = new CommitPipeline(store, jobs);
+    pipeline = new CommitPipeline(local.store(), jobs);
     stored = new StoredReplica(local, scopes, events, pipeline::isInDoubt);
     var derived = new DerivedRows(documents, histories, views, compactor::snapshotCacheDeletes);
     var publisher =
-        new ChangePublisher(local, scopes, documents, pins, gate, subscriptions, events);
+        new ChangePublisher(local, histories, documents, pins, gate, subscriptions, events);
     var reevaluator = new Reevaluator(local, documents, pipeline, derived, publisher);
     releaser = new TransactionReleaser(local, gate, pipeline, derived, publisher, jobs);
     committer = newCommitter(derived, publisher, reevaluator);
@@ -183,9 +187,11 @@ public final class Engine {
     fetches = new ChunkFetcher(executor, chunks);
     links = newPeerLinks(clocks);
 
-    // Members and erasure.
+    // Members, erasure and purging.
+    purges = newPurgeService(clocks);
     authorization =
-        new AuthorizationReevaluator(jobs, local, scopes, events, reevaluator::reevaluate);
+        new AuthorizationReevaluator(
+            jobs, local, scopes, events, reevaluator::reevaluate, purges::reauthorize);
     members =
         new MembershipChangeHandler(
             executor,
@@ -201,18 +207,18 @@ public final class Engine {
     List.of(roots, publisher, releaser, links, quotas, changes, views).forEach(events::addListener);
     List.of(new ResyncTrigger(executor, links), compactor, members, erasures)
         .forEach(events::addListener);
+    purges.listeners().forEach(events::addListener);
+  }
+
+  private PurgeService newPurgeService(WallClock clocks) {
+    return new PurgeService(
+        ports, executor, jobs, clocks, local, scopes, documents, gate, author, committer, commits,
+        links);
   }
 
   private DocumentCache newDocumentCache(ReplicaOptions options, WallClock clocks) {
     return new DocumentCache(
-        author::id,
-        ports.entropy(),
-        ports.ticker(),
-        options,
-        local.blocks(),
-        scopes::access,
-        clocks,
-        pins.ids());
+        author::id, ports.entropy(), ports.ticker(), options, histories, clocks, pins.ids());
   }
 
   private Committer newCommitter(
@@ -338,7 +344,7 @@ public final class Engine {
   }
 
   public ErasureWriter newEraser(ScopeId list, ScopeMembership scope) {
-    return new ErasureWriter(local, scopes, documents, commits, list, scope);
+    return new ErasureWriter(local, scopes, commits, list, scope);
   }
 
   public StorageWorker newStorageWorker(RemoteStorage storage, boolean isPublic) {
@@ -352,6 +358,7 @@ public final class Engine {
         author,
         events,
         erasures,
+        purges.applier(),
         receiver,
         links,
         members::scopeInSync);
@@ -413,6 +420,7 @@ public final class Engine {
     compactor.resume();
     releaser.releaseExpired();
     erasures.resume();
+    purges.resume();
     members.resume();
     OldStatesCleanup.delete(ports.store(), jobs);
   }
@@ -495,6 +503,11 @@ public final class Engine {
   public CompletionStage<Void> discard(ScopeId scope) {
     erasures.discard(scope);
     return views.dropAll(scope).thenCompose(dropped -> erasures.whenIdle());
+  }
+
+  /** Returns the purge service. May be called from any thread. */
+  public PurgeService purges() {
+    return purges;
   }
 
   public ErasureApplier erasures() {
@@ -636,7 +649,11 @@ public final class Engine {
   }
 
   public long documentCount(ScopeId scope) {
-    return stored.scope(scope).map(ScopeView::documentCount).orElse(0L);
+    return stored.scope(scope).map(this::documentCount).orElse(0L);
+  }
+
+  private long documentCount(ScopeView scope) {
+    return Math.max(0, scope.documentCount() - purges.recordCount(scope.id()));
   }
 
   public Sum128 digest(ScopeId scope) {
@@ -644,7 +661,7 @@ public final class Engine {
   }
 
   public ReplicaStatus status() {
-    long count = stored.scopes().stream().mapToLong(scope -> scope.documentCount()).sum();
+    long count = stored.scopes().stream().mapToLong(this::documentCount).sum();
     return new ReplicaStatus(
         new PeerId(ports.keys().peerKey().publicKey()),
         author.id(),
@@ -674,7 +691,10 @@ public final class Engine {
    */
   public void storeScopeSummaries() {
     if (!pipeline.isInDoubt()) {
-      write(stored::summaryRecords);
+      write(
+          () ->
+              Stream.concat(stored.summaryRecords().stream(), purges.shutdownRecords().stream())
+                  .toList());
     }
   }
 
@@ -699,6 +719,7 @@ public final class Engine {
     changes.close();
 
     members.close();
+    purges.close();
 
     views.close();
     storeSyncStates();

@@ -1,15 +1,10 @@
 package dev.pleach.replica.internal.erasure;
 
-import dev.pleach.crdt.DocumentSnapshot;
-import dev.pleach.crdt.Transcript;
-import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
-import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -35,7 +30,6 @@ public final class ErasureWriter {
 
   private final LocalStore local;
   private final Scopes scopes;
-  private final DocumentCache documents;
 
   private final LocalCommitQueue commits;
   private final Tombstones tombstones;
@@ -51,7 +45,6 @@ public final class ErasureWriter {
   public ErasureWriter(
       LocalStore local,
       Scopes scopes,
-      DocumentCache documents,
       LocalCommitQueue commits,
       ScopeId list,
       ScopeMembership scope) {
@@ -66,7 +59,6 @@ public final class ErasureWriter {
     }
     this.local = local;
     this.scopes = scopes;
-    this.documents = documents;
 
     this.commits = commits;
     this.tombstones = local.tombstones();
@@ -90,7 +82,7 @@ public final class ErasureWriter {
       // A repeated call must not erase a new document that another device has created under the
       // same key.
       if (!tips.isEmpty() || first.equals(name)) {
-        entries.add(new Erasure.Entry(first, observedBlocks(tips, List.of()), Optional.empty()));
+        entries.add(new Erasure.Entry(first, observedBlocks(tips), Optional.empty()));
       }
       storedCount += tips.isEmpty() ? 0 : 1;
     }
@@ -114,75 +106,11 @@ public final class ErasureWriter {
         List.of());
   }
 
-  /**
-   * Purges the history of documents: writes the next history generation of each document, and an
-   * entry that replaces the current generation with it. Returns the number of purged documents.
-   *
-   * @param edits the edits to apply to the next generations in the same commit
-   */
-  public int purgeHistory(List<DocumentEdit> edits) {
-    List<Erasure.Entry> entries = new ArrayList<>();
-    List<LocalEdit<?>> all = new ArrayList<>();
-    for (DocumentEdit edit : edits) {
-      DocumentName name = tombstones.current(edit.name());
-      Optional<DocumentSnapshot> state =
-          local
-              .name(name.documentId())
-              .map(stored -> documents.open(stored).snapshot())
-              .filter(DocumentSnapshot::exists);
-      // A generation that is stored before its erasure entry comes from another device that has
-      // purged the same document.
-      DocumentName next = Tombstones.nextGeneration(name);
-      boolean isDone =
-          local.rows().entry(next.documentId()).isPresent() || tombstones.find(next).isPresent();
-      if (state.isPresent() && !isDone) {
-        all.add(nextGenerationEdit(name, state.get(), edit.edit(), entries));
-      }
-    }
-    all.add(erasureListEdit(scope, () -> entries));
-    commits.commitNow(all, List.of());
-    return entries.size();
-  }
-
-  private LocalEdit<?> nextGenerationEdit(
-      DocumentName name,
-      DocumentSnapshot state,
-      DocumentEdit.Edit extraEdit,
-      List<Erasure.Entry> entries) {
-    DocumentId id = name.documentId();
-    SeenBlockSet observed = observedBlocks(local.rows().tips(id), local.blocks().history(id));
-    DocumentName next = Tombstones.nextGeneration(name);
-    List<DocumentEdit> edits =
-        List.of(
-            new DocumentEdit(next, (editor, nothing) -> Transcript.writeOnce(state, editor)),
-            new DocumentEdit(next, extraEdit));
-    return new LocalEdit<>(
-        next,
-        document -> {
-          List<Block> blocks = new ArrayList<>();
-          edits.forEach(
-              edit -> blocks.addAll(LocalEdit.withCommitsOnly(edit).change().apply(document)));
-          return blocks;
-        },
-        (document, blocks) ->
-            !blocks.isEmpty()
-                && entries.add(
-                    new Erasure.Entry(
-                        name, observed, Optional.of(blocks.get(blocks.size() - 1).cid()))));
-  }
-
-  /**
-   * Encodes the observed blocks. If a document has very many authors, only their tips are listed.
-   */
-  private static SeenBlockSet observedBlocks(List<Tip> tips, List<Block> history) {
-    SeenBlockSet observed = SeenBlockSet.of(tips, history);
-    if (observed.bytes().length <= Erasure.SEEN_BYTES_MAX) {
-      return observed;
-    }
-    if (history.isEmpty()) {
-      return new SeenBlockSet(Arrays.copyOf(observed.bytes(), Erasure.SEEN_BYTES_MAX));
-    }
-    return observedBlocks(tips, List.of());
+  /** Encodes the observed blocks. The list is truncated if a document has very many authors. */
+  private static SeenBlockSet observedBlocks(List<Tip> tips) {
+    byte[] observed = SeenBlockSet.of(tips, List.of()).bytes();
+    return new SeenBlockSet(
+        Arrays.copyOf(observed, Math.min(observed.length, Erasure.SEEN_BYTES_MAX)));
   }
 
   private LocalEdit<?> erasureListEdit(

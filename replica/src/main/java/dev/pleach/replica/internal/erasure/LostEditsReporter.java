@@ -3,7 +3,6 @@ package dev.pleach.replica.internal.erasure;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.block.Block;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.WallClock;
@@ -61,8 +60,7 @@ public final class LostEditsReporter {
   /** Records the local edits that are lost when a document is erased. */
   void recordLoss(DocumentName name, SeenBlockSet seen) {
     try {
-      List<Block> history = finder.historyIfUnseen(name.documentId(), seen);
-      recordLoss(name, finder.unseenLocalBlocks(history, seen).size());
+      recordLoss(name, finder.countUnseenLocalBlocks(name.documentId(), seen));
     } catch (CorruptDataException e) {
       recordLoss(name, 1); // the edits cannot be counted
     }

@@ -4,12 +4,15 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Tip;
 import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.LocalStore;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Finds the local blocks of a document that the author of an erasure entry had not received. Must
@@ -55,5 +58,37 @@ public final class UnseenEditFinder {
         .filter(block -> !isLocalAuthor(block.author()))
         .forEach(b -> unseen.remove(b.cid()));
     return unseen;
+  }
+
+  /**
+   * Counts the local blocks that the erasing device had not seen. Reads only the blocks that are
+   * newer than those.
+   */
+  int countUnseenLocalBlocks(DocumentId document, SeenBlockSet seen) {
+    List<Tip> tips = local.rows().tips(document);
+    if (tips.stream().noneMatch(tip -> isLocalAuthor(tip.author()) && !seen.contains(tip))) {
+      return 0;
+    }
+    // The walk goes from the highest block down, so a block is visited after all its descendants.
+    TreeMap<Block, Boolean> isSeen = new TreeMap<>(Block.TOPOLOGICAL);
+    local
+        .heads(document)
+        .heads()
+        .forEach(head -> isSeen.put(local.blocks().require(document, head).block(), false));
+    int count = 0;
+    while (isSeen.containsValue(false)) {
+      Map.Entry<Block, Boolean> next = isSeen.pollLastEntry();
+      boolean isNextSeen = next.getValue() || seen.contains(next.getKey().tip());
+      count += !isNextSeen && isLocalAuthor(next.getKey().author()) ? 1 : 0;
+      next.getKey()
+          .links()
+          .forEach(
+              link ->
+                  isSeen.merge(
+                      local.blocks().require(document, link).block(),
+                      isNextSeen,
+                      Boolean::logicalOr));
+    }
+    return count;
   }
 }

@@ -21,9 +21,11 @@ import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.WriteBatch;
 import dev.pleach.replica.internal.peers.PeerLink;
+import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -53,6 +55,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
 
   private final Function<ScopeId, Optional<ScopeAccess>> accessOf;
   private final BlockValidator validator;
+  private final OriginalRestorer restorer;
   private final OrphanBuffer orphans;
   private final UnsignedBlockBuffer unsignedBlocks;
   private final BufferedSignatures bufferedSignatures;
@@ -102,6 +105,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
     this.unsignedBlocks = unsignedBlocks;
     this.bufferedSignatures =
         new BufferedSignatures(orphans, unsignedBlocks, local.signatureBlocks()::contains);
+    this.restorer = new OriginalRestorer(local, new HistoryReader(local, scopes), committer);
     this.validator = new BlockValidator(orphans, rejectionCache);
   }
 
@@ -150,7 +154,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
     List<DeliveryResult> results = new ArrayList<>();
     Map<DocumentId, ValidatedDelivery> ready = new LinkedHashMap<>();
     for (Delivery delivery : deliveries) {
-      if (ready.containsKey(delivery.document())) {
+      if (ready.containsKey(delivery.document()) || needsPendingRecord(delivery, ready.values())) {
         results.addAll(
             store(
                 ready.values(), from)); // the next delivery is validated against the stored result
@@ -172,6 +176,23 @@ public final class BlockReceiver implements PeerLink.BlockSink {
     results.addAll(store(ready.values(), from));
     results.sort(Comparator.comparingLong(DeliveryResult::number)); // the order of the deliveries
     return results;
+  }
+
+  /**
+   * Returns true if a delivery contains stubs, and their purge record may be among the unwritten
+   * deliveries.
+   */
+  private static boolean needsPendingRecord(
+      Delivery delivery, Collection<ValidatedDelivery> unwritten) {
+    return delivery.records().stream()
+            .anyMatch(record -> record.block().value().filter(Block::isStub).isPresent())
+        && unwritten.stream()
+            .anyMatch(
+                one ->
+                    one.delivery()
+                        .name()
+                        .filter(name -> name.rootType() == PurgeRecord.ROOT_TYPE)
+                        .isPresent());
   }
 
   /**
@@ -218,7 +239,8 @@ public final class BlockReceiver implements PeerLink.BlockSink {
   /**
    * A delivery that has been validated and is ready to be stored.
    *
-   * @param repaired the number of corrupt local blocks that the delivery has repaired
+   * @param repaired the number of corrupt blocks and stubs that the delivery has replaced with
+   *     their originals
    */
   private record ValidatedDelivery(
       Delivery delivery,
@@ -244,13 +266,36 @@ public final class BlockReceiver implements PeerLink.BlockSink {
       return Optional.empty();
     }
     List<Rejection> malformed = new ArrayList<>();
-    List<SignedBlock> received = new ArrayList<>();
-    delivery.records().forEach(record -> decode(record, received, malformed));
+    List<SignedBlock> decoded = new ArrayList<>();
+    delivery.records().forEach(record -> decode(record, decoded, malformed));
     ScopeAccess access = scopeAccess.get();
-    if (!received.stream().allMatch(one -> access.canValidate(one.block(), from.key()))) {
+    if (!decoded.stream().allMatch(one -> access.canValidate(one.block(), from.key()))) {
       return Optional.empty(); // the delivery is repeated once the member log has arrived
     }
     DocumentId document = delivery.document();
+    Optional<List<SignedBlock>> admitted =
+        local
+            .purges()
+            .admit(
+                name.get(), decoded, cid -> validated.contains(document, cid), access::isFromAdmin);
+    if (admitted.isEmpty()) {
+      return Optional.empty(); // the delivery is repeated once the purge record has arrived
+    }
+    List<SignedBlock> received = admitted.get();
+    int restored =
+        validated.entry(document).isPresent() ? restorer.restore(name.get(), received) : 0;
+    if (restored > 0) {
+      // The restoration has changed the document's stored record, so the validation starts again.
+      return validate(delivery, from)
+          .map(
+              again ->
+                  new ValidatedDelivery(
+                      delivery,
+                      again.malformed(),
+                      restored + again.repaired(),
+                      again.report(),
+                      again.batch()));
+    }
     Set<Cid> authentic =
         BlockAuthenticator.authenticate(
             received,

@@ -16,6 +16,8 @@ import dev.pleach.replica.internal.peers.PeerLink;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeIndex;
+import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,6 +39,14 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
 
   private final PeerLink.BlockSink receiver;
   private Optional<Function<ScopeMembership, Optional<Quota>>> quotas = Optional.empty();
+
+  /**
+   * The last result of {@link #bytesToBeFreed}, which reads a whole history, and the records that
+   * it was computed for.
+   */
+  private long measuredBytes;
+
+  private List<PurgeIndex.Entry> measuredRecords = List.of();
 
   public QuotaEnforcer(LocalStore local, Scopes scopes, PeerLink.BlockSink receiver) {
     this.local = local;
@@ -61,7 +71,7 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
     List<Delivery> admitted = new ArrayList<>();
     List<DeliveryResult> results = new ArrayList<>();
     for (Delivery delivery : deliveries) {
-      if (quotaOf(delivery.scope()).filter(quota -> !quota.admits(blocks(delivery))).isEmpty()) {
+      if (quotaOf(delivery.scope()).filter(quota -> !admits(quota, delivery)).isEmpty()) {
         admitted.add(delivery);
       } else {
         results.add(DeliveryResult.refused(delivery.number()));
@@ -70,6 +80,64 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
     results.addAll(admitted.isEmpty() ? List.of() : receiver.receive(admitted, from));
     results.sort(Comparator.comparingLong(DeliveryResult::number));
     return results;
+  }
+
+  private boolean admits(Quota quota, Delivery delivery) {
+
+    List<Block> blocks = blocks(delivery);
+    if (quota.admits(blocks)) {
+      return true;
+    }
+    try {
+      long bytesToBeFreed =
+          bytesToBeFreed(new PurgeIndex.Target(delivery.scope(), delivery.document()));
+      return bytesToBeFreed > 0 && quota.admitsBeforePurge(blocks, bytesToBeFreed);
+    } catch (CorruptDataException e) {
+      return false;
+    }
+  }
+
+  /** Returns the size of the originals that the pending purge records of a document list. */
+  private long bytesToBeFreed(PurgeIndex.Target target) {
+    List<PurgeIndex.Entry> pending =
+        local.purges().entries(target).stream()
+            .filter(entry -> entry.state() == PurgeIndex.State.PENDING)
+            .toList();
+    if (pending.isEmpty()) {
+      return 0;
+    }
+    if (!pending.equals(measuredRecords)) {
+      long[] bytes = {0};
+      local
+          .blocks()
+          .forEachPage(
+              target.document(),
+              page -> {
+                for (Block block : page) {
+                  boolean isListed =
+                      !block.isStub()
+                          && !local
+                              .purges()
+                              .listing(pending, block, PurgeRecord.StubKey.of(block))
+                              .isEmpty();
+                  bytes[0] += isListed ? block.length() : 0;
+                }
+              });
+      measuredRecords = pending;
+      measuredBytes = bytes[0];
+    }
+    return measuredBytes;
+  }
+
+  @Override
+  public void blocksReplaced(ScopeId scope, List<Block> before, List<Block> after) {
+    measuredRecords = List.of();
+    quotaOf(scope)
+        .ifPresent(
+            quota -> {
+              quota.removed(before);
+              quota.added(after);
+            });
   }
 
   private static List<Block> blocks(Delivery delivery) {
@@ -94,7 +162,7 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
   public void beforeDocumentRemoved(DocumentName document) {
     try {
       quotaOf(document.scope())
-          .ifPresent(quota -> quota.removed(local.blocks().history(document.documentId())));
+          .ifPresent(quota -> local.blocks().forEachPage(document.documentId(), quota::removed));
     } catch (CorruptDataException e) {
       LOG.debug("the quota used by a corrupt document is not released", e);
     }

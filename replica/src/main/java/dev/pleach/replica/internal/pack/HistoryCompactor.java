@@ -140,6 +140,11 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
     }
   }
 
+  @Override
+  public void beforeBlocksReplaced(DocumentId document) {
+    packer.restart(document);
+  }
+
   private void markChanged(DocumentId document) {
     changed.put(document, ticker.nanos());
     packing.startAfter(IDLE_DELAY);

@@ -12,13 +12,12 @@ import dev.pleach.port.Store;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.DocumentRows.BlockPosition;
+import dev.pleach.replica.internal.store.PackRules;
 import dev.pleach.replica.internal.store.PackStore;
 import dev.pleach.replica.internal.store.StoreFormat;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -39,25 +38,6 @@ final class Packer {
 
   /** The size of a new block that makes a document with few blocks a candidate for packing. */
   private static final int LARGE_BLOCK_BYTES = 8 << 10;
-
-  /**
-   * The maximum size of a pack. A pack is read as a unit, and is lost entirely if it is corrupt.
-   */
-  private static final int BLOCKS_MAX = 4_096;
-
-  static final int BYTES_MAX = 1 << 20;
-
-  /**
-   * The approximate size of the ids and numbers in a block. They need almost no space in the
-   * columnar format.
-   */
-  private static final int FIELDS_BYTES = 128;
-
-  /**
-   * The maximum number of blocks of a chain that one signature covers. Peers ingest this many
-   * blocks at a time.
-   */
-  private static final int SIGNED_EVERY = 256;
 
   private final Store store;
   private final DocumentRows rows;
@@ -92,17 +72,16 @@ final class Packer {
     double fullness() {
       long bytes = 0;
       for (SignedBlock signed : blocks) {
-        bytes += packedSize(signed);
+        bytes += PackRules.packedSize(signed);
       }
-      return Math.max((double) blocks.size() / BLOCKS_MAX, (double) bytes / BYTES_MAX);
+      return Math.max(
+          (double) blocks.size() / PackRules.BLOCKS_MAX, (double) bytes / PackRules.BYTES_MAX);
     }
   }
 
-  /**
-   * The pack that replaces a run, and the deletions of the preceding packs that were merged into
-   * it.
-   */
-  private record MergedPack(Run run, Run merged, List<IndexRow> preceding, PackStore.Row pack) {}
+  /** The pack that replaces a run, and the preceding packs that were merged into it. */
+  private record MergedPack(
+      Run run, Run merged, List<PackStore.Row> preceding, PackStore.Row pack) {}
 
   /**
    * Performs the next step of packing a document's unpacked blocks, if there are enough of them for
@@ -121,6 +100,17 @@ final class Packer {
     steps.remove().run();
     current = steps.isEmpty() ? null : document;
     return current != null;
+  }
+
+  /**
+   * Discards the blocks that were read for a document, because the stored blocks are about to
+   * change.
+   */
+  void restart(DocumentId document) {
+    if (document.equals(current)) {
+      current = null;
+      isBuilding = false;
+    }
   }
 
   /** Returns true while a pack has been started but not written. */
@@ -153,7 +143,7 @@ final class Packer {
   private boolean areLargeEnough() {
     long bytes = 0;
     for (int i = 0; unpacked.size() > 1 && i < unpacked.size() && bytes < BYTES_MIN; i++) {
-      bytes += store.blocks().get(unpacked.get(i).tip().cid()).map(Packer::packedSize).orElse(0);
+      bytes += store.blocks().get(unpacked.get(i).tip().cid()).map(PackRules::packedSize).orElse(0);
     }
     return bytes >= BYTES_MIN;
   }
@@ -166,7 +156,7 @@ final class Packer {
     Optional<SignedBlock> next = nextBlock(blocks.size(), bytes);
     while (next.isPresent() && (blocks.size() < minimumCount || !executor.isTimeUp())) {
       blocks.add(next.get());
-      bytes += packedSize(next.get());
+      bytes += PackRules.packedSize(next.get());
       next = nextBlock(blocks.size(), bytes);
     }
     int bytesRead = bytes;
@@ -183,24 +173,19 @@ final class Packer {
    * pack.
    */
   private Optional<SignedBlock> nextBlock(int count, int bytes) {
-    return count < Math.min(unpacked.size(), BLOCKS_MAX)
+    return count < Math.min(unpacked.size(), PackRules.BLOCKS_MAX)
             && unpacked.get(count).ordinal() == unpacked.get(0).ordinal() + count
         ? store
             .blocks()
             .get(unpacked.get(count).tip().cid())
-            .filter(signed -> bytes + packedSize(signed) <= BYTES_MAX)
+            .filter(signed -> bytes + PackRules.packedSize(signed) <= PackRules.BYTES_MAX)
         : Optional.empty();
   }
 
-  /** Returns the approximate size of a block in the columnar format, before compression. */
-  private static int packedSize(SignedBlock signed) {
-    return Math.max(0, signed.block().length() - FIELDS_BYTES);
-  }
-
   private void buildPack(DocumentId document, Run run) {
-    List<IndexRow> preceding = new ArrayList<>();
+    List<PackStore.Row> preceding = new ArrayList<>();
     Run joined = mergeWithPreceding(document, run, preceding);
-    Run merged = new Run(joined.first(), removeRedundantSignatures(joined.blocks()));
+    Run merged = new Run(joined.first(), PackRules.removeRedundantSignatures(joined.blocks()));
     enqueueStep(
         () -> {
           PackStore.Row pack =
@@ -213,13 +198,13 @@ final class Packer {
    * Merges a run with the directly preceding packs that are not much larger, and adds the deletions
    * of their rows.
    */
-  private Run mergeWithPreceding(DocumentId document, Run run, List<IndexRow> changes) {
+  private Run mergeWithPreceding(DocumentId document, Run run, List<PackStore.Row> replaced) {
     List<PackStore.Row> preceding =
-        rows.packs().rows(document, Math.max(0, run.first() - BLOCKS_MAX), run.first());
+        rows.packs().rows(document, Math.max(0, run.first() - PackRules.BLOCKS_MAX), run.first());
     Run joined = run;
     for (int i = preceding.size() - 1; i >= 0 && joined.fullness() < 1; i--) {
       PackStore.Row row = preceding.get(i);
-      if (row.columns().length >= 2 * joined.fullness() * BYTES_MAX) {
+      if (row.columns().length >= 2 * joined.fullness() * PackRules.BYTES_MAX) {
         return joined; // its compressed size already shows that it is much larger
       }
       Run last = new Run(row.firstOrdinal(), readIfIntact(document, row));
@@ -231,7 +216,7 @@ final class Packer {
           || both.fullness() > 1) {
         return joined;
       }
-      changes.addAll(PackStore.delete(document, row));
+      replaced.add(row);
       joined = both;
     }
     return joined;
@@ -261,7 +246,8 @@ final class Packer {
     if (rows.entry(document).filter(entry -> entry.ordinal() >= built.run().end() - 1).isEmpty()) {
       return; // the document was removed in the meantime
     }
-    List<IndexRow> changes = new ArrayList<>(built.preceding());
+    List<IndexRow> changes = new ArrayList<>();
+    built.preceding().forEach(row -> changes.addAll(PackStore.delete(document, row)));
     changes.addAll(PackStore.put(document, built.pack()));
     List<Cid> dropped = new ArrayList<>();
     for (SignedBlock signed : built.run().blocks()) {
@@ -271,46 +257,17 @@ final class Packer {
     try {
       store.commit(
           new Batch(List.of(), List.of(), changes, List.of(StoreFormat.record()), dropped));
-    } finally {
+    } catch (RuntimeException e) {
       rows.packs().invalidate(document); // a database server may have committed before it failed
+      throw e;
     }
+    rows.packs()
+        .onReplaced(
+            document,
+            built.preceding().stream().map(PackStore.Row::firstOrdinal).toList(),
+            List.of(new PackStore.NewPack(built.pack(), built.merged().blocks())));
     unpacked = unpacked.subList(built.run().blocks().size(), unpacked.size());
     enqueueStep(() -> readRun(document, new ArrayList<>(), 0));
     isBuilding = false;
-  }
-
-  /** The number and size of the blocks between a retained signature and the next one below it. */
-  private record Covered(int blocks, int bytes) {
-    Covered plus(SignedBlock signed) {
-      return new Covered(blocks + 1, bytes + signed.block().length());
-    }
-
-    boolean isFull() {
-      return blocks >= SIGNED_EVERY || bytes >= SignedBlock.UNSIGNED_BYTES_MAX;
-    }
-  }
-
-  /**
-   * Removes the signatures that a later signature of the same chain covers. Some are retained at
-   * intervals, so that peers need not buffer many blocks before they can authenticate them.
-   */
-  private static List<SignedBlock> removeRedundantSignatures(List<SignedBlock> blocks) {
-    Map<Cid, Covered> covered = new HashMap<>();
-    List<SignedBlock> kept = new ArrayList<>(blocks);
-    for (int i = blocks.size() - 1; i >= 0; i--) {
-      SignedBlock signed = blocks.get(i);
-      Optional<Covered> above = Optional.ofNullable(covered.get(signed.block().cid()));
-      boolean isCovered = above.isPresent() && !above.get().isFull();
-      if (isCovered) {
-        kept.set(i, new SignedBlock(signed.block(), Optional.empty()));
-      }
-      Optional<Covered> below =
-          !isCovered && signed.signature().isPresent() ? Optional.of(new Covered(0, 0)) : above;
-      signed
-          .block()
-          .back()
-          .ifPresent(back -> below.ifPresent(run -> covered.put(back, run.plus(signed))));
-    }
-    return kept;
   }
 }

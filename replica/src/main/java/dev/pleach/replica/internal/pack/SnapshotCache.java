@@ -7,6 +7,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.Store;
+import dev.pleach.replica.internal.store.Compression;
 import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.replica.internal.view.ViewRecord;
 import java.io.ByteArrayOutputStream;
@@ -15,9 +16,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.DataFormatException;
-import java.util.zip.Deflater;
-import java.util.zip.Inflater;
 
 /**
  * Caches the merged state of documents with a long history in the store, together with their heads,
@@ -57,7 +55,8 @@ public final class SnapshotCache {
         });
     byte[] all = parts.toByteArray();
     return isCurrent(document, all)
-        ? inflate(all).flatMap(DocumentSnapshot::ofCanonical)
+        ? Compression.inflate(all, HEADER_BYTES - Integer.BYTES, STATE_BYTES_MAX)
+            .flatMap(DocumentSnapshot::ofCanonical)
         : Optional.empty();
   }
 
@@ -82,8 +81,7 @@ public final class SnapshotCache {
     }
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     all.writeBytes(header(document));
-    all.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(canonical.length).array());
-    all.writeBytes(deflate(canonical));
+    all.writeBytes(Compression.deflate(canonical));
     store.commit(new Batch(List.of(), List.of(), rows(document, all.toByteArray()), List.of()));
   }
 
@@ -124,38 +122,5 @@ public final class SnapshotCache {
 
   private static byte[] key(DocumentId document, int part) {
     return ByteBuffer.allocate(33).put(document.bytes()).put((byte) part).array();
-  }
-
-  private static byte[] deflate(byte[] bytes) {
-    Deflater deflater = new Deflater(Deflater.DEFAULT_COMPRESSION, true);
-    try {
-      deflater.setInput(bytes);
-      deflater.finish();
-      ByteArrayOutputStream out = new ByteArrayOutputStream();
-      byte[] buffer = new byte[8_192];
-      while (!deflater.finished()) {
-        out.write(buffer, 0, deflater.deflate(buffer));
-      }
-      return out.toByteArray();
-    } finally {
-      deflater.end();
-    }
-  }
-
-  private static Optional<byte[]> inflate(byte[] all) {
-    int length = ByteBuffer.wrap(all).getInt(36);
-    if (length < 0 || length > STATE_BYTES_MAX) {
-      return Optional.empty();
-    }
-    Inflater inflater = new Inflater(true);
-    try {
-      inflater.setInput(all, HEADER_BYTES, all.length - HEADER_BYTES);
-      byte[] bytes = new byte[length];
-      return inflater.inflate(bytes) == length ? Optional.of(bytes) : Optional.empty();
-    } catch (DataFormatException e) {
-      return Optional.empty();
-    } finally {
-      inflater.end();
-    }
   }
 }

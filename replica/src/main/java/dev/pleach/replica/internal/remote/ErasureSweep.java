@@ -3,11 +3,16 @@ package dev.pleach.replica.internal.remote;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.dag.sync.DocumentPacks;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.NameSystem;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.replica.internal.remote.StorageSyncState.AbandonedLog;
 import dev.pleach.replica.internal.remote.StorageSyncState.ReadProgress;
 import dev.pleach.replica.internal.remote.StorageSyncState.SweepMark;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeIndex;
+import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,11 +30,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Removes the erased documents of one scope from a remote storage. After an erasure, all logs are
- * scanned. If a log contains an erased document, a new log of this device replaces all logs: they
- * are read, all local data is written, and they are deleted, regardless of who wrote them. A device
- * whose log was deleted starts a new log, as it does when a folder was emptied, so it does not
- * matter whether that device ever returns.
+ * Removes the erased documents and the originals of purged blocks of one scope from a remote
+ * storage. Both are called erased here. After an erasure, all logs are scanned. If a log contains
+ * an erased document, a new log of this device replaces all logs: they are read, all local data is
+ * written, and they are deleted, regardless of who wrote them. A device whose log was deleted
+ * starts a new log, as it does when a folder was emptied, so it does not matter whether that device
+ * ever returns.
  *
  * <p>The new log relies on no other log, and is newer than all logs that it replaces. Two devices
  * that sweep at the same time therefore leave all data in the storage. A device that was writing
@@ -45,6 +51,7 @@ final class ErasureSweep {
   private final StorageSyncState syncState;
   private final LogCipher cipher;
   private final BlockingEngineCalls engineCalls;
+  private final LocalStore local;
   private final Tombstones tombstones;
   private final ContentFetcher fetcher;
 
@@ -74,14 +81,15 @@ final class ErasureSweep {
   /** The erasure and discard counts that the running sweep covers. */
   private Optional<SweepMark> running = Optional.empty();
 
-  ErasureSweep(ScopeFolder scopeFolder, Tombstones tombstones, ContentFetcher fetcher) {
+  ErasureSweep(ScopeFolder scopeFolder, LocalStore local, ContentFetcher fetcher) {
+    this.local = local;
     this.scope = scopeFolder.scope();
     this.folder = scopeFolder.name();
     this.storage = scopeFolder.storage();
     this.syncState = scopeFolder.syncState();
     this.cipher = scopeFolder.cipher();
     this.engineCalls = scopeFolder.engineCalls();
-    this.tombstones = tombstones;
+    this.tombstones = local.tombstones();
     this.fetcher = fetcher;
   }
 
@@ -222,8 +230,36 @@ final class ErasureSweep {
   }
 
   private boolean containsErasedDocument(byte[] message) {
-    return LogMessage.read(scope, message).parts().stream()
-        .anyMatch(part -> tombstones.isErased(scope, part.name().documentId()));
+    List<DocumentPacks.Part> parts = LogMessage.read(scope, message).parts();
+    return parts.stream().anyMatch(part -> tombstones.isErased(scope, part.name().documentId()))
+        || engineCalls.call(() -> parts.stream().anyMatch(this::containsPurgedOriginal));
+  }
+
+  /**
+   * Returns true if a part contains the original of a block that a purge record has replaced here.
+   */
+  private boolean containsPurgedOriginal(DocumentPacks.Part part) {
+    List<PurgeIndex.Entry> entries =
+        local.purges().entries(new PurgeIndex.Target(scope, part.name().documentId()));
+    try {
+      return !entries.isEmpty()
+          && part.records().stream()
+              .flatMap(record -> record.block().value().stream())
+              .filter(block -> !block.isStub())
+              .filter(
+                  block ->
+                      local
+                          .blocks()
+                          .get(block.document(), block.cid())
+                          .filter(stored -> stored.block().isStub())
+                          .isPresent())
+              .anyMatch(
+                  block ->
+                      local.purges().listing(entries, block, PurgeRecord.StubKey.of(block)).stream()
+                          .anyMatch(PurgeIndex.Listing::isApplied));
+    } catch (CorruptDataException e) {
+      return false; // The storage may have the only readable copy.
+    }
   }
 
   /**

@@ -9,7 +9,9 @@ import dev.pleach.dag.sync.DocumentPacks;
 import dev.pleach.dag.sync.PackRecord;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.ingest.BlockReceiver;
+import dev.pleach.replica.internal.store.BlockReader;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +27,7 @@ final class StorageBlockReceiver {
   private final ScopeId scope;
   private final BlockReceiver receiver;
   private final DocumentRows rows;
+  private final BlockReader blocks;
   private final Tombstones tombstones;
   private final Consumer<Boolean> setIngesting;
 
@@ -34,16 +37,13 @@ final class StorageBlockReceiver {
    * @param setIngesting receives true when the ingestion of blocks begins, and false when it ends
    */
   StorageBlockReceiver(
-      ScopeId scope,
-      BlockReceiver receiver,
-      DocumentRows rows,
-      Tombstones tombstones,
-      Consumer<Boolean> setIngesting) {
-    this.tombstones = tombstones;
+      ScopeId scope, BlockReceiver receiver, LocalStore local, Consumer<Boolean> setIngesting) {
+    this.blocks = local.blocks();
+    this.tombstones = local.tombstones();
     this.setIngesting = setIngesting;
     this.scope = scope;
     this.receiver = receiver;
-    this.rows = rows;
+    this.rows = local.rows();
   }
 
   /**
@@ -117,9 +117,9 @@ final class StorageBlockReceiver {
    * Records the ordinals of blocks that are in the storage. Returns the blocks that are not stored
    * locally.
    */
-  List<Block> recordStored(List<Block> blocks, Function<DocumentId, RangeSet> stored) {
+  List<Block> recordStored(List<Block> found, Function<DocumentId, RangeSet> stored) {
     List<Block> absent = new ArrayList<>();
-    for (Block block : blocks) {
+    for (Block block : found) {
       if (tombstones.isErased(scope, block.document())) {
         continue;
       }
@@ -128,9 +128,24 @@ final class StorageBlockReceiver {
               .filter(placed -> placed.tip().cid().equals(block.cid()))
               .map(DocumentRows.BlockPosition::ordinal)
               .findFirst();
-      ord.ifPresentOrElse(
-          at -> stored.apply(block.document()).add(at, at), () -> absent.add(block));
+      if (ord.isEmpty()) {
+        absent.add(block);
+      } else if (!isStubOfLocalOriginal(block)) {
+        stored.apply(block.document()).add(ord.get(), ord.get());
+      }
     }
     return absent;
+  }
+
+  /**
+   * Such an original must be uploaded, because the purge that made the stub may have lost its
+   * effect.
+   */
+  private boolean isStubOfLocalOriginal(Block block) {
+    return block.isStub()
+        && blocks
+            .get(block.document(), block.cid())
+            .filter(local -> !local.block().isStub())
+            .isPresent();
   }
 }

@@ -22,6 +22,7 @@ import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.erasure.ErasureApplier;
 import dev.pleach.replica.internal.ingest.BlockReceiver;
 import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.purge.PurgeApplier;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.Workers;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -84,6 +85,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   private final LocalAuthor author;
   private final ReplicaEvents events;
   private final ErasureApplier erasures;
+  private final PurgeApplier purges;
   private final BlockReceiver receiver;
   private final PeerLinks links;
 
@@ -152,6 +154,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       LocalAuthor author,
       ReplicaEvents events,
       ErasureApplier erasures,
+      PurgeApplier purges,
       BlockReceiver receiver,
       PeerLinks links,
       Consumer<ScopeId> onLogRead) {
@@ -163,6 +166,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     this.author = author;
     this.events = events;
     this.erasures = erasures;
+    this.purges = purges;
     this.receiver = receiver;
     this.links = links;
     this.onLogRead = onLogRead;
@@ -445,6 +449,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       scopeSync.sweep().begin(names, scopeSync::startNewLog);
       in = read(scopeSync, names);
       engineThread.await(erasures::whenIdle); // so that erased data is not written again
+      engineThread.await(purges::whenIdle);
       boolean hasOtherLogs =
           names.keySet().stream().anyMatch(one -> !one.equals(scopeSync.log().recordName()));
       if (hasOtherLogs && scopeSync.reader().findings().isEmpty()) {
@@ -503,8 +508,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     Tombstones tombstones = local.tombstones();
     for (Map.Entry<ScopeId, ScopeSecret> scope : tombstones.erasedScopes().entrySet()) {
       if (!wiped.contains(scope.getKey())) {
-        new ErasureSweep(folder(scope.getKey(), scope.getValue()), tombstones, fetcher)
-            .deleteAllLogs();
+        new ErasureSweep(folder(scope.getKey(), scope.getValue()), local, fetcher).deleteAllLogs();
         wiped.add(scope.getKey());
       }
     }
@@ -556,13 +560,12 @@ public final class StorageWorker implements ReplicaEvents.Listener {
             ports.wallClock(),
             blocks -> addBlockCounts(0, blocks));
     StorageBlockReceiver receiver =
-        new StorageBlockReceiver(
-            scope, this.receiver, local.rows(), tombstones, on -> isIngesting = on);
+        new StorageBlockReceiver(scope, this.receiver, local, on -> isIngesting = on);
     PeerId self = new PeerId(ports.keys().peerKey().publicKey());
     return new ScopeSync(
         log,
         new RemoteLogReader(folder, self, receiver, fetcher, blocks -> addBlockCounts(blocks, 0)),
-        new ErasureSweep(folder, tombstones, fetcher));
+        new ErasureSweep(folder, local, fetcher));
   }
 
   private void addBlockCounts(long in, long out) {

@@ -1,10 +1,18 @@
 package dev.pleach.replica.internal.scope;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.store.LocalStore;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Reads the blocks of documents, and decrypts them. Must be used only on the engine thread. */
@@ -31,9 +39,78 @@ public final class HistoryReader {
    * Returns the result of {@link #read(DocumentId)}, followed by blocks that are not stored yet.
    */
   public List<Block> read(DocumentId document, List<Block> pending) {
-    ScopeAccess access = access(document);
-    return Stream.concat(local.blocks().history(document).stream(), pending.stream())
-        .map(access::decrypt)
-        .toList();
+    Stream<Block> blocks =
+        Stream.concat(local.blocks().history(document).stream(), pending.stream());
+    Optional<BlockOpener> opener = local.name(document).map(name -> opener(name.scope()));
+    return (opener.isPresent() ? blocks.map(opener.get()::open) : blocks).toList();
+  }
+
+  /** Returns the access rules of a scope. */
+  public ScopeAccess access(ScopeId scope) {
+    return scopes.access(scope);
+  }
+
+  /** Returns an opener for use until the store changes. */
+  public BlockOpener opener(ScopeId scope) {
+    return new BlockOpener(local.purges(), scope, scopes.access(scope));
+  }
+
+  /** Returns the readable view of one stored block. */
+  public Block read(DocumentName name, Cid cid) {
+    return opener(name.scope()).open(local.blocks().require(name.documentId(), cid).block());
+  }
+
+  /** Visits the readable views of all blocks in causal order, without retaining them. */
+  public void forEach(DocumentName name, Consumer<Block> visitor) {
+    BlockOpener opener = opener(name.scope());
+    local
+        .blocks()
+        .forEachPage(
+            name.documentId(), page -> page.forEach(block -> visitor.accept(opener.open(block))));
+  }
+
+  /** Receives a part of a history. */
+  public interface PageVisitor {
+    /**
+     * Receives stored blocks in causal order.
+     *
+     * @param isExcluded tests whether one of these blocks has no effect on this device
+     */
+    void visit(List<Block> page, Predicate<Cid> isExcluded);
+  }
+
+  /** Visits all stored blocks in pages of limited size. */
+  public void forEachPage(DocumentName name, PageVisitor visitor) {
+    ScopeAccess access = scopes.access(name.scope());
+    Set<Cid> revoked = access.excludedBlocks(headersOfRevokedAuthors(name.documentId(), access));
+    local
+        .blocks()
+        .forEachPage(
+            name.documentId(),
+            page -> {
+              Set<Cid> violations = access.ruleViolations(page);
+              visitor.visit(page, cid -> revoked.contains(cid) || violations.contains(cid));
+            });
+  }
+
+  /**
+   * Whether a block is revoked depends on the later blocks of its chain, which may be on any page.
+   */
+  private List<Block> headersOfRevokedAuthors(DocumentId document, ScopeAccess access) {
+    if (access == ScopeAccess.PUBLIC
+        || local.rows().tips(document).stream()
+            .allMatch(tip -> access.isFullyAuthorized(tip.author()))) {
+      return List.of();
+    }
+    List<Block> headers = new ArrayList<>();
+    local
+        .blocks()
+        .forEachPage(
+            document,
+            page ->
+                page.stream()
+                    .filter(block -> !access.isFullyAuthorized(block.author()))
+                    .forEach(block -> headers.add(block.toStub())));
+    return headers;
   }
 }

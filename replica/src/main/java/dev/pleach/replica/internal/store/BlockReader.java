@@ -7,6 +7,7 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.walk.Walk;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Store;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,19 @@ import java.util.function.Consumer;
  * thread.
  */
 public final class BlockReader {
+  /** A shorter history is read by following its links, which needs no index rows. */
+  private static final int PAGED_BLOCKS_MIN = 16;
+
+  /** The estimated memory of a block while it is merged, in addition to four times its length. */
+  private static final int BLOCK_WEIGHT = 256;
+
+  /**
+   * Pages are large, because concurrent branches are merged faster together than in alternating
+   * pieces.
+   */
+  private static final long PAGE_WEIGHT_MAX =
+      Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+
   private final Store store;
   private final DocumentRows rows;
   private final StoredSignatureBlocks signatureBlocks;
@@ -83,27 +97,116 @@ public final class BlockReader {
   }
 
   /**
+   * Returns a block that is part of its document.
+   *
+   * @throws CorruptDataException if the block is missing or unreadable; the corruption is reported
+   *     to the tracker
+   */
+  public SignedBlock require(DocumentId document, Cid cid) {
+    try {
+      return get(document, cid)
+          .orElseThrow(() -> new CorruptDataException("block " + cid + " is missing; run verify"));
+    } catch (CorruptDataException e) {
+      throw report(document, e);
+    }
+  }
+
+  private CorruptDataException report(DocumentId document, CorruptDataException cause) {
+    corruption.reportSuspect(document, cause);
+    return new CorruptDataException("document " + document + ": " + cause.getMessage(), cause);
+  }
+
+  /**
+   * Visits all blocks of a document in causal order, in pages of limited size, so that a long
+   * history is never in memory as a whole.
+   *
+   * @throws CorruptDataException if a block is missing or unreadable; the corruption is reported to
+   *     the tracker
+   */
+  public void forEachPage(DocumentId document, Consumer<List<Block>> visitor) {
+    Pages pages = new Pages(visitor);
+    try {
+      long count = rows.entry(document).map(DocumentRows.Entry::blockCount).orElse(0L);
+      if (count < PAGED_BLOCKS_MIN || !readInArrivalOrder(document, count, pages)) {
+        readInTopologicalOrder(document).forEach(pages::add);
+      }
+    } catch (CorruptDataException e) {
+      throw report(document, e);
+    }
+    pages.flush();
+  }
+
+  /** Returns false, and reads nothing, if a repair has lost the order of arrival. */
+  private boolean readInArrivalOrder(DocumentId document, long count, Pages pages) {
+    PackIndex packs = rows.packs().indexOf(document);
+    List<DocumentRows.BlockPosition> unpacked = rows.unpackedBlocks(document);
+    if (!packs.isIntact()) {
+      return false;
+    }
+    long next = 1;
+    for (PackIndex.Extent extent : packs.extents()) {
+      next = extent.firstOrdinal() == next ? next + extent.blocks() : -1;
+    }
+    if (next + unpacked.size() != count + 1
+        || (!unpacked.isEmpty() && unpacked.get(0).ordinal() != next)) {
+      return false;
+    }
+    packs.forEach(signed -> pages.add(signed.block()));
+    unpacked.forEach(position -> pages.add(block(position.tip().cid())));
+    return true;
+  }
+
+  private static final class Pages {
+    private final Consumer<List<Block>> visitor;
+    private List<Block> page = new ArrayList<>(1);
+    private long weight;
+
+    Pages(Consumer<List<Block>> visitor) {
+      this.visitor = visitor;
+    }
+
+    void add(Block block) {
+      page.add(block);
+      weight += BLOCK_WEIGHT + 4L * block.length();
+      if (weight >= PAGE_WEIGHT_MAX) {
+        flush();
+      }
+    }
+
+    void flush() {
+      if (!page.isEmpty()) {
+        visitor.accept(page);
+        page = new ArrayList<>();
+        weight = 0;
+      }
+    }
+  }
+
+  /**
    * Returns all blocks of a document in topological order.
    *
    * @throws CorruptDataException if a block is missing or unreadable; the corruption is reported to
    *     the tracker
    */
   public List<Block> history(DocumentId document) {
-    Map<Cid, Block> read = new HashMap<>();
     try {
-      List<Cid> heads = store.heads().heads(document).heads();
-      Optional<Block> only = heads.size() == 1 ? findIfOnlyBlock(heads.get(0)) : Optional.empty();
-      if (heads.isEmpty() || only.isPresent()) {
-        return only.map(List::of).orElse(List.of());
-      }
-      PackIndex packIndex = rows.packs().indexOf(document);
-      packIndex.forEach(signed -> read.put(signed.block().cid(), signed.block()));
-      return Walk.missing(
-          blocks(heads, read), List.of(), Block.TOPOLOGICAL, block -> blocks(block.links(), read));
+      return readInTopologicalOrder(document);
     } catch (CorruptDataException e) {
-      corruption.reportSuspect(document, e);
-      throw new CorruptDataException("document " + document + ": " + e.getMessage(), e);
+      throw report(document, e);
     }
+  }
+
+  private List<Block> readInTopologicalOrder(DocumentId document) {
+    Map<Cid, Block> read = new HashMap<>();
+    List<Cid> heads = store.heads().heads(document).heads();
+    Optional<Block> only = heads.size() == 1 ? findIfOnlyBlock(heads.get(0)) : Optional.empty();
+    if (heads.isEmpty() || only.isPresent()) {
+      return only.map(List::of).orElse(List.of());
+    }
+    PackIndex packIndex = rows.packs().indexOf(document);
+    packIndex.forEach(signed -> read.put(signed.block().cid(), signed.block()));
+    return Walk.missing(
+        blocks(heads, read), List.of(), Block.TOPOLOGICAL, block -> blocks(block.links(), read));
   }
 
   /**

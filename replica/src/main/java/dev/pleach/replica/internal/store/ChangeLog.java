@@ -115,9 +115,7 @@ public final class ChangeLog {
     rows.unpackedBlocks(document)
         .forEach(position -> changes.add(DocumentRows.deleteSeq(document, position.tip())));
     rows.tips(document).forEach(tip -> changes.add(DocumentRows.deleteTip(document, tip)));
-    rows.packs()
-        .rows(document, 0, Long.MAX_VALUE)
-        .forEach(pack -> changes.addAll(PackStore.delete(document, pack)));
+    changes.addAll(rows.packs().deleteAll(document));
     return changes;
   }
 

@@ -14,23 +14,35 @@ import java.util.Optional;
  * corruption marks. Must be used only on the engine thread.
  */
 public final class LocalStore {
-  private final Store store;
+  private final StubStore store;
   private final DocumentRows rows;
   private final StoredSignatureBlocks signatureBlocks;
   private final CorruptionTracker corruption;
   private final Tombstones tombstones;
   private final BlockReader blocks;
+  private final PurgeIndex purges;
 
   /** Opens the documents of a store. Corruption and repairs are reported to {@code events}. */
-  public LocalStore(Store store, ReplicaEvents events) {
-    this.store = store;
+  public LocalStore(Store port, ReplicaEvents events) {
+    this.store = new StubStore(port);
     this.rows = new DocumentRows(store.indexes());
     this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.corruption = new CorruptionTracker(store, rows, events);
     this.tombstones = new Tombstones(store);
     this.blocks = new BlockReader(store, rows, signatureBlocks, corruption);
+    this.purges = new PurgeIndex(store, rows, corruption);
   }
 
+  /** Returns false if the store has never contained a stub. */
+  public boolean mayHaveStubs() {
+    return store.mayHaveStubs();
+  }
+
+  public PurgeIndex purges() {
+    return purges;
+  }
+
+  /** Returns the store, which also accepts and returns stubs. */
   public Store store() {
     return store;
   }

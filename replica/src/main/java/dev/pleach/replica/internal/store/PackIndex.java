@@ -6,8 +6,10 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.internal.store.DocumentRows.BlockPosition;
+import dev.pleach.replica.internal.store.PurgeRecord.Heights;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +41,18 @@ public final class PackIndex {
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record PackSummary(
-      long firstOrdinal, long[] digestPrefixes, Map<AuthorId, SeqRange> authors) {}
+      long firstOrdinal,
+      int parts,
+      Heights heights,
+      long[] digestPrefixes,
+      Map<AuthorId, SeqRange> authors) {}
+
+  /**
+   * The position and the extent of one pack.
+   *
+   * @param parts the number of rows that the pack occupies
+   */
+  public record Extent(long firstOrdinal, int blocks, int parts, Heights heights) {}
 
   private final LongFunction<Pack> packLoader;
   private final List<PackSummary> summaries = new ArrayList<>();
@@ -54,7 +67,7 @@ public final class PackIndex {
     this.packLoader = packLoader;
   }
 
-  void add(long firstOrdinal, Pack pack) {
+  void add(long firstOrdinal, int parts, Pack pack) {
     Map<AuthorId, SeqRange> authors = new HashMap<>();
     for (SignedBlock signed : pack.blocks()) {
       Block block = signed.block();
@@ -65,7 +78,37 @@ public final class PackIndex {
             .mapToLong(signed -> signed.block().cid().digest().prefix64())
             .sorted()
             .toArray();
-    summaries.add(new PackSummary(firstOrdinal, digestPrefixes, authors));
+    long lowest = Long.MAX_VALUE;
+    long highest = 0;
+    for (SignedBlock signed : pack.blocks()) {
+      lowest = Math.min(lowest, signed.block().height());
+      highest = Math.max(highest, signed.block().height());
+    }
+    summaries.add(
+        new PackSummary(
+            firstOrdinal, parts, new Heights(lowest, highest), digestPrefixes, authors));
+    summaries.sort(Comparator.comparingLong(PackSummary::firstOrdinal));
+  }
+
+  void remove(long firstOrdinal) {
+    summaries.removeIf(summary -> summary.firstOrdinal == firstOrdinal);
+  }
+
+  /**
+   * Returns the packs in the order of their blocks.
+   *
+   * @throws CorruptDataException if a pack cannot be read
+   */
+  public List<Extent> extents() {
+    requireIntact();
+    return summaries.stream()
+        .map(one -> new Extent(one.firstOrdinal, one.digestPrefixes.length, one.parts, one.heights))
+        .toList();
+  }
+
+  /** Returns the blocks of a pack in the order of their arrival. */
+  public List<SignedBlock> blocksOf(Extent extent) {
+    return packLoader.apply(extent.firstOrdinal()).blocks();
   }
 
   /** Records that one of the packs is unreadable. */
@@ -164,10 +207,15 @@ public final class PackIndex {
   /** Returns a block if it is in a readable pack. */
   Optional<SignedBlock> findReadable(Cid cid) {
     long digestPrefix = cid.digest().prefix64();
-    return summaries.stream()
-        .filter(summary -> Arrays.binarySearch(summary.digestPrefixes, digestPrefix) >= 0)
-        .flatMap(summary -> packLoader.apply(summary.firstOrdinal).get(cid).stream())
-        .findFirst();
+    for (PackSummary summary : summaries) {
+      if (Arrays.binarySearch(summary.digestPrefixes, digestPrefix) >= 0) {
+        Optional<SignedBlock> found = packLoader.apply(summary.firstOrdinal).get(cid);
+        if (found.isPresent()) {
+          return found;
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /**

@@ -116,7 +116,7 @@ public final class PackStore {
           try {
             Pack pack = new Pack(row.firstOrdinal(), BlockColumns.read(document, row.columns()));
             packs.put(new PackKey(document, row.firstOrdinal()), pack);
-            found.add(row.firstOrdinal(), pack);
+            found.add(row.firstOrdinal(), row.parts(), pack);
           } catch (MalformedException e) {
             found.markUnreadable();
           }
@@ -227,6 +227,43 @@ public final class PackStore {
     packs.asMap().keySet().removeIf(packKey -> packKey.document().equals(document));
   }
 
+  /**
+   * Updates the cached data of a document after packs were durably replaced. Unlike {@link
+   * #invalidate}, this method does not cause all packs of a long history to be read again.
+   *
+   * @param removed the first ordinals of the deleted packs
+   */
+  public void onReplaced(DocumentId document, List<Long> removed, List<NewPack> added) {
+    mayHavePacks = true;
+    PackIndex cached = packIndexes.getIfPresent(document);
+    removed.forEach(firstOrdinal -> packs.invalidate(new PackKey(document, firstOrdinal)));
+    added.forEach(pack -> packs.invalidate(new PackKey(document, pack.row().firstOrdinal())));
+    if (cached != null) {
+      removed.forEach(cached::remove);
+      added.forEach(
+          pack ->
+              cached.add(
+                  pack.row().firstOrdinal(),
+                  pack.row().parts(),
+                  new Pack(pack.row().firstOrdinal(), pack.blocks())));
+      packIndexes.put(document, cached); // Updates the weight.
+    }
+  }
+
+  /** A pack to be written, and its blocks. */
+  public record NewPack(Row row, List<SignedBlock> blocks) {}
+
+  /** Returns the deletions of all packs of a document, without retaining the packs in memory. */
+  List<IndexRow> deleteAll(DocumentId document) {
+    List<IndexRow> rows = new ArrayList<>();
+    index.scan(
+        PACK,
+        document.bytes(),
+        document.bytes(),
+        (key, value) -> rows.add(IndexRow.delete(PACK, key)));
+    return rows;
+  }
+
   /** Returns the deletions of a document's unreadable packs. */
   List<IndexRow> deleteUnreadable(DocumentId document) {
     return rows(document).stream()
@@ -257,9 +294,13 @@ public final class PackStore {
 
   /** Returns the deletions of a pack's rows. */
   public static List<IndexRow> delete(DocumentId document, Row row) {
+    return delete(document, row.firstOrdinal(), row.parts());
+  }
+
+  static List<IndexRow> delete(DocumentId document, long firstOrdinal, int parts) {
     List<IndexRow> rows = new ArrayList<>();
-    for (int part = 0; part < row.parts(); part++) {
-      rows.add(IndexRow.delete(PACK, key(document, row.firstOrdinal(), part)));
+    for (int part = 0; part < parts; part++) {
+      rows.add(IndexRow.delete(PACK, key(document, firstOrdinal, part)));
     }
     return rows;
   }

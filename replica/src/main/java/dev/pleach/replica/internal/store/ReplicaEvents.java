@@ -4,6 +4,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Problem;
 import java.util.List;
@@ -22,6 +23,12 @@ public final class ReplicaEvents {
 
     /** Called before a document is removed from the store, while the document can still be read. */
     default void beforeDocumentRemoved(DocumentName document) {}
+
+    /** Called before blocks of a document are replaced by their stubs or their originals. */
+    default void beforeBlocksReplaced(DocumentId document) {}
+
+    /** Called after blocks were durably replaced by their stubs or their originals. */
+    default void blocksReplaced(ScopeId scope, List<Block> before, List<Block> after) {}
 
     /** Called when a document is found to be corrupt and is excluded from its scope. */
     default void documentCorrupted(ScopeId scope, DocumentId document) {}

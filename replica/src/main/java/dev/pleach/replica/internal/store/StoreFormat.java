@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.store;
 
 import dev.pleach.port.StateRecord;
+import dev.pleach.port.StateStore;
 import dev.pleach.port.StoreException;
 
 /**
@@ -11,13 +12,28 @@ import dev.pleach.port.StoreException;
  */
 public final class StoreFormat {
   private static final String PREFIX = StoreSchema.Records.FORMAT;
-  private static final String CURRENT = PREFIX + "4 (this store needs a later release)";
+  private static final String WITH_PACKS = PREFIX + "4 (this store needs a later release)";
+  private static final String WITH_STUBS = PREFIX + "5 (this store needs a later release)";
 
   private StoreFormat() {}
 
   /** Returns the record to include in every batch that releases of format 3 would misread. */
   public static StateRecord record() {
-    return StateRecord.put(CURRENT, new byte[] {4});
+    return StateRecord.put(WITH_PACKS, new byte[] {4});
+  }
+
+  /** Returns the record to include in every batch that stores a stub. */
+  public static StateRecord stubRecord() {
+    return StateRecord.put(WITH_STUBS, new byte[] {5});
+  }
+
+  static boolean isStubRecord(StateRecord record) {
+    return record.name().equals(WITH_STUBS);
+  }
+
+  /** Returns true if a store may contain stubs. */
+  static boolean mayHaveStubs(StateStore states) {
+    return states.get(WITH_STUBS).isPresent();
   }
 
   /**
@@ -26,12 +42,13 @@ public final class StoreFormat {
    * @throws StoreException if the record specifies a later format
    */
   public static boolean isFormatRecord(String record) {
-    if (record.startsWith(PREFIX) && !record.equals(CURRENT)) {
+    boolean isKnown = record.equals(WITH_PACKS) || record.equals(WITH_STUBS);
+    if (record.startsWith(PREFIX) && !isKnown) {
       throw new StoreException(
           "the store has the record '"
               + record
-              + "', and this release reads formats up to 4: use the release that wrote it");
+              + "', and this release reads formats up to 5: use the release that wrote it");
     }
-    return record.equals(CURRENT);
+    return isKnown;
   }
 }

@@ -51,6 +51,18 @@ public final class StoreSchema {
     /** History purges that wait for the replacement document. */
     public static final String PENDING_PURGES = "edition";
 
+    /** The stubs that are in no pack. */
+    public static final String STUBS = "stub";
+
+    /** The purge records of each document, and their states. */
+    public static final String PURGE_RECORDS = "purge";
+
+    /** The documents whose purge records are not completely applied. */
+    public static final String UNFINISHED_PURGES = "purge-due";
+
+    /** The documents that would show a purged value. */
+    public static final String MISSING_VALUES = "purge-missed";
+
     /** The encrypted chunks of attachments. */
     public static final String CHUNKS = "chunk";
 
@@ -142,6 +154,12 @@ public final class StoreSchema {
 
     /** The latest erased documents with local edits that no peer had received. */
     public static final String LOST_EDITS = "lost";
+
+    /** The commit up to which all purge records are known to be indexed. */
+    public static final String INDEXED_PURGES = "purges-indexed";
+
+    /** The retention period of each scope, and the progress of its purges. */
+    public static final String RETENTION = "retention/";
 
     /** The addresses at which each peer has answered. */
     public static final String PEER_ADDRESSES = "known/";

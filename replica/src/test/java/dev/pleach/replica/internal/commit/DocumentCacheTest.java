@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.LowMemoryOptions;
-import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.Set;
@@ -26,8 +27,7 @@ class DocumentCacheTest {
           bytes -> {},
           () -> now += loadNanos,
           LowMemoryOptions.options(),
-          new LocalStore(InMemStore.create(), new ReplicaEvents()).blocks(),
-          scope -> ScopeAccess.PUBLIC,
+          new HistoryReader(new LocalStore(InMemStore.create(), new ReplicaEvents()), new Scopes()),
           () -> 0,
           Set.of());
 

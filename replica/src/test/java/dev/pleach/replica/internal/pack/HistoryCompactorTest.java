@@ -31,6 +31,7 @@ import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.StoreLoader;
 import dev.pleach.replica.internal.scope.StoredDocument;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.PackRules;
 import dev.pleach.replica.internal.store.PackStore;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 import dev.pleach.testkit.asserting.AssertingStore;
@@ -292,7 +293,7 @@ class HistoryCompactorTest {
     assertThat(packs)
         .extracting(pack -> BlockColumns.read(DOC, pack.columns()).size())
         .hasSizeLessThan(6)
-        .allMatch(blocks -> blocks <= Packer.BYTES_MAX / 100_000);
+        .allMatch(blocks -> blocks <= PackRules.BYTES_MAX / 100_000);
     assertThat(packs(alice)).hasSize(packs.stream().mapToInt(PackStore.Row::parts).sum());
     assertThat(alice.history()).hasSize(24);
     alice.assertIntact();

@@ -1,0 +1,47 @@
+package dev.pleach.replica;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import java.util.Optional;
+
+/**
+ * The reason why a purge of one document is not complete, or has changed what the document shows.
+ *
+ * @param peer the peer that the problem concerns; present only for {@link Kind#WITHHELD_FROM_PEER}
+ */
+public record PurgeProblem(Kind kind, ScopeId scope, DocumentId document, Optional<PeerId> peer) {
+  /** The kinds of problems. Later releases may add kinds. */
+  public enum Kind {
+    /**
+     * The purge waits for commits that the purging device had, for the rest of a transaction, or
+     * for a key. The values are kept until then.
+     */
+    WAITING,
+
+    /**
+     * The device that purged has lost the right to do so. This device requests the original commits
+     * from its peers, and shows the purged commits until the originals arrive.
+     */
+    REVOKED,
+
+    /**
+     * Devices have purged concurrently, and the record of one still contains a value that another
+     * has purged. A device of an admin removes that value shortly after it has received both
+     * purges.
+     */
+    NEEDS_ADMIN,
+
+    /**
+     * A concurrent edit or a revocation would have made a purged value visible again, or a
+     * conflict. The value is absent. The problem ends when the field is written again.
+     */
+    VALUE_MISSING,
+
+    /**
+     * A connected peer of an earlier release lacks purged commits, and cannot receive the document
+     * from this device until the peer is upgraded.
+     */
+    WITHHELD_FROM_PEER
+  }
+}

@@ -1,0 +1,162 @@
+package dev.pleach.replica.internal.purge;
+
+import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.DocumentCrdt;
+import dev.pleach.crdt.DocumentState;
+import dev.pleach.crdt.Events;
+import dev.pleach.crdt.Payload;
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Cid;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.OptionalInt;
+
+/**
+ * Presents the events of a document with the same numbers, but at another version: up to a time, or
+ * with the skipped events taking effect. A later event is presented as skipped and empty. Not
+ * thread-safe.
+ */
+final class EventVersion implements Events<Payload> {
+  /** The estimated memory of the payloads that are merged in one step, in bytes. */
+  private static final int STEP_WEIGHT_MAX = 2 << 20;
+
+  private static final int EVENT_WEIGHT = 1_024;
+
+  private final Events<Payload> all;
+  private final long beforeSeconds;
+  private final boolean ignoresSkips;
+
+  /** The events that are not older than {@link #beforeSeconds}. */
+  private final BitSet later = new BitSet();
+
+  /** The payloads of the current step. Reading a released payload again is expensive. */
+  private final List<Payload> step = new ArrayList<>();
+
+  private int size;
+
+  /**
+   * Creates a version.
+   *
+   * @param beforeSeconds the exclusive limit of the events' times, in seconds since 1970
+   * @param ignoresSkips whether the skipped events take effect
+   */
+  EventVersion(Events<Payload> all, long beforeSeconds, boolean ignoresSkips) {
+    this.all = all;
+    this.beforeSeconds = beforeSeconds;
+    this.ignoresSkips = ignoresSkips;
+  }
+
+  /** Merges the version. */
+  DocumentState merge(ContainerType rootType) {
+    DocumentCrdt crdt = new DocumentCrdt(rootType);
+    DocumentState state = crdt.empty();
+    while (size < all.size()) {
+      int from = size;
+      step.clear();
+      for (long weight = 0; size < all.size() && weight < STEP_WEIGHT_MAX; size++) {
+        step.add(read(size));
+        weight += EVENT_WEIGHT + 4L * step.get(step.size() - 1).bytes().length;
+      }
+      state = crdt.advance(state, this, from);
+    }
+    return state;
+  }
+
+  /** An event is never earlier than its parents, whatever time the event states. */
+  private Payload read(int event) {
+    for (int i = 0; i < all.parentCount(event); i++) {
+      later.set(event, later.get(event) || later.get(all.parent(event, i)));
+    }
+    Payload payload = later.get(event) ? Payload.EMPTY : all.op(event);
+    if (payload.time().orElse(0) >= beforeSeconds) {
+      later.set(event);
+    }
+    return later.get(event) ? Payload.EMPTY : payload;
+  }
+
+  /** Returns the events that the merged version excludes because of their time. */
+  BitSet laterEvents() {
+    return later;
+  }
+
+  @Override
+  public int size() {
+    return size;
+  }
+
+  @Override
+  public Payload op(int event) {
+    int index = event - (size - step.size());
+    if (index >= 0) {
+      return step.get(index);
+    }
+    return later.get(event) ? Payload.EMPTY : all.op(event);
+  }
+
+  @Override
+  public boolean counts(int event) {
+    return !later.get(event) && (ignoresSkips || all.counts(event));
+  }
+
+  @Override
+  public OptionalInt find(Cid id) {
+    OptionalInt found = all.find(id);
+    return found.isPresent() && found.getAsInt() < size ? found : OptionalInt.empty();
+  }
+
+  @Override
+  public int opCount(int event) {
+    return all.opCount(event);
+  }
+
+  @Override
+  public Cid id(int event) {
+    return all.id(event);
+  }
+
+  @Override
+  public AuthorId author(int event) {
+    return all.author(event);
+  }
+
+  @Override
+  public long lamport(int event) {
+    return all.lamport(event);
+  }
+
+  @Override
+  public int parentCount(int event) {
+    return all.parentCount(event);
+  }
+
+  @Override
+  public int parent(int event, int index) {
+    return all.parent(event, index);
+  }
+
+  @Override
+  public boolean isAncestor(int ancestor, int event) {
+    return all.isAncestor(ancestor, event);
+  }
+
+  @Override
+  public int chain(int event) {
+    return all.chain(event);
+  }
+
+  @Override
+  public int chainPosition(int event) {
+    return all.chainPosition(event);
+  }
+
+  @Override
+  public int known(int event, int chain) {
+    return all.known(event, chain);
+  }
+
+  @Override
+  public int compare(int event, int op, int otherEvent, int otherOp) {
+    return all.compare(event, op, otherEvent, otherOp);
+  }
+}

@@ -1,0 +1,171 @@
+package dev.pleach.replica.internal.purge;
+
+import dev.pleach.crdt.ContainerType;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.block.Block;
+import dev.pleach.port.Batch;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.commit.DocumentCache;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeIndex.Target;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.store.StoreSchema;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lists the documents that would show a purged value. Only a concurrent edit or a change of rights
+ * can cause this, so only such documents are merged for the check. Must be used only on the engine
+ * thread.
+ *
+ * <p>Table {@code purge-missed}, with sizes in bytes: scope(32) document(32) → empty.
+ */
+final class MissingValueTracker implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(MissingValueTracker.class);
+  private static final String TABLE = StoreSchema.Tables.MISSING_VALUES;
+  private static final Duration CHECK_DELAY = Duration.ofSeconds(5);
+
+  private final EngineExecutor executor;
+  private final LocalStore local;
+  private final HistoryReader histories;
+  private final DocumentCache documents;
+  private final JobRunner.Handle checks;
+  private final JobRunner.Handle delayedStart;
+  private final Set<Target> listed = new LinkedHashSet<>();
+  private final Set<Target> toCheck = new LinkedHashSet<>();
+
+  MissingValueTracker(
+      EngineExecutor executor,
+      JobRunner jobs,
+      LocalStore local,
+      HistoryReader histories,
+      DocumentCache documents) {
+    this.executor = executor;
+    this.local = local;
+    this.histories = histories;
+    this.documents = documents;
+    this.checks = jobs.register(JobRunner.Policy.THROTTLED, this::checkNext);
+    this.delayedStart =
+        jobs.register(
+            JobRunner.Policy.CONTINUOUS,
+            () -> {
+              checks.start();
+              return false;
+            });
+  }
+
+  void resume() {
+    local
+        .store()
+        .indexes()
+        .scan(TABLE, new byte[0], new byte[0], (key, value) -> listed.add(Target.ofKey(key)));
+  }
+
+  /** Completes with the documents, after the outstanding checks. */
+  CompletionStage<List<Target>> documents() {
+    if (!toCheck.isEmpty()) {
+      checks.start();
+    }
+    return checks.whenIdle().thenApply(idle -> List.copyOf(listed));
+  }
+
+  @Override
+  public void changed(ChangeEvent change) {
+    boolean mayLackValue =
+        switch (change.cause()) {
+          case COMMITTED ->
+              change.from().isPresent()
+                  && change.added().stream().anyMatch(one -> one.block().height() > 1);
+          case REEVALUATED, REPAIRED -> true;
+          default -> false;
+        };
+    for (DocumentId document :
+        mayLackValue || !listed.isEmpty() ? change.documents() : List.<DocumentId>of()) {
+      Target target = new Target(change.scope(), document);
+      if (listed.contains(target)
+          || (mayLackValue && local.mayHaveStubs() && !local.purges().entries(target).isEmpty())) {
+        toCheck.add(target);
+        delayedStart.startAfter(CHECK_DELAY);
+      }
+    }
+  }
+
+  private boolean checkNext() {
+    Map<Target, Boolean> changed = new HashMap<>();
+    boolean hasTime = true;
+    for (Iterator<Target> next = toCheck.iterator();
+        next.hasNext() && hasTime;
+        hasTime = !executor.isTimeUp()) {
+      Target target = next.next();
+      next.remove();
+      boolean lacksValue = lacksValue(target);
+      if (lacksValue ? listed.add(target) : listed.remove(target)) {
+        changed.put(target, lacksValue);
+      }
+    }
+    List<IndexRow> rows = new ArrayList<>();
+    changed.forEach(
+        (target, lacksValue) ->
+            rows.add(
+                new IndexRow(
+                    TABLE,
+                    target.key(),
+                    lacksValue ? Optional.of(new byte[0]) : Optional.empty())));
+    try {
+      if (!rows.isEmpty()) {
+        local.store().commit(new Batch(List.of(), List.of(), rows, List.of()));
+      }
+    } catch (StoreException e) {
+      LOG.debug("the list of documents that lack a purged value is not stored", e);
+    }
+    return !toCheck.isEmpty();
+  }
+
+  private boolean lacksValue(Target target) {
+    try {
+      Optional<DocumentName> name =
+          local
+              .name(target.document())
+              .filter(found -> ContainerType.of(found.rootType()).isPresent());
+      if (name.isEmpty() || !mayDifferFromPurge(target, name.get())) {
+        return false;
+      }
+      documents.trim();
+      return documents.open(name.get()).state().lacksPurgedContent();
+    } catch (StoreException e) {
+      return listed.contains(target);
+    }
+  }
+
+  /** Returns false on a relay, and if the document is exactly as its only purge has left it. */
+  private boolean mayDifferFromPurge(Target target, DocumentName name) {
+    List<Cid> heads = local.heads(target.document()).heads();
+    if (histories.read(name, heads.get(0)).payloadType() == Block.TYPE_SEALED) {
+      return false;
+    }
+    ScopeAccess access = histories.access(target.scope());
+    return !local.rows().tips(target.document()).stream()
+            .allMatch(tip -> access.isFullyAuthorized(tip.author()))
+        || !local.purges().entries(target).stream()
+            .flatMap(entry -> local.purges().record(entry).stream())
+            .allMatch(record -> record.heads().equals(heads));
+  }
+}

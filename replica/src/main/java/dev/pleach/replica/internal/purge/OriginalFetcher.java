@@ -1,0 +1,134 @@
+package dev.pleach.replica.internal.purge;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.block.Block;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.scope.BlockOpener;
+import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.store.ArrivalOrderReader;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeIndex.Target;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Requests the originals of provisional stubs from peers. The requests for a document go through
+ * its history page by page, and then start again after a delay that doubles up to an hour. Must be
+ * used only on the engine thread.
+ */
+final class OriginalFetcher implements ReplicaEvents.Listener {
+  /** A purge that only waits for its heads usually gets them before this delay has passed. */
+  private static final Duration FIRST_DELAY = Duration.ofSeconds(2);
+
+  private static final Duration DELAY_MAX = Duration.ofHours(1);
+  private static final Duration PAGE_DELAY = Duration.ofMillis(200);
+  private static final int PAGE_BLOCKS = 1_024;
+  private static final long PAGE_BYTES = 4 << 20;
+
+  private final Scheduler scheduler;
+  private final LocalStore local;
+  private final HistoryReader histories;
+  private final PeerLinks links;
+  private final Map<Target, Fetch> fetches = new LinkedHashMap<>();
+
+  private static final class Fetch {
+    Scheduler.Cancellation timer = () -> {};
+    Duration delay = FIRST_DELAY;
+    long nextOrdinal;
+    boolean hasRequested;
+  }
+
+  OriginalFetcher(Scheduler scheduler, LocalStore local, HistoryReader histories, PeerLinks links) {
+    this.scheduler = scheduler;
+    this.local = local;
+    this.histories = histories;
+    this.links = links;
+  }
+
+  /** Starts to request the originals of a document, or resets the delay of the requests. */
+  void start(Target target) {
+    Fetch fetch = fetches.computeIfAbsent(target, any -> new Fetch());
+    fetch.delay = FIRST_DELAY;
+    schedule(target, fetch, FIRST_DELAY);
+  }
+
+  void stop(Target target) {
+    Optional.ofNullable(fetches.remove(target)).ifPresent(fetch -> fetch.timer.cancel());
+  }
+
+  void close() {
+    List.copyOf(fetches.keySet()).forEach(this::stop);
+  }
+
+  @Override
+  public void peerLinked(PeerId peer) {
+    fetches.forEach(
+        (target, fetch) -> {
+          fetch.delay = FIRST_DELAY;
+          schedule(target, fetch, PAGE_DELAY);
+        });
+  }
+
+  private void schedule(Target target, Fetch fetch, Duration delay) {
+    fetch.timer.cancel();
+    fetch.timer = scheduler.runAfter(delay, () -> requestPage(target, fetch));
+  }
+
+  private void requestPage(Target target, Fetch fetch) {
+    boolean hasMore;
+    try {
+      hasMore = requestOriginals(target, fetch);
+    } catch (StoreException e) {
+      hasMore = false;
+      fetch.hasRequested = true; // The store may be readable at the next attempt.
+    }
+    if (hasMore) {
+      schedule(target, fetch, PAGE_DELAY);
+    } else if (fetch.hasRequested) {
+      schedule(target, fetch, fetch.delay);
+      fetch.delay = Collections.min(List.of(fetch.delay.multipliedBy(2), DELAY_MAX));
+      fetch.nextOrdinal = 0;
+      fetch.hasRequested = false;
+    } else {
+      stop(target);
+    }
+  }
+
+  /** Returns true if the history has another page. */
+  private boolean requestOriginals(Target target, Fetch fetch) {
+    List<ArrivalOrderReader.OrderedBlock> page =
+        new ArrivalOrderReader(local.store().blocks(), local.rows())
+            .next(
+                target.document(),
+                fetch.nextOrdinal,
+                (author, ordinal) -> true,
+                PAGE_BLOCKS,
+                PAGE_BYTES);
+    BlockOpener opener = histories.opener(target.scope());
+    List<Cid> stubs =
+        page.stream()
+            .map(one -> one.block().block())
+            .filter(opener::isProvisional)
+            .map(Block::cid)
+            .toList();
+    if (!stubs.isEmpty()) {
+      links.requestOriginals(target.scope(), target.document(), stubs);
+      fetch.hasRequested = true;
+    }
+    page.forEach(one -> fetch.nextOrdinal = Math.max(fetch.nextOrdinal, one.ordinal() + 1));
+    return !page.isEmpty()
+        && local
+            .rows()
+            .entry(target.document())
+            .filter(entry -> entry.ordinal() >= fetch.nextOrdinal)
+            .isPresent();
+  }
+}

@@ -1,0 +1,413 @@
+package dev.pleach.replica.internal.purge;
+
+import dev.pleach.crdt.Payload;
+import dev.pleach.crdt.PurgeMask;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.PurgeProblem.Kind;
+import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.commit.PurgeCommit;
+import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeIndex;
+import dev.pleach.replica.internal.store.PurgeIndex.Entry;
+import dev.pleach.replica.internal.store.PurgeIndex.State;
+import dev.pleach.replica.internal.store.PurgeIndex.Target;
+import dev.pleach.replica.internal.store.PurgeRecord;
+import dev.pleach.replica.internal.store.PurgeRecord.StubKey;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the purge records of the joined scopes in small steps: replaces the listed blocks with
+ * stubs, and deletes the records that are no longer needed. A record takes effect once its signer's
+ * heads are stored, so a value is never blanked before the write that replaced the value has
+ * arrived.
+ *
+ * <p>A target is marked as unfinished in the store until all its records are applied, so the work
+ * continues after a restart. Must be used only on the engine thread.
+ */
+public final class PurgeApplier implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(PurgeApplier.class);
+  private static final int TARGETS_PER_STEP = 64;
+  private static final long BYTES_PER_STEP = 2 << 20;
+
+  private final EngineExecutor executor;
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final Committer committer;
+  private final TransactionGate gate;
+  private final BiConsumer<Target, Optional<Kind>> onExamined;
+  private final JobRunner.Handle job;
+  private final Set<Target> queue = new LinkedHashSet<>();
+
+  /**
+   * The targets whose applied records must be applied again, because a repair may have restored
+   * originals.
+   */
+  private final Set<Target> repaired = new HashSet<>();
+
+  /** The examined targets that remain unfinished, each with the reason. */
+  private final Map<Target, Kind> unfinished = new LinkedHashMap<>();
+
+  /**
+   * The unfinished targets that have an applied record with an item that another record has
+   * blanked.
+   */
+  private final Set<Target> outdated = new HashSet<>();
+
+  /** The ordinal at which the replacement continues, for a record that needs several steps. */
+  private final Map<DocumentId, Long> cursors = new HashMap<>();
+
+  /**
+   * Creates the applier and registers its background job.
+   *
+   * @param onExamined receives each examined target, with the reason why it remains unfinished
+   */
+  PurgeApplier(
+      EngineExecutor executor,
+      JobRunner jobs,
+      LocalStore local,
+      Scopes scopes,
+      Committer committer,
+      TransactionGate gate,
+      BiConsumer<Target, Optional<Kind>> onExamined) {
+    this.executor = executor;
+    this.local = local;
+    this.scopes = scopes;
+    this.committer = committer;
+    this.gate = gate;
+    this.onExamined = onExamined;
+    this.job = jobs.register(JobRunner.Policy.RETRYING, this::step);
+  }
+
+  /** Examines the unfinished targets whose keys start with a prefix. */
+  void enqueueUnfinished(byte[] prefix) {
+    local.purges().unfinished(prefix).forEach(this::enqueue);
+  }
+
+  void enqueue(Target target) {
+    queue.add(target);
+    job.start();
+  }
+
+  /**
+   * Completes when all stored records that can be applied have been applied. Fails if the store
+   * fails.
+   */
+  public CompletionStage<Void> whenIdle() {
+    return job.whenIdle();
+  }
+
+  Map<Target, Kind> unfinished() {
+    return Collections.unmodifiableMap(unfinished);
+  }
+
+  boolean isOutdated(Target target) {
+    return outdated.contains(target);
+  }
+
+  @Override
+  public void scopeJoined(ScopeId scope) {
+    enqueueUnfinished(scope.bytes());
+  }
+
+  @Override
+  public void blocksReplaced(ScopeId scope, List<Block> before, List<Block> after) {
+    if (!after.get(0).isStub()) {
+      cursors.clear();
+    }
+  }
+
+  @Override
+  public void changed(ChangeEvent change) {
+    if (change.cause() == ChangeCause.DISCARDED) {
+      cursors.clear();
+    }
+    boolean hasRecord =
+        change.added().stream().anyMatch(one -> one.block().payloadType() == Block.TYPE_PURGE);
+    if (hasRecord || change.cause() == ChangeCause.REPAIRED) {
+      DocumentId target =
+          local
+              .name(change.document())
+              .flatMap(local.purges()::read)
+              .map(PurgeRecord::target)
+              .orElse(change.document());
+      if (!hasRecord) {
+        repaired.add(new Target(change.scope(), target));
+      }
+      enqueue(new Target(change.scope(), target));
+    }
+    if (change.cause() == ChangeCause.DISCARDED) {
+      unfinished.keySet().stream()
+          .filter(target -> target.scope().equals(change.scope()))
+          .forEach(this::enqueue);
+    } else if (!unfinished.isEmpty()) {
+      change.documents().stream()
+          .map(id -> new Target(change.scope(), id))
+          .filter(unfinished::containsKey)
+          .forEach(this::enqueue);
+    }
+  }
+
+  private boolean step() {
+    if (queue.isEmpty()) {
+      return false;
+    }
+    Map<Target, Optional<Kind>> examined = new LinkedHashMap<>();
+    try {
+      PurgeCommit commit = committer.newPurgeCommit();
+      for (Iterator<Target> next = queue.iterator();
+          next.hasNext() && examine(next.next(), commit, examined); ) {
+        if (examined.size() == TARGETS_PER_STEP
+            || commit.bytesRead() >= BYTES_PER_STEP
+            || executor.isTimeUp()) {
+          break;
+        }
+      }
+      // The commit's own events must not enqueue its targets again, but later events must.
+      examined.keySet().forEach(unfinished::remove);
+      commit.commit();
+    } catch (RuntimeException e) {
+      cursors.clear();
+      throw e;
+    } finally {
+      local.tombstones().clearPending();
+      committer.trim();
+    }
+    examined.forEach(
+        (target, reason) -> {
+          queue.remove(target);
+          reason.ifPresent(kind -> unfinished.put(target, kind));
+          onExamined.accept(target, reason);
+        });
+    return !queue.isEmpty();
+  }
+
+  /**
+   * Adds the next work for a target to the commit. Returns false if the target needs another step.
+   */
+  private boolean examine(Target target, PurgeCommit commit, Map<Target, Optional<Kind>> examined) {
+    try {
+      Examination examination = new Examination(target, commit);
+      if (!examination.applyRecords()) {
+        unfinished.remove(target);
+        return false;
+      }
+      examined.put(target, examination.finish());
+    } catch (CorruptDataException e) {
+      LOG.warn("{} is purged once it is repaired: {}", target.document(), e.getMessage());
+      local.corruption().reportSuspect(target.document(), e);
+      examined.put(target, Optional.of(Kind.WAITING));
+    }
+    return true;
+  }
+
+  /**
+   * Thrown if this device can read an original, but cannot decrypt the record that would replace
+   * it.
+   */
+  private static final class MissingKeyException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  /** The work for one target in one commit. */
+  private final class Examination {
+    private final Target target;
+    private final PurgeCommit commit;
+    private final Optional<DocumentName> name;
+    private final ScopeAccess access;
+    private final boolean isJoined;
+
+    /** The stored records, with the states that they have after the commit. */
+    private final List<Entry> entries = new ArrayList<>();
+
+    private boolean isChanged;
+    private boolean hasReplaced;
+
+    Examination(Target target, PurgeCommit commit) {
+      this.target = target;
+      this.commit = commit;
+      this.name =
+          local.name(target.document()).filter(found -> found.scope().equals(target.scope()));
+      this.access = scopes.access(target.scope());
+      this.isJoined = scopes.find(target.scope()).isPresent();
+    }
+
+    /** Returns false if records remain to be applied in a later commit. */
+    boolean applyRecords() {
+      boolean isErased = local.tombstones().isErased(target.scope(), target.document());
+      boolean isRepaired = repaired.remove(target);
+      boolean isComplete = true;
+      for (Entry entry : local.purges().entries(target)) {
+        if (entry.state() == State.DELETED) {
+          continue;
+        }
+        if (local.name(entry.id()).isEmpty()) {
+          commit.removal().put(entry.deletion());
+        } else if (isErased) {
+          commit.removal().deletePurgeRecord(entry);
+        } else if (isRepaired) {
+          setState(entry, State.PENDING);
+          commit.removal().put(PurgeIndex.markUnfinished(target, true));
+          isComplete = false;
+        } else if (entry.state() == State.APPLIED || !isJoined) {
+          entries.add(entry);
+        } else if (!apply(entry)) {
+          return false;
+        }
+      }
+      return isComplete;
+    }
+
+    private boolean apply(Entry entry) {
+      PurgeRecord record = local.purges().record(entry).orElseThrow();
+      Block block = record.block();
+      if (!access.canValidate(block, block.author().key())) {
+        setState(entry, State.PENDING);
+      } else if (!access.isFromAdmin(block)) {
+        LOG.warn("a purge by {} is ignored, because its author was no admin", block.author().hex());
+        commit.removal().deletePurgeRecord(entry);
+      } else if (!access.erasureFilter(() -> List.of(block)).test(block)) {
+        setState(entry, State.REVOKED);
+      } else if (!hasHeads(record)) {
+        setState(entry, State.PENDING);
+      } else {
+        return !hasReplaced && replaceBlocks(entry, record);
+      }
+      return true;
+    }
+
+    /**
+     * A document that waits for a transaction shows an earlier version, which may need the values.
+     */
+    private boolean hasHeads(PurgeRecord record) {
+      DocumentId document = target.document();
+      return name.isPresent()
+          && !gate.contains(document)
+          && !local.corruption().isCorrupt(document)
+          && record.heads().stream().allMatch(head -> local.blocks().contains(document, head));
+    }
+
+    private boolean replaceBlocks(Entry entry, PurgeRecord record) {
+      try {
+        long from = Objects.requireNonNullElse(cursors.remove(entry.id()), 0L);
+        OptionalLong next =
+            commit
+                .replace(
+                    name.orElseThrow(), entry.heights(), from, stored -> toStub(stored, record))
+                .next();
+        hasReplaced = true;
+        next.ifPresentOrElse(
+            ordinal -> cursors.put(entry.id(), ordinal), () -> setState(entry, State.APPLIED));
+        return next.isEmpty();
+      } catch (MissingKeyException e) {
+        setState(entry, State.PENDING);
+        return true;
+      }
+    }
+
+    /**
+     * A device that can read an original checks that the row differs from the original only by its
+     * mask.
+     */
+    private SignedBlock toStub(SignedBlock stored, PurgeRecord record) {
+      Block original = stored.block();
+      if (original.isStub()) {
+        return stored;
+      }
+      StubKey key = StubKey.of(original);
+      Optional<PurgeMask> mask = record.maskOf(key);
+      if (mask.isEmpty()) {
+        return stored;
+      }
+      Block stub = original.toStub();
+      Block plain = access.decrypt(original);
+      if (plain.payloadType() != Block.TYPE_SEALED) {
+        Payload row =
+            Payload.of(
+                record.open(stub, key, access::decrypt).orElseThrow(MissingKeyException::new));
+        Payload payload = Payload.of(plain);
+        if (payload.isVoid() || !row.equals(payload.blank(target.document(), mask.get()))) {
+          LOG.warn(
+              "commit {} is kept, because the purge by {} changes its content",
+              original.cid(),
+              record.block().author().hex());
+          return stored;
+        }
+      }
+      return new SignedBlock(stub, stored.signature());
+    }
+
+    private void setState(Entry entry, State state) {
+      entries.add(entry.withState(state));
+      if (state != entry.state()) {
+        commit.removal().put(entry.withState(state).row());
+        isChanged = true;
+      }
+    }
+
+    /** Deletes the superseded records. Returns the reason why the target remains unfinished. */
+    Optional<Kind> finish() {
+      if (!isJoined && !entries.isEmpty()) {
+        return Optional.empty(); // The mark stays until the scope is joined.
+      }
+      RecordCoverage coverage = new RecordCoverage(local, entries);
+      SortedSet<Kind> reasons = new TreeSet<>();
+      for (Entry entry : entries) {
+        RecordCoverage.Verdict verdict = coverage.of(entry);
+        if (verdict == RecordCoverage.Verdict.SUPERSEDED) {
+          commit.removal().deletePurgeRecord(entry);
+          isChanged = true;
+        } else if (entry.state() != State.APPLIED) {
+          reasons.add(entry.state() == State.REVOKED ? Kind.REVOKED : Kind.WAITING);
+        } else if (verdict == RecordCoverage.Verdict.OUTDATED) {
+          reasons.add(Kind.NEEDS_ADMIN);
+        }
+      }
+      if (reasons.contains(Kind.NEEDS_ADMIN)) {
+        outdated.add(target);
+      } else {
+        outdated.remove(target);
+      }
+      boolean isMarked = local.purges().isUnfinished(target);
+      if (isMarked == reasons.isEmpty()) {
+        commit.removal().put(PurgeIndex.markUnfinished(target, !reasons.isEmpty()));
+      }
+      // The first examination also publishes what earlier steps, or an earlier process, have
+      // changed.
+      if (isChanged || (isMarked && !unfinished.containsKey(target))) {
+        name.ifPresent(commit::reevaluate);
+      }
+      return reasons.stream().findFirst();
+    }
+  }
+}

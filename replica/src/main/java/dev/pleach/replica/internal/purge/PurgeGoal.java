@@ -1,0 +1,20 @@
+package dev.pleach.replica.internal.purge;
+
+/** Selects the values that a purge blanks. */
+sealed interface PurgeGoal {
+  /** Blanks all dead values. */
+  record Everything() implements PurgeGoal {}
+
+  /**
+   * Blanks the values that were already dead at a time.
+   *
+   * @param beforeSeconds the time, in seconds since 1970
+   */
+  record Expired(long beforeSeconds, boolean includesSmallValues) implements PurgeGoal {}
+
+  /**
+   * Blanks nothing new, but replaces records that contain a value that a concurrent record has
+   * blanked.
+   */
+  record Consolidation() implements PurgeGoal {}
+}

@@ -1,0 +1,251 @@
+package dev.pleach.replica.internal.purge;
+
+import com.google.common.base.Throwables;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.Entropy;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.StoreException;
+import dev.pleach.port.WallClock;
+import dev.pleach.replica.PurgeProblem;
+import dev.pleach.replica.PurgeProblem.Kind;
+import dev.pleach.replica.PurgeResult;
+import dev.pleach.replica.ReplicaPorts;
+import dev.pleach.replica.Retention;
+import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.commit.DocumentCache;
+import dev.pleach.replica.internal.commit.LocalAuthor;
+import dev.pleach.replica.internal.commit.LocalCommitQueue;
+import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.scheduling.BackgroundJob;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeIndex.Target;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects the components that write, apply and report purges. Must be used only on the engine
+ * thread.
+ */
+public final class PurgeService {
+  private static final Logger LOG = LoggerFactory.getLogger(PurgeService.class);
+
+  /**
+   * The records of a large purge arrive one by one, so consolidation waits for a pause. A random
+   * delay of the same length is added.
+   */
+  private static final Duration CONSOLIDATION_DELAY = Duration.ofSeconds(5);
+
+  private final EngineExecutor executor;
+  private final Entropy entropy;
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final Committer committer;
+  private final PeerLinks links;
+  private final PurgeWriter writer;
+  private final PurgeApplier applier;
+  private final OriginalFetcher fetcher;
+  private final MissingValueTracker missingValues;
+  private final RetentionScheduler retentions;
+  private final RecordCatalog catalog;
+  private Scheduler.Cancellation consolidation = () -> {};
+
+  /**
+   * Creates the components.
+   *
+   * @param clock provides the time that edits record
+   */
+  public PurgeService(
+      ReplicaPorts ports,
+      EngineExecutor executor,
+      JobRunner jobs,
+      WallClock clock,
+      LocalStore local,
+      Scopes scopes,
+      DocumentCache documents,
+      TransactionGate gate,
+      LocalAuthor author,
+      Committer committer,
+      LocalCommitQueue commits,
+      PeerLinks links) {
+    this.executor = executor;
+    this.entropy = ports.entropy();
+    this.local = local;
+    this.scopes = scopes;
+    this.committer = committer;
+    this.links = links;
+    HistoryReader histories = new HistoryReader(local, scopes);
+    writer =
+        new PurgeWriter(ports, executor, jobs, local, histories, documents, gate, author, commits);
+    applier = new PurgeApplier(executor, jobs, local, scopes, committer, gate, this::onExamined);
+    fetcher = new OriginalFetcher(executor, local, histories, links);
+    missingValues = new MissingValueTracker(executor, jobs, local, histories, documents);
+    retentions =
+        new RetentionScheduler(executor, clock, entropy, local, scopes, this::writeAndApply);
+    catalog = new RecordCatalog(jobs, local, applier);
+  }
+
+  /** Returns the components that must receive the engine's events. */
+  public List<ReplicaEvents.Listener> listeners() {
+    return List.of(applier, fetcher, missingValues, retentions, catalog);
+  }
+
+  public PurgeApplier applier() {
+    return applier;
+  }
+
+  /** Resumes the work that was unfinished when the process ended. */
+  public void resume() {
+    missingValues.resume();
+    applier.enqueueUnfinished(new byte[0]);
+    catalog.resume();
+    retentions.resume();
+  }
+
+  public void close() {
+    consolidation.cancel();
+    fetcher.close();
+    retentions.close();
+  }
+
+  /** Returns the records to write at a clean shutdown, when no document changes any more. */
+  public List<StateRecord> shutdownRecords() {
+    return catalog.shutdownRecords();
+  }
+
+  /** Returns the number of purge records among the documents of a scope. */
+  public long recordCount(ScopeId scope) {
+    return catalog.count(scope);
+  }
+
+  /** Returns the job that checks the records of a scope after rights have changed. */
+  public BackgroundJob reauthorize(ScopeId scope) {
+    return new RecordAuthorizer(local, scopes, committer, applier, scope);
+  }
+
+  public CompletionStage<PurgeResult> purge(List<DocumentName> names) {
+    return writeAndApply(names, new PurgeGoal.Everything()).thenApply(PurgeWriter.Outcome::result);
+  }
+
+  /**
+   * Received records are applied first, so that the new records do not repeat their rows
+   * needlessly.
+   */
+  private CompletionStage<PurgeWriter.Outcome> writeAndApply(
+      List<DocumentName> names, PurgeGoal goal) {
+    return applier
+        .whenIdle()
+        .thenCompose(idle -> writer.write(names, goal))
+        .thenCompose(outcome -> applier.whenIdle().thenApply(idle -> outcome));
+  }
+
+  public boolean setRetention(ScopeId scope, Optional<Retention> retention) {
+    return retentions.set(scope, retention);
+  }
+
+  public Optional<Retention> retention(ScopeId scope) {
+    return retentions.get(scope);
+  }
+
+  private void onExamined(Target target, Optional<Kind> reason) {
+    if (reason.isPresent() && reason.get() != Kind.NEEDS_ADMIN && local.mayHaveStubs()) {
+      fetcher.start(target);
+    } else {
+      fetcher.stop(target);
+    }
+    if (reason.isPresent() && applier.isOutdated(target)) {
+      scheduleConsolidation();
+    }
+  }
+
+  private void scheduleConsolidation() {
+    consolidation.cancel();
+    consolidation =
+        executor.runAfter(
+            CONSOLIDATION_DELAY.plus(RandomDelays.upTo(CONSOLIDATION_DELAY, entropy)),
+            this::consolidate);
+  }
+
+  private void consolidate() {
+    Map<ScopeId, List<DocumentName>> byScope = new TreeMap<>();
+    applier.unfinished().keySet().stream()
+        .filter(applier::isOutdated)
+        .flatMap(target -> local.name(target.document()).stream())
+        .forEach(name -> byScope.computeIfAbsent(name.scope(), any -> new ArrayList<>()).add(name));
+    byScope.forEach(
+        (scope, names) -> {
+          var unused =
+              writeAndApply(names, new PurgeGoal.Consolidation())
+                  .whenComplete(
+                      (outcome, failure) -> {
+                        if (failure != null) {
+                          LOG.debug(
+                              "the concurrent purges in scope {} are not consolidated here",
+                              scope,
+                              failure);
+                          if (Throwables.getCausalChain(failure).stream()
+                              .anyMatch(StoreException.class::isInstance)) {
+                            scheduleConsolidation();
+                          }
+                        }
+                      });
+        });
+  }
+
+  public CompletionStage<List<PurgeProblem>> problems() {
+    return applier
+        .whenIdle()
+        .thenCompose(idle -> missingValues.documents())
+        .thenApply(this::problems);
+  }
+
+  private List<PurgeProblem> problems(List<Target> lackingValues) {
+    List<PurgeProblem> problems = new ArrayList<>();
+    applier
+        .unfinished()
+        .forEach(
+            (target, kind) ->
+                problems.add(
+                    new PurgeProblem(kind, target.scope(), target.document(), Optional.empty())));
+    lackingValues.forEach(
+        target ->
+            problems.add(
+                new PurgeProblem(
+                    Kind.VALUE_MISSING, target.scope(), target.document(), Optional.empty())));
+    links
+        .documentsWithheldFromEarlierReleases()
+        .forEach(
+            (peer, ids) ->
+                ids.stream()
+                    .flatMap(id -> local.name(id).stream())
+                    .forEach(
+                        name ->
+                            problems.add(
+                                new PurgeProblem(
+                                    Kind.WITHHELD_FROM_PEER,
+                                    name.scope(),
+                                    name.documentId(),
+                                    Optional.of(peer)))));
+    problems.removeIf(problem -> scopes.find(problem.scope()).isEmpty());
+    return problems;
+  }
+
+  public List<PeerId> peersRetainingValues() {
+    return links.peersRetainingPurgedValues();
+  }
+}
