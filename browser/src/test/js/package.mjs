@@ -82,7 +82,7 @@ test('compaction removes erased data from the files', async () => {
   await pleach.compact()
   assert.ok(!files().includes('Rumpelstiltskin'))
   assert.deepEqual(await people.find(), [{ _id: 2, name: 'Bob' }])
-  assert.equal((await people.history(2)).length, 1)
+  assert.equal((await people.history(2)).length, 2)
 })
 
 test('the runtime for web pages imports no Node modules', () => {

@@ -156,7 +156,9 @@ class DeprecatedNamesTest {
     notes.updateOne(Filter.all(), Update.set("n", 2));
     notes.updateOne(Filter.all(), Update.set("n", 3));
     assertThat(notes.forgetHistory(Filter.all())).isEqualTo(1);
-    assertThat(notes.history("a")).hasSizeLessThan(3);
+    assertThat(notes.history("a", "n"))
+        .extracting(FieldRevision::value)
+        .doesNotContain(Optional.of(Value.of(2L)));
     assertThat(notes.findById("a")).contains(Document.of("_id", "a", "n", 3));
   }
 

@@ -39,6 +39,10 @@ class ErasingTest {
     collection.updateOne(Filter.eq("_id", id), json(update));
   }
 
+  private static String valuesOf(Collection collection, Object id, String path) {
+    return collection.history(id, path).stream().map(FieldRevision::value).toList().toString();
+  }
+
   private static List<LostEdits> lostEdits(Node node) {
     return node.pleach().replica().erasures().lostEdits().toCompletableFuture().join();
   }
@@ -73,7 +77,7 @@ class ErasingTest {
     people.purgeHistory(Filter.exists("friends", true));
 
     assertThat(people.find().toList()).containsExactly(json("{'_id':'lund','friends':['berg']}"));
-    assertThat(people.history("lund")).hasSize(1);
+    assertThat(valuesOf(people, "lund", "friends")).doesNotContain("meier").contains("berg");
   }
 
   @Test
@@ -148,8 +152,11 @@ class ErasingTest {
   @Test
   void eraseAndPurgeHistory_moreDocumentsThanFitInOneCommit_processAll() {
     aliceCollection.insertMany(
-        IntStream.range(0, 300).mapToObj(i -> Document.of("_id", i).with("n", i)).toList());
-    aliceCollection.updateMany(Filter.all(), Update.inc("n", 1));
+        IntStream.range(0, 300)
+            .mapToObj(i -> Document.of("_id", i, "n", i, "old", "secret"))
+            .toList());
+    aliceCollection.updateMany(
+        Filter.all(), Update.combine(Update.inc("n", 1), Update.unset("old")));
     pair.sync();
 
     assertThat(aliceCollection.erase(Filter.lt("_id", 140))).isEqualTo(140);
@@ -157,7 +164,8 @@ class ErasingTest {
     pair.sync();
 
     assertThat(bobCollection.countDocuments()).isEqualTo(160);
-    assertThat(bobCollection.history(299)).hasSize(1);
+    assertThat(bobCollection.findById(299)).contains(json("{'_id':299,'n':300}"));
+    await().until(() -> !valuesOf(bobCollection, 299, "old").contains("secret"));
   }
 
   @Test
@@ -169,7 +177,7 @@ class ErasingTest {
     update(bobCollection, "a", "{'$inc':{'n':2},'$push':{'list':2},'$set':{'his':true}}");
 
     assertThat(aliceCollection.purgeHistory(Filter.all())).isEqualTo(1);
-    assertThat(aliceCollection.history("a")).hasSize(1);
+    assertThat(valuesOf(aliceCollection, "a", "secret")).doesNotContain("old");
     update(aliceCollection, "a", "{'$inc':{'n':10}}");
     pair.sync();
 
@@ -178,12 +186,12 @@ class ErasingTest {
             json(
                 "{'_id':'a','secret':'new','n':13,'list':[1,2],'his':true,"
                     + "'at':{'$date':'2026-01-01T00:00:00Z'}}"));
-    assertThat(bobCollection.history("a")).hasSize(3);
+    assertThat(bobCollection.history("a")).hasSize(4);
     assertThat(lostEdits(pair.bob())).isEmpty();
   }
 
   @Test
-  void deviceOfflineForSeveralPurges_rebasesItsEditsOntoTheLastGeneration() {
+  void deviceOfflineForSeveralPurges_keepsItsEdits() {
     aliceCollection.insertOne(json("{'_id':'a','n':0}"));
     pair.sync();
     update(bobCollection, "a", "{'$inc':{'n':100}}");
@@ -196,17 +204,18 @@ class ErasingTest {
   }
 
   @Test
-  void erase_concurrentWithPurgeHistory_alsoErasesTheNewGeneration() {
+  void erase_concurrentWithPurgeHistory_erasesTheDocument() {
     aliceCollection.insertOne(json("{'_id':'a','name':'Meier'}"));
+    update(aliceCollection, "a", "{'$set':{'name':'Meyer'}}");
     pair.sync();
     bobCollection.purgeHistory(Filter.all());
-    DocumentId newGeneration = bobCollection.documentId("a");
+    DocumentId purged = bobCollection.documentId("a");
     aliceCollection.eraseById("a");
     aliceCollection.insertOne(json("{'_id':'a','name':'Lund'}"));
     pair.sync();
 
     assertThat(bobCollection.findById("a")).contains(json("{'_id':'a','name':'Lund'}"));
-    assertThat(pair.alice().pleach().replica().history(newGeneration).toCompletableFuture().join())
+    assertThat(pair.alice().pleach().replica().history(purged).toCompletableFuture().join())
         .isEmpty();
   }
 

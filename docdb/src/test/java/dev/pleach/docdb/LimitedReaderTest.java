@@ -231,8 +231,9 @@ class LimitedReaderTest {
   @Test
   void erasures_reachLimitedReader() {
     Database eveDatabase = joinEveAsJobsReader();
-    jobs.insertOne(document("second").with("n", 1));
+    jobs.insertOne(document("second").with("n", 0));
     awaitDocument(eveDatabase, "jobs", "second");
+    jobs.updateOne(Filter.eq("_id", "second"), Update.set("n", 1));
     jobs.eraseById("first");
     jobs.purgeHistory(Filter.eq("_id", "second"));
     jobs.insertOne(document("first").with("again", true));

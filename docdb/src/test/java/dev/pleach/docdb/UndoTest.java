@@ -301,15 +301,13 @@ class UndoTest {
   }
 
   @Test
-  void undo_erasedOrPurgedData_isNeverRestored() {
+  void undo_erasedData_isNeverRestored() {
     aliceCollection.insertOne(json("{'_id':'b','secret':1}"));
     Collection other = database.createCollection("other");
     other.insertOne(json("{'_id':'c','secret':1}"));
-    UndoManager undo = insertAndCreateUndoManager("'secret':1,'n':1");
-    aliceCollection.updateOne(DOCUMENT_A, Update.unset("secret"));
+    UndoManager undo = insertAndCreateUndoManager("'n':1");
     aliceCollection.deleteOne(Filter.eq("_id", "b"));
     other.deleteMany(Filter.all());
-    aliceCollection.purgeHistory(DOCUMENT_A);
     aliceCollection.eraseById("b");
     database.eraseCollection("other");
     Collection recreated = database.createCollection("other");

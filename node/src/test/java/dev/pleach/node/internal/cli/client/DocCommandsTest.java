@@ -126,17 +126,17 @@ class DocCommandsTest {
   }
 
   @Test
-  void forgetHistory_matchingDocuments_leavesOneCommitEach() {
+  void purgeHistory_matchingDocuments_removesFormerValues() {
     insertThree();
-    values("update", "{}", "{\"$inc\": {\"n\": 1}}", "--many");
+    values("update", "{}", "{\"$set\": {\"n\": 9}}", "--many");
     List<JsonNode> before = values("find");
 
-    assertThat(values("purge-history", "{\"n\": 3}", "--yes"))
+    assertThat(values("purge-history", "{\"_id\": {\"$ne\": 7}}", "--yes"))
         .containsExactly(Json.node("forgottenCount", 2));
 
     assertThat(values("find")).isEqualTo(before);
-    assertThat(values("history", "hedge")).hasSize(1);
-    assertThat(values("history", "7")).hasSize(2);
+    assertThat(values("history", "hedge", "n").toString()).doesNotContain("\"value\":2");
+    assertThat(values("history", "7", "n").toString()).contains("\"value\":3");
   }
 
   @Test
