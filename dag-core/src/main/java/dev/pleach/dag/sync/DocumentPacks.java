@@ -7,6 +7,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.block.Tip;
@@ -55,9 +56,28 @@ public final class DocumentPacks {
    * included where they are needed. If the author's next signed block is not among the given
    * blocks, the blocks before it remain unauthenticated until that block arrives.
    *
+   * <p>The blocks after the last {@linkplain Block#toStub stub} begin a new pack. An earlier
+   * release computes wrong CIDs for the blocks that follow a stub inside one pack.
+   *
    * @param blocks blocks of this document, without duplicates, in any order
    */
   public static List<byte[]> write(DocumentName name, Collection<SignedBlock> blocks) {
+    Optional<Block> lastStub =
+        blocks.stream().map(SignedBlock::block).filter(Block::isStub).max(Block.TOPOLOGICAL);
+    if (lastStub.isEmpty()) {
+      return writePacks(name, blocks);
+    }
+    List<SignedBlock> upToStub = new ArrayList<>();
+    List<SignedBlock> afterStub = new ArrayList<>();
+    for (SignedBlock one : blocks) {
+      (Block.TOPOLOGICAL.compare(one.block(), lastStub.get()) > 0 ? afterStub : upToStub).add(one);
+    }
+    List<byte[]> packs = writePacks(name, upToStub);
+    packs.addAll(writePacks(name, afterStub));
+    return packs;
+  }
+
+  private static List<byte[]> writePacks(DocumentName name, Collection<SignedBlock> blocks) {
     DocumentView view = new BlockSubsetView(name, blocks);
     SendPlan plan = new SendPlan(view);
     plan.add(Chains.sorted(view, blocks.stream().map(one -> one.block().cid()).toList()));
@@ -80,6 +100,10 @@ public final class DocumentPacks {
 
   /**
    * Decodes a pack from an untrusted source.
+   *
+   * <p>The result may contain {@linkplain Block#isStub stubs}. The bytes of a stub do not hash to
+   * its CID, so a signature does not prove its header. The caller must check each stub against a
+   * purge record, or reject the stub.
    *
    * @param scope the scope that contains the document
    */

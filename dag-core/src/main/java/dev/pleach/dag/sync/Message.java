@@ -92,6 +92,11 @@ public sealed interface Message {
   /** A bit of {@code caps} in HELLO: the sender accepts packs encoded as {@link #ENC_REPEATS}. */
   long CAP_REPEATS = 256;
 
+  /**
+   * A bit of {@code caps} in HELLO: the sender accepts stubs, and answers {@link NeedOriginals}.
+   */
+  long CAP_STUBS = 512;
+
   /** Returns the number of the message type on the wire. */
   int type();
 
@@ -619,6 +624,23 @@ public sealed interface Message {
     @Override
     public int type() {
       return 32;
+    }
+  }
+
+  /**
+   * NEED_ORIGINALS (type 64): requests the originals of blocks that the sender has only as stubs.
+   * Earlier releases skip this message.
+   *
+   * @hidden
+   */
+  @InternalApi
+  record NeedOriginals(DocumentId document, PackedItems digests) implements Message {
+    /** The maximum number of digests in one message. */
+    public static final int DIGESTS_MAX = 1_024;
+
+    @Override
+    public int type() {
+      return 64;
     }
   }
 

@@ -36,7 +36,7 @@ public final class MessageCodec {
   }
 
   /**
-   * Decodes a message from an untrusted peer. A type of 64 or above results in {@link
+   * Decodes a message from an untrusted peer. An unknown type of 64 or above results in {@link
    * Message.Skipped}.
    */
   public static Decoded<Message> decode(byte[] bytes) {

@@ -1,6 +1,7 @@
 package dev.pleach.dag.sync;
 
 import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
@@ -9,6 +10,7 @@ import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.sync.internal.compare.ActiveScopeComparisons;
 import dev.pleach.dag.sync.internal.compare.ScopeReconciler;
 import dev.pleach.dag.sync.internal.documents.DocumentExchangeManager;
+import dev.pleach.dag.sync.internal.documents.OriginalsTransfer;
 import dev.pleach.dag.sync.internal.session.CreditCharge;
 import dev.pleach.dag.sync.internal.session.Exchange;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
@@ -83,6 +85,7 @@ public final class PeerSession {
   private final SessionContext context;
   private final SharedScopes scopes;
   private final DocumentExchangeManager documents;
+  private final OriginalsTransfer originals;
   private final ScopeReconciler scopeExchanges;
   private final ActiveScopeComparisons comparisons;
   private final FrameReassembler reassembler = new FrameReassembler();
@@ -132,6 +135,8 @@ public final class PeerSession {
     context = new SessionContext(options, self, remote, isDialler, replica, random, memory);
     scopes = new SharedScopes(context, random);
     documents = new DocumentExchangeManager(context, scopes);
+    originals = new OriginalsTransfer(context, scopes);
+    context.outbox().addSource(originals);
     scopeExchanges = new ScopeReconciler(context, scopes, documents);
     comparisons = scopeExchanges.comparisons();
     timers = createTimers();
@@ -268,6 +273,21 @@ public final class PeerSession {
   }
 
   /**
+   * Requests the originals of blocks that this side has only as stubs. The originals that the peer
+   * has arrive as ordinary deliveries, with their stored signatures; the peer does not report the
+   * others. Does nothing unless the peer {@linkplain #isPeerAcceptingStubs accepts stubs}, shares
+   * the scope and may send blocks in it.
+   *
+   * <p>The session does not repeat a request, and drops the part of a request that exceeds 512 KiB
+   * of queued messages (about 16,000 blocks). The driver must request missing originals again.
+   */
+  public void requestOriginals(DocumentId document, List<Cid> blocks, long nowNanos) {
+    context.setNow(nowNanos);
+    originals.request(document, blocks);
+    runPendingWork();
+  }
+
+  /**
    * Compares all shared scopes with the peer now. Emits {@link SessionOutput.ScopeInSync} for each
    * scope that is equal, either immediately or after its differences have been synced.
    */
@@ -365,6 +385,20 @@ public final class PeerSession {
     return context.peerHas(Message.CAP_ERASES);
   }
 
+  /** Returns true if the peer has announced that it accepts stubs. */
+  public boolean isPeerAcceptingStubs() {
+    return context.peerHas(Message.CAP_STUBS);
+  }
+
+  /**
+   * Returns the documents that the peer cannot receive completely, because the peer accepts no
+   * stubs and lacks a block that is a stub here. The list has the 1,024 most recent documents at
+   * most.
+   */
+  public List<DocumentId> withheldDocuments() {
+    return documents.withheldDocuments();
+  }
+
   /** Returns true if the last frame from {@link #poll} carries blocks that the peer lacks. */
   public boolean isSendingBlocks() {
     return context.outbox().isBulk();
@@ -382,7 +416,10 @@ public final class PeerSession {
 
   /** Returns true if there is no open exchange, no queued work and no pending delivery. */
   public boolean isIdle() {
-    return documents.isIdle() && comparisons.isIdle() && !context.outbox().hasBacklog();
+    return documents.isIdle()
+        && !originals.hasBulk()
+        && comparisons.isIdle()
+        && !context.outbox().hasBacklog();
   }
 
   // ---- implementation ----
@@ -414,6 +451,7 @@ public final class PeerSession {
   private void suspend() {
     context.outbox().suspend();
     documents.suspend();
+    originals.clear();
     comparisons.suspend();
   }
 
@@ -522,6 +560,7 @@ public final class PeerSession {
       case 21 -> documents.onPack((Message.Pack) message, charge);
       case 17, 18, 19, 20, 22, 23, 24 -> documents.onMessage(message, charge);
       case 32 -> documents.onPush((Message.Push) message, charge);
+      case 64 -> originals.onNeedOriginals((Message.NeedOriginals) message);
       case 12 -> scopeExchanges.sketches().onScopeTrie((Message.ScopeTrie) message);
       default -> {
         // Skip message types of later or earlier protocol versions.

@@ -63,6 +63,16 @@ public interface ReplicaView {
   }
 
   /**
+   * Returns true if the driver of the session accepts {@linkplain dev.pleach.dag.block.Block#toStub
+   * stubs}. The bytes of a stub do not hash to its CID, so such a driver must check each stub
+   * against a purge record. If the result is false, no {@link Delivery} contains a stub. A replica
+   * that stores stubs must return true. The value must not change during a session.
+   */
+  default boolean acceptsStubs() {
+    return false;
+  }
+
+  /**
    * Returns the current time in milliseconds since 1970-01-01T00:00Z, which the peer compares with
    * its own clock, or 0 to send no time.
    */

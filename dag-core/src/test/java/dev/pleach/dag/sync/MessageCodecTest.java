@@ -64,11 +64,19 @@ class MessageCodecTest {
 
   @Test
   void decode_laterType_isSkipped_andUnknownOneRefused() {
-    assertThat(decode(Value.of(64), Value.of("x")).orThrow()).isEqualTo(new Message.Skipped(64));
+    assertThat(decode(Value.of(65), Value.of("x")).orThrow()).isEqualTo(new Message.Skipped(65));
     assertThat(decode(Value.of(Long.MAX_VALUE)).orThrow()).isInstanceOf(Message.Skipped.class);
     assertThat(decode(Value.of(63)).refusal()).isPresent();
     assertThat(decode(Value.of(5), Value.of(1)).refusal()).isPresent();
     assertThat(decode(Value.of(-1)).refusal()).isPresent();
+  }
+
+  @Test
+  void decode_needOriginalsAbove1024Digests_isRefused() {
+    Value document = Value.of(MessageSamples.DOC.bytes());
+    assertThat(decode(Value.of(64), document, Value.of(new byte[1_024 * 32])).refusal()).isEmpty();
+    assertThat(decode(Value.of(64), document, Value.of(new byte[1_025 * 32])).refusal())
+        .isPresent();
   }
 
   /** An earlier release reported forked chains by sending the blocks of both branches. */

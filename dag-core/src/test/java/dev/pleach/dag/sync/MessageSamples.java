@@ -165,7 +165,39 @@ public final class MessageSamples {
     all.put("DONE heads", new Message.Done(5, 2, Optional.of(heads(2)), 300));
     all.put("PUSH", new Message.Push(DOC, Optional.of(intro()), 0, body, sigs, Optional.empty()));
     ScopeMessageSamples.addTo(all);
+    addStubs(all, digests);
     return all;
+  }
+
+  /** Returns the chain with stubs in place of its first two blocks. */
+  public static List<SignedBlock> purgedChain() {
+    return List.of(stubOf(CHAIN.get(0)), stubOf(CHAIN.get(1)), CHAIN.get(2));
+  }
+
+  static SignedBlock stubOf(SignedBlock original) {
+    return new SignedBlock(original.block().toStub(), original.signature());
+  }
+
+  private static void addStubs(Map<String, Message> all, PackedItems digests) {
+    all.put(
+        "HELLO stubs",
+        new Message.Hello(1, Message.CAP_STUBS, 65_536, 1 << 20, new Sum128(8, 9), 0, List.of()));
+    all.put("PACK stubs", packOf(plain(purgedChain())));
+    all.put("PACK compact stubs", packOf(compact(purgedChain())));
+    all.put("NEED_ORIGINALS", new Message.NeedOriginals(DOC, digests));
+  }
+
+  private static Message packOf(PackBody body) {
+    return new Message.Pack(
+        0,
+        Optional.of(DOC),
+        Optional.empty(),
+        0,
+        true,
+        body.enc(),
+        0,
+        body.body(),
+        body.signatures());
   }
 
   private static void addNeeds(Map<String, Message> all, PackedItems digests, PackedItems entries) {

@@ -75,6 +75,7 @@ final class SyncSimulation {
     final PeerSession[] sessions = new PeerSession[2];
     final FrameReassembler[] taps = {new FrameReassembler(), new FrameReassembler()};
     final long[] lastArrival = new long[2];
+    private final long[] lastWake = new long[2];
     final List<SessionOutput> outputs = new ArrayList<>();
 
     /** The document of each exchange, as named in the messages. */
@@ -134,8 +135,8 @@ final class SyncSimulation {
       } else if (output instanceof SessionOutput.Deliver deliver) {
         schedule(storeDelay, () -> store(side, deliver.delivery()));
       } else if (output instanceof SessionOutput.WakeAt wake) {
-        schedule(
-            Math.max(0, wake.nanos() - now), () -> input(side, () -> sessions[side].tick(now)));
+        long number = ++lastWake[side];
+        schedule(Math.max(0, wake.nanos() - now), () -> wake(side, number));
       } else if (output instanceof SessionOutput.PeerFault fault) {
         faults.add(names[side] + ": " + fault.reason());
       } else if (output instanceof SessionOutput.Close close) {
@@ -143,6 +144,13 @@ final class SyncSimulation {
         disconnect();
       } else {
         outputs.add(output);
+      }
+    }
+
+    /** Runs the timer of a session, unless a later request has replaced the timer. */
+    private void wake(int side, long number) {
+      if (number == lastWake[side]) {
+        input(side, () -> sessions[side].tick(now));
       }
     }
 

@@ -106,6 +106,11 @@ public final class TestDocument implements DocumentView {
     return blocks.keySet();
   }
 
+  /** Replaces a block with its stub. */
+  void purge(Cid cid) {
+    blocks.put(cid, MessageSamples.stubOf(blocks.get(cid)));
+  }
+
   int pendingCount() {
     return pending.size();
   }

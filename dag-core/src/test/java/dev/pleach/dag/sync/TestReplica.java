@@ -26,6 +26,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** An in-memory replica that stores scopes and documents and ingests deliveries. */
 public final class TestReplica implements ReplicaView {
@@ -39,6 +41,15 @@ public final class TestReplica implements ReplicaView {
 
   private final Map<ScopeId, TestScope> scopes = new LinkedHashMap<>();
   private final SigningKey key;
+
+  boolean acceptsStubs;
+  Optional<Flow> flow = Optional.empty();
+
+  /** Selects the deliveries that are refused. */
+  Predicate<Delivery> refusal = delivery -> false;
+
+  /** Observes each delivery before it is ingested. */
+  Consumer<Delivery> onDelivery = delivery -> {};
 
   public TestReplica(SigningKey key) {
     this.key = key;
@@ -83,6 +94,16 @@ public final class TestReplica implements ReplicaView {
         .filter(scope -> scope.documents.containsKey(document))
         .map(ScopeView.class::cast)
         .findFirst();
+  }
+
+  @Override
+  public boolean acceptsStubs() {
+    return acceptsStubs;
+  }
+
+  @Override
+  public Optional<Flow> flow() {
+    return flow;
   }
 
   Optional<TestDocument> find(DocumentId document) {
@@ -145,7 +166,8 @@ public final class TestReplica implements ReplicaView {
   /** Validates and stores a delivery, and appends the newly durable blocks to {@code added}. */
   DeliveryResult ingest(Delivery delivery, List<SignedBlock> added) {
     TestScope scope = scopes.get(delivery.scope());
-    if (scope == null) {
+    onDelivery.accept(delivery);
+    if (scope == null || refusal.test(delivery)) {
       return DeliveryResult.refused(delivery.number());
     }
     List<SignedBlock> blocks = new ArrayList<>();

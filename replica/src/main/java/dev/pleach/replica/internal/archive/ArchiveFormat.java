@@ -6,6 +6,7 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Signature;
+import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.CborReader;
 import dev.pleach.dag.codec.CborWriter;
@@ -26,9 +27,10 @@ import java.util.Optional;
  * root, and the list that precedes each run of document blocks. Both are canonical DAG-CBOR maps.
  *
  * <p>The manifest has the keys {@code kind} ("pleach"), {@code last} (a link to the last list, or
- * null), {@code blocks}, {@code chunks} (the number of lists), {@code version} (1), {@code
- * databases} and {@code documents}. {@code databases} is a list of ids of 32 bytes. A private
- * database is written as the byte 02, its id, and the secret of an invite if there is one.
+ * null), {@code blocks}, {@code chunks} (the number of lists), {@code version} (2 if the archive
+ * contains a stub, and otherwise 1), {@code databases} and {@code documents}. {@code databases} is
+ * a list of ids of 32 bytes. A private database is written as the byte 02, its id, and the secret
+ * of an invite if there is one.
  *
  * <p>A list has the keys {@code parts}, a list of [scope id, root type, idHash, links of blocks,
  * list of [position in links, signature]], and {@code previous}, a link to the previous list or
@@ -47,6 +49,7 @@ public final class ArchiveFormat {
 
   private static final String KIND = "pleach";
   private static final int VERSION = 1;
+  private static final int VERSION_WITH_STUBS = 2;
   private static final int BYTES_MAX = 1 << 20;
   private static final int NESTING_MAX = 6;
   private static final int DATABASES_MAX = 16_384;
@@ -55,14 +58,27 @@ public final class ArchiveFormat {
 
   private ArchiveFormat() {}
 
-  /** The summary of an archive's contents, stored in its first block. */
+  /**
+   * Returns the CID of a block's section, which is the hash of the section's bytes. Only for a stub
+   * does the result differ from the CID of the block.
+   */
+  static Cid sectionCid(Block block) {
+    return block.isStub() ? Cid.ofDagCbor(block.bytes()) : block.cid();
+  }
+
+  /**
+   * The summary of an archive's contents, stored in its first block.
+   *
+   * @param hasStubs true for version 2, which earlier releases reject
+   */
   public record Manifest(
       Optional<Cid> last,
       long blocks,
       long lists,
       List<DatabaseId> databases,
       long documents,
-      Map<DatabaseId, InviteSecret> invites) {
+      Map<DatabaseId, InviteSecret> invites,
+      boolean hasStubs) {
     public Manifest {
       databases = List.copyOf(databases);
       invites = Map.copyOf(invites);
@@ -70,7 +86,7 @@ public final class ArchiveFormat {
 
     public Manifest(
         Optional<Cid> last, long blocks, long lists, List<DatabaseId> databases, long documents) {
-      this(last, blocks, lists, databases, documents, Map.of());
+      this(last, blocks, lists, databases, documents, Map.of(), false);
     }
 
     public byte[] encode() {
@@ -80,7 +96,7 @@ public final class ArchiveFormat {
             writer.startMap(7).key("kind").text(KIND).key("last");
             last.ifPresentOrElse(writer::link, writer::nil);
             writer.key("blocks").int64(blocks).key("chunks").int64(lists);
-            writer.key("version").int64(VERSION);
+            writer.key("version").int64(hasStubs ? VERSION_WITH_STUBS : VERSION);
             writer.key("databases").startList(databases.size());
             databases.forEach(id -> writer.bytes(encodeDatabase(id)));
             writer.endList().key("documents").int64(documents).endMap();
@@ -133,7 +149,7 @@ public final class ArchiveFormat {
       reader.key("chunks");
       final long lists = reader.int64("chunks", 0, Long.MAX_VALUE);
       reader.key("version");
-      final long unused = reader.int64("version", VERSION, VERSION);
+      final long version = reader.int64("version", VERSION, VERSION_WITH_STUBS);
       reader.key("databases");
       List<DatabaseId> databases = new ArrayList<>();
       Map<DatabaseId, InviteSecret> invites = new HashMap<>();
@@ -148,11 +164,12 @@ public final class ArchiveFormat {
       reader.key("documents");
       long documents = reader.int64("documents", 0, Long.MAX_VALUE);
       reader.endMap();
-      return new Manifest(last, blocks, lists, databases, documents, invites);
+      return new Manifest(
+          last, blocks, lists, databases, documents, invites, version == VERSION_WITH_STUBS);
     }
   }
 
-  /** The CIDs and signatures of consecutive blocks of one document in a list. */
+  /** The section CIDs and signatures of consecutive blocks of one document in a list. */
   public record Part(DocumentName name, List<Cid> links, List<PositionedSignature> signatures) {
     public Part {
       links = List.copyOf(links);
@@ -168,7 +185,7 @@ public final class ArchiveFormat {
             .signature()
             .ifPresent(s -> signatures.add(new PositionedSignature(position, s)));
       }
-      return new Part(name, blocks.stream().map(b -> b.block().cid()).toList(), signatures);
+      return new Part(name, blocks.stream().map(b -> sectionCid(b.block())).toList(), signatures);
     }
   }
 

@@ -18,8 +18,8 @@ import java.util.Optional;
 
 /**
  * Reads an archive sequentially, and checks its hashes, format and order. The caller must check
- * signatures and permissions. All methods throw {@link MalformedException} if the archive is
- * invalid.
+ * signatures and permissions, and must check each stub against a purge record. All methods throw
+ * {@link MalformedException} if the archive is invalid.
  *
  * <p>Not thread-safe.
  */
@@ -102,7 +102,11 @@ public final class ArchiveReader {
       if (bytes >= ArchiveFormat.LIST_BYTES_THRESHOLD) {
         throw new MalformedException("a list has too many bytes");
       }
-      Block block = readBlock(link);
+      Block block = readBlock(link).resolveStub();
+      if (block.isStub() && !manifest.hasStubs()) {
+        throw new MalformedException(
+            "block " + block.cid() + " is a stub, which version 1 does not allow");
+      }
       if (!block.document().equals(part.name().documentId())) {
         throw new MalformedException("block " + block.cid() + " belongs to another document");
       }

@@ -61,7 +61,13 @@ public final class ArchiveWriter {
       dryRun.run();
       ArchiveFormat.Manifest manifest =
           new ArchiveFormat.Manifest(
-              dryRun.previous, dryRun.blocks, dryRun.lists, databases, dryRun.documents, invites);
+              dryRun.previous,
+              dryRun.blocks,
+              dryRun.lists,
+              databases,
+              dryRun.documents,
+              invites,
+              dryRun.hasStubs);
       byte[] root = manifest.encode();
       CarWriter car = CarWriter.begin(out, List.of(Cid.ofDagCbor(root)));
       car.add(Cid.ofDagCbor(root), root);
@@ -105,6 +111,7 @@ public final class ArchiveWriter {
     private long blocks;
     private long lists;
     private long documents;
+    private boolean hasStubs;
     private Optional<DocumentName> current = Optional.empty();
     private Optional<Cid> previous = Optional.empty();
 
@@ -129,6 +136,7 @@ public final class ArchiveWriter {
       partBlocks.add(block);
       bytes += block.block().length();
       blocks++;
+      hasStubs |= block.block().isStub();
       if (listBlocks.size() + partBlocks.size() == ArchiveFormat.BLOCKS_MAX
           || bytes >= ArchiveFormat.LIST_BYTES_THRESHOLD) {
         closePart(name);
@@ -153,7 +161,8 @@ public final class ArchiveWriter {
       car.ifPresent(
           writer -> {
             write(writer, cid, list);
-            listBlocks.forEach(one -> write(writer, one.block().cid(), one.block().bytes()));
+            listBlocks.forEach(
+                one -> write(writer, ArchiveFormat.sectionCid(one.block()), one.block().bytes()));
           });
       progress.at(Math.min(total, (progressOffset + blocks) / 2), total);
       previous = Optional.of(cid);

@@ -153,7 +153,7 @@ final class BlockSpool implements AutoCloseable {
             ScopeId.of(readBytes(in, ID_BYTES)), in.getInt(), Digest.of(readBytes(in, ID_BYTES)));
     List<SignedBlock> blocks = new ArrayList<>();
     while (in.hasRemaining()) {
-      Block block = Block.decode(readBytes(in, in.getInt())).orThrow();
+      Block block = Block.decode(readBytes(in, in.getInt())).orThrow().resolveStub();
       Optional<byte[]> signature = Optional.of(readBytes(in, in.getInt()));
       blocks.add(new SignedBlock(block, signature.filter(s -> s.length > 0).map(Signature::of)));
     }

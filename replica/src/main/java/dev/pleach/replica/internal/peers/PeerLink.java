@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.peers;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Rejection;
@@ -117,6 +118,7 @@ public final class PeerLink {
   private final ChunkExchange chunks;
   private Scheduler.@Nullable Cancellation wakeTimer;
   private boolean isTickQueued;
+  private boolean isLinkedEventQueued;
   private boolean isBlocked;
   private boolean isFailing;
 
@@ -144,6 +146,7 @@ public final class PeerLink {
 
   private final TimeSliceResult sliceResult = new TimeSliceResult();
   private final AgreedStates agreed = new AgreedStates();
+  private final RequestedOriginals requestedOriginals = new RequestedOriginals();
   private final Listener listener;
   private final Consumer<Runnable> runAfterQueuedFrames;
   private final EngineExecutor executor;
@@ -352,6 +355,24 @@ public final class PeerLink {
             .anyMatch(list -> replica.rows().entry(list.documentId()).isPresent());
   }
 
+  /** Returns true if the peer shares a scope and does not accept stubs. */
+  boolean retainsPurgedValues() {
+    return isSharing() && !session.isPeerAcceptingStubs();
+  }
+
+  /** Returns the documents in which the peer lacks a stub that it does not accept. */
+  List<DocumentId> withheldDocuments() {
+    return session.withheldDocuments();
+  }
+
+  /** Requests the originals of stubs if the peer supports the request and may send in the scope. */
+  void requestOriginals(ScopeId scope, DocumentId document, List<Cid> blocks) {
+    if (open && session.isPeerAcceptingStubs() && flow(scope).takes()) {
+      requestedOriginals.addAll(blocks);
+      step(() -> session.requestOriginals(document, blocks, now()));
+    }
+  }
+
   void scopesChanged() {
     step(() -> session.scopesChanged(now()));
     inSync.retainAll(session.sharedScopesView());
@@ -482,6 +503,7 @@ public final class PeerLink {
         fetcher.connected(chunks);
       }
       replicators.onHandshake(peer(), scopes.shared().isEmpty());
+      queueLinkedEvent();
     } else if (output instanceof SessionOutput.PeerFault fault) {
       onFault(fault);
     } else if (output instanceof SessionOutput.ExchangeFailed failed) {
@@ -492,6 +514,23 @@ public final class PeerLink {
     } else if (output instanceof SessionOutput.ScopesNamed
         || output instanceof SessionOutput.AllScopesWanted) {
       runAfterQueuedFrames.accept(() -> listener.scopesRequested(this, output));
+    }
+  }
+
+  /**
+   * Notifies the listeners in a separate task, because a listener may pass input to the session.
+   */
+  private void queueLinkedEvent() {
+    if (!isLinkedEventQueued && isSharing() && session.isPeerAcceptingStubs()) {
+      isLinkedEventQueued = true;
+      executor.run(this::publishLinkedEvent);
+    }
+  }
+
+  private void publishLinkedEvent() {
+    isLinkedEventQueued = false;
+    if (open) {
+      replica.events().notifyListeners(any -> any.peerLinked(peer()));
     }
   }
 
@@ -506,7 +545,8 @@ public final class PeerLink {
 
   private void onStored(Delivery delivery, DeliveryResult result) {
     blocksIn += result.added();
-    sliceResult.recordDelivery(delivery.records().size(), result.added());
+    int useful = Math.max(result.added(), requestedOriginals.removeDelivered(delivery));
+    sliceResult.recordDelivery(delivery.records().size(), useful);
     if (result.added() > 0) {
       inSync.remove(delivery.scope());
       fetcher.recordProvider(chunks);

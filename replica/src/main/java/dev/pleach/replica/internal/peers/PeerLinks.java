@@ -328,9 +328,14 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     return links.values().stream().filter(PeerLink::retainsErasedData).map(PeerLink::peer).toList();
   }
 
-  /** Returns the linked peers that retain purged values because they do not accept stubs. */
+  /**
+   * Returns the peers that share a scope and retain purged values, because they accept no stubs.
+   */
   public List<PeerId> peersRetainingPurgedValues() {
-    return List.of();
+    return links.values().stream()
+        .filter(PeerLink::retainsPurgedValues)
+        .map(PeerLink::peer)
+        .toList();
   }
 
   /**
@@ -338,7 +343,10 @@ public final class PeerLinks implements ReplicaEvents.Listener {
    * not accept stubs and lacks a block that is a stub here.
    */
   public Map<PeerId, List<DocumentId>> documentsWithheldFromEarlierReleases() {
-    return Map.of();
+    Map<PeerId, List<DocumentId>> withheld = new TreeMap<>();
+    links.forEach((peer, link) -> withheld.put(peer, link.withheldDocuments()));
+    withheld.values().removeIf(List::isEmpty);
+    return withheld;
   }
 
   /**
@@ -346,7 +354,9 @@ public final class PeerLinks implements ReplicaEvents.Listener {
    * may send to this replica. The originals arrive as ordinary deliveries. A peer without originals
    * does not answer, and the request is not repeated.
    */
-  public void requestOriginals(ScopeId scope, DocumentId document, List<Cid> blocks) {}
+  public void requestOriginals(ScopeId scope, DocumentId document, List<Cid> blocks) {
+    linksSharing(scope).forEach(link -> link.requestOriginals(scope, document, blocks));
+  }
 
   /**
    * Offers committed blocks to a link. The blocks are already durable, so a failure here is

@@ -99,6 +99,11 @@ public final class SelectedReplica implements ReplicaView {
   }
 
   @Override
+  public boolean acceptsStubs() {
+    return true;
+  }
+
+  @Override
   public boolean erases() {
     return true;
   }

@@ -97,9 +97,10 @@ final class ColumnDecoder {
             ? readBytes(columns[PAYLOADS], readNumber(SIZES))
             : readPayload(authorId, ops);
     return Block.of(
-        new BlockFields(
-            authorId, back, authority, document, height, lamport, ops, payload, parents, seq,
-            type));
+            new BlockFields(
+                authorId, back, authority, document, height, lamport, ops, payload, parents, seq,
+                type))
+        .resolveStub();
   }
 
   private byte[] readPayload(AuthorId authorId, int ops) {

@@ -199,6 +199,7 @@ public final class ScopeReconciler {
   /** Records and reports that a scope is equal on both sides. The peer already knows this. */
   public void reportEqual(SharedScope scope) {
     scope.markEqual();
+    documents.onScopeEqual(scope);
     scope.releasePushThrottle(context.now());
     scope.view().ifPresent(sketches.estimator()::recordAgreement);
     context.output(new SessionOutput.ScopeInSync(scope.id()));

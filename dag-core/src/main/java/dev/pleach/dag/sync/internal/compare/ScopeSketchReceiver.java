@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Receives the symbols of a scope sketch and decodes the difference from the local documents. If
@@ -185,11 +186,15 @@ final class ScopeSketchReceiver extends ScopeComparison {
     return counts;
   }
 
-  /** Passes all differences to the handler. Decoding must be complete. */
+  /**
+   * Passes all differences to the handler. Decoding must be complete. The differences of a scope
+   * are ordered by document id, as after a list, so that a purge record is pushed before its
+   * target.
+   */
   void reportDifferences(ScopeDiffHandler diffHandler) {
     StateKey key = freshKey.map(StateKey::of).orElse(StateKey.PLAIN);
     List<Map<Long, DifferingStates>> bySet = new ArrayList<>();
-    localSets.forEach(documents -> bySet.add(new LinkedHashMap<>()));
+    localSets.forEach(documents -> bySet.add(new TreeMap<>(Long::compareUnsigned)));
     for (SketchDifference difference : decoder.differences()) {
       DifferingStates differing =
           bySet

@@ -1,5 +1,6 @@
 package dev.pleach.dag.sync.internal.documents;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
@@ -54,6 +55,7 @@ public final class DocumentExchangeManager {
   private final DeferredOpenRequests deferredOpens = new DeferredOpenRequests();
   private final LivePusher pushes;
   private final DocumentPusher pusher;
+  private final WithheldDocuments withheld;
   private final SyncQueue syncQueue = new SyncQueue();
   private final TipListBuffer.TipQuota tipQuota = new TipListBuffer.TipQuota();
   private final TipSketchEstimator estimator = new TipSketchEstimator();
@@ -73,10 +75,12 @@ public final class DocumentExchangeManager {
     this.deliveries = new PendingDeliveries(context);
     this.pushes = new LivePusher(context);
     this.resolver = new PackResolver(context, scopes);
+    this.withheld = new WithheldDocuments(context);
     this.pusher =
         new DocumentPusher(
             context,
             pushes,
+            withheld,
             () -> mayOpen() && syncQueue.size() < OWN_OPEN_MAX,
             this::pushInExchange,
             this::scheduleNow);
@@ -94,6 +98,18 @@ public final class DocumentExchangeManager {
 
   public boolean isIdle() {
     return unsyncedCount() == 0 && deliveries.isEmpty();
+  }
+
+  /** Returns the documents in which the peer lacks a stub that it does not accept. */
+  public List<DocumentId> withheldDocuments() {
+    return withheld.documents().stream()
+        .filter(document -> scopes.sharedScopeOf(document).isPresent())
+        .toList();
+  }
+
+  /** Records that the peer has everything that this side has in a scope. */
+  public void onScopeEqual(SharedScope scope) {
+    withheld.clear(scope);
   }
 
   /** Schedules an exchange of the document after a short delay that coalesces further requests. */
@@ -180,7 +196,8 @@ public final class DocumentExchangeManager {
     DocumentExchange exchange =
         new DocumentExchange(
             new ExchangeSetup(
-                LocalDocument.of(scope, document),
+                LocalDocument.of(
+                    scope, document, context.mustWithholdStubs(), withheld.stubOf(document)),
                 context.isSelfSmaller(),
                 context.options(),
                 context::newXid,
@@ -430,8 +447,10 @@ public final class DocumentExchangeManager {
       return;
     }
     OpenExchange open = byDocument.get(document);
+    boolean hasNewStubs = withheld.recordAppended(scope.get(), document, blocks);
     if (open != null) {
       open.exchange.recordOutsideBlocks(blocks.size());
+      open.hasNewStubs |= hasNewStubs;
     }
     if (open != null && open.exchange.defersPushes()) {
       open.needsResync |= !pushes.defer(document, blocks);
@@ -442,7 +461,13 @@ public final class DocumentExchangeManager {
 
   private void pushNow(SharedScope scope, DocumentId document, List<SignedBlock> blocks) {
     Optional<DocumentView> view = scope.view().flatMap(docs -> docs.document(document));
-    if (view.isPresent() && !pushes.push(scope, view.get(), blocks)) {
+    if (view.isEmpty() || withheld.stubOf(document).isPresent()) {
+      return; // the next comparison shows whether the peer still lacks the stub
+    }
+    if (!withheld.mayPushLive(scope, document, blocks)) {
+      Optional.ofNullable(byDocument.get(document)).ifPresent(open -> open.needsResync = true);
+      schedule(document);
+    } else if (!pushes.push(scope, view.get(), blocks)) {
       schedule(document);
     }
   }
@@ -491,6 +516,8 @@ public final class DocumentExchangeManager {
     for (OpenExchange open : List.copyOf(byDocument.values())) {
       if (open.exchange.isUnreadable()) {
         apply(open, open.exchange.closeUnreadable(), Optional.empty());
+      } else if (open.exchange.isStoppedAtStub()) {
+        step(open, open.exchange::advanceAfterStub, Optional.empty());
       } else {
         handleDeferred(open);
         flushPushes(open);
@@ -545,6 +572,7 @@ public final class DocumentExchangeManager {
       context.outbox().drop(open.credit);
       open.credit = exchange.credit();
     }
+    recordStubs(open);
     for (ExchangeEffect effect : effects) {
       if (effect instanceof ExchangeEffect.Send send) {
         open.lastRequest = requests.recordSent(open.lastRequest, send.message());
@@ -563,8 +591,20 @@ public final class DocumentExchangeManager {
       } else if (effect instanceof ExchangeEffect.Failed failed) {
         context.outbox().drop(exchange.credit());
         end(open);
-        reportFailure(exchange.document(), failed);
+        reportFailure(exchange, failed);
       }
+    }
+  }
+
+  /** Records what the exchange has shown about the stubs that the peer lacks. */
+  private void recordStubs(OpenExchange open) {
+    DocumentId document = open.exchange.document();
+    Optional<Cid> stub = open.exchange.withheldStub();
+    if (stub.isPresent()) {
+      withheld.recordWithheld(open.scope, document, stub.get());
+      context.faults().recordExcusedExchange(document);
+    } else if (open.exchange.isPeerComplete() && !open.hasNewStubs) {
+      withheld.recordPeerHasStubs(open.scope, document);
     }
   }
 
@@ -582,6 +622,7 @@ public final class DocumentExchangeManager {
     scope.recordProgress(context.now());
     context.faults().recordSuccess(document);
     backoff.recordSuccess(document);
+    withheld.recordPeerHasStubs(scope, document);
     context.output(new SessionOutput.DocumentInSync(document, heads));
   }
 
@@ -600,9 +641,14 @@ public final class DocumentExchangeManager {
     }
   }
 
-  private void reportFailure(DocumentId document, ExchangeEffect.Failed failed) {
+  private void reportFailure(DocumentExchange exchange, ExchangeEffect.Failed failed) {
+    DocumentId document = exchange.document();
     long retryAt = backoff.recordFailure(document, failed.isPeersFault(), context.now());
-    context.faults().recordFailure(failed.code(), failed.isPeersFault(), failed.reason());
+    if (exchange.isRefused()) {
+      context.faults().recordExcusedExchange(document);
+    } else {
+      context.faults().recordFailure(failed.code(), failed.isPeersFault(), failed.reason());
+    }
     context.output(new SessionOutput.ExchangeFailed(document, failed.code(), retryAt));
     schedule(document);
   }

@@ -1,5 +1,6 @@
 package dev.pleach.dag.sync.internal.exchange;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.sync.BlockHeader;
@@ -46,6 +47,12 @@ public final class DocumentExchange implements Exchange, BulkSource {
   private final NeedHandler needs;
   private final TipComparison tips;
   private boolean isUnreadable;
+
+  /** True if the last pack ended before a stub, and the exchange has not advanced since. */
+  private boolean isStoppedAtStub;
+
+  /** True if the exchange failed because this side refused blocks, or the peer refused stubs. */
+  private boolean isRefused;
 
   public DocumentExchange(ExchangeSetup setup) {
     state = new ExchangeState(setup);
@@ -124,6 +131,24 @@ public final class DocumentExchange implements Exchange, BulkSource {
   /** Returns true if this exchange sends the block. */
   public boolean covers(BlockHeader block) {
     return state.out.covers(block);
+  }
+
+  /** Returns the stub that the peer lacks and does not accept, if sending has stopped at one. */
+  public Optional<Cid> withheldStub() {
+    return state.out.withheldStub();
+  }
+
+  /** Returns true if the peer has confirmed that it received everything that it lacked. */
+  public boolean isPeerComplete() {
+    return completion.isDoneReceived() && !state.out.hasWithheld();
+  }
+
+  /**
+   * Returns true if the exchange failed because this side refused blocks, or because the peer
+   * refused stubs, whose purge record may arrive later. Neither is a fault of the peer.
+   */
+  public boolean isRefused() {
+    return isRefused;
   }
 
   private void reset(long xid, boolean isInitiator, Optional<Message.Intro> intro) {
@@ -205,6 +230,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
     if (known == ErrorCode.UNSUPPORTED && needs.isForkSketched()) {
       state.setup.estimator().disableForkSketches(); // an earlier release; list a sample next time
     }
+    isRefused = known == ErrorCode.BUSY && state.out.hasSentStub();
     state.endWith(new ExchangeEffect.Failed(known, false, "reset by the peer: " + known));
     return state.drain();
   }
@@ -225,6 +251,18 @@ public final class DocumentExchange implements Exchange, BulkSource {
   /** Returns true if the document turned out to be unreadable while a pack was built. */
   public boolean isUnreadable() {
     return isUnreadable && state.isOpen();
+  }
+
+  /** Returns true if {@link #advanceAfterStub} must be called. */
+  public boolean isStoppedAtStub() {
+    return isStoppedAtStub && state.isOpen();
+  }
+
+  /** Ends the exchange after sending has stopped at a stub, unless blocks are still to arrive. */
+  public List<ExchangeEffect> advanceAfterStub() {
+    isStoppedAtStub = false;
+    completion.advance();
+    return state.drain();
   }
 
   /**
@@ -255,6 +293,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
     }
     state.in.missing(result.missing());
     if (result.isRefused()) {
+      isRefused = true;
       state.fail(ErrorCode.BUSY, false, "the blocks could not be stored locally");
     } else if (result.rejections().stream().anyMatch(rejection -> rejection.isSendersFault())) {
       state.fail(ErrorCode.GARBAGE, true, result.rejections().get(0).reason());
@@ -320,6 +359,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
       if (state.out.hasSignedDescendants()) {
         state.heads.recordSignedDescendantsSent();
       }
+      isStoppedAtStub = withheldStub().isPresent();
       return pack;
     } catch (UnreadableDocumentException e) {
       isUnreadable = true;

@@ -134,6 +134,7 @@ final class ExchangeState {
     if (!local.sends()) {
       out.withhold();
     }
+    local.withheldStub().ifPresent(out::withholdIfLacking);
     offeredBlocks = 0;
     credit = ExchangeCredit.ofExchange(setup.options());
   }

@@ -57,7 +57,8 @@ public final class NeedHandler {
     if (state.local.isAbsent()) {
       return;
     }
-    if (!state.local.sends() && !need.digests().isEmpty()) {
+    boolean isWithholding = !state.local.sends() || state.out.hasWithheld();
+    if (isWithholding && !need.digests().isEmpty()) {
       return; // empty answers would fail the exchange, as this side's fault, before all blocks
       // arrive
     }

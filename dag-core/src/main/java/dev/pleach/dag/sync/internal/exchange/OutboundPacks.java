@@ -1,5 +1,6 @@
 package dev.pleach.dag.sync.internal.exchange;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.sync.BlockHeader;
 import dev.pleach.dag.sync.DocumentView;
@@ -25,6 +26,9 @@ final class OutboundPacks {
   /** True if every request is answered with an empty pack. */
   private boolean isWithholding;
 
+  /** A stub that the peer lacked in an earlier exchange. */
+  private Optional<Cid> earlierStub = Optional.empty();
+
   /** Creates the outbound state. The document is omitted if the peer already knows the exchange. */
   OutboundPacks(Optional<DocumentId> document, Optional<Message.Intro> intro) {
     this.document = document;
@@ -39,6 +43,7 @@ final class OutboundPacks {
     SendPlan extended = plan.orElseGet(() -> new SendPlan(view));
     if (!isWithholding) {
       segments.forEach(extended::add);
+      earlierStub.ifPresent(extended::endIfStubIsPlanned);
     }
     plan = Optional.of(extended);
     pendingAnswers++;
@@ -54,7 +59,21 @@ final class OutboundPacks {
 
   /** Returns true if the peer lacks or may lack blocks that are not sent to it. */
   boolean hasWithheld() {
-    return isWithholding && plan.isPresent();
+    return (isWithholding && plan.isPresent()) || withheldStub().isPresent();
+  }
+
+  /** Sends no blocks at all if the peer still lacks a stub that an earlier exchange withheld. */
+  void withholdIfLacking(Cid stub) {
+    earlierStub = Optional.of(stub);
+  }
+
+  /** Returns the stub that the peer lacks and does not accept, if sending has stopped at one. */
+  Optional<Cid> withheldStub() {
+    return plan.flatMap(SendPlan::withheldStub);
+  }
+
+  boolean hasSentStub() {
+    return plan.filter(SendPlan::hasSentStub).isPresent();
   }
 
   /**

@@ -23,9 +23,10 @@ import java.util.Set;
  */
 public final class PackBuilder {
   /** The overhead of a message in bytes: header, document, intro, index and lengths. */
-  static final int OVERHEAD_BYTES = 160;
+  public static final int OVERHEAD_BYTES = 160;
 
-  private static final int SIGNATURE_BYTES = 66;
+  /** The length of a signature with its record index. */
+  public static final int SIGNATURE_BYTES = 66;
 
   /** The minimum number of blocks for which the columnar encoding is shorter. */
   private static final int COLUMNS_BLOCKS_MIN = 16;
@@ -48,16 +49,20 @@ public final class PackBuilder {
     this.view = view;
   }
 
-  /** Builds the body of the next pack of a plan. */
+  /**
+   * Builds the body of the next pack of a plan. If the target accepts no stubs, the first stub ends
+   * the plan, and the pack ends at the last position at which all its blocks are authenticated.
+   */
   public static PackBody build(DocumentView view, SendPlan plan, PackTarget target) {
     PackBuilder builder = new PackBuilder(view);
-    builder.fill(plan, target.bytesMax() - OVERHEAD_BYTES);
+    builder.fill(plan, target);
     builder.truncate(plan);
     builder.markSent(plan);
     return builder.body(target);
   }
 
-  private void fill(SendPlan plan, int capacity) {
+  private void fill(SendPlan plan, PackTarget target) {
+    int capacity = target.bytesMax() - OVERHEAD_BYTES;
     int signatureBytes = 0;
     while (!plan.isEmpty() && headers.size() < BLOCKS_MAX) {
       BlockHeader header = plan.next().orElseThrow();
@@ -65,6 +70,11 @@ public final class PackBuilder {
         continue; // the block is in two segments of the plan
       }
       SignedBlock block = view.block(header.cid()).orElseThrow(() -> missingBlock(header));
+      if (block.block().isStub() && !target.acceptsStubs()) {
+        plan.endBefore(header.cid());
+        discardAfterSignedPrefix();
+        return;
+      }
       int signatureMore = extendsRun(header) ? 0 : SIGNATURE_BYTES;
       int remaining = capacity - signatureBytes - signatureMore;
       if (!records.tryAdd(block, remaining)) {
@@ -106,22 +116,24 @@ public final class PackBuilder {
   private void truncate(SendPlan plan) {
     if (signedPrefix > 0 && signedPrefix < headers.size()) {
       plan.putBack(headers.subList(signedPrefix, headers.size()));
-      headers.subList(signedPrefix, headers.size()).clear();
-      PackContent untruncated = records;
-      records = new PackContent();
-      for (int i = 0; i < signedPrefix; i++) {
-        if (!records.tryAdd(untruncated.get(i), Long.MAX_VALUE)) {
-          throw new IllegalStateException(
-              "the blocks of a truncated pack do not fit into the pack");
-        }
+      discardAfterSignedPrefix();
+    }
+  }
+
+  private void discardAfterSignedPrefix() {
+    headers.subList(signedPrefix, headers.size()).clear();
+    PackContent untruncated = records;
+    records = new PackContent();
+    for (int i = 0; i < signedPrefix; i++) {
+      if (!records.tryAdd(untruncated.get(i), Long.MAX_VALUE)) {
+        throw new IllegalStateException("the blocks of a truncated pack do not fit into the pack");
       }
     }
   }
 
   private void markSent(SendPlan plan) {
     for (int i = 0; i < headers.size(); i++) {
-      SignedBlock block = records.get(i);
-      plan.markSent(headers.get(i), block.signature().isPresent(), block.block().length());
+      plan.markSent(headers.get(i), records.get(i));
     }
   }
 

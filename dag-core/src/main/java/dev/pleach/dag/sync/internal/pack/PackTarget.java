@@ -7,11 +7,19 @@ package dev.pleach.dag.sync.internal.pack;
  * @param deflates true if the receiver supports deflated packs
  * @param readsColumns true if the receiver supports the columnar encoding
  * @param readsRepeats true if the receiver supports columns with back-references
+ * @param acceptsStubs false if the blocks must end before the first stub
  */
 public record PackTarget(
-    int bytesMax, boolean deflates, boolean readsColumns, boolean readsRepeats) {
-  /** Creates a target for a receiver that is not known to support back-references. */
+    int bytesMax,
+    boolean deflates,
+    boolean readsColumns,
+    boolean readsRepeats,
+    boolean acceptsStubs) {
+  /**
+   * Creates a target for a receiver that accepts stubs, and is not known to support
+   * back-references.
+   */
   public PackTarget(int bytesMax, boolean deflates, boolean readsColumns) {
-    this(bytesMax, deflates, readsColumns, false);
+    this(bytesMax, deflates, readsColumns, false, true);
   }
 }

@@ -1,6 +1,8 @@
 package dev.pleach.dag.sync.internal.pack;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.sync.BlockHeader;
 import dev.pleach.dag.sync.DocumentView;
 import java.util.ArrayDeque;
@@ -51,6 +53,11 @@ public final class SendPlan {
   private final Map<Cid, Boolean> sentEarly = new HashMap<>();
 
   private boolean hasSignedDescendants;
+  private boolean hasSentStub;
+
+  /** The stub before which the plan has ended, because the peer accepts no stubs. */
+  private Optional<Cid> withheldStub = Optional.empty();
+
   private long unauthenticatedBytes;
   private long bytes;
 
@@ -60,8 +67,11 @@ public final class SendPlan {
     this.view = view;
   }
 
-  /** Adds a segment. */
+  /** Adds a segment, unless the plan has ended before a stub. */
   public void add(ChainSegment segment) {
+    if (withheldStub.isPresent()) {
+      return;
+    }
     Optional<Cid> next = segment.peek();
     if (next.isPresent()) {
       queue.add(new Entry(headerOf(next.get()), segment));
@@ -106,6 +116,40 @@ public final class SendPlan {
     return hasSignedDescendants;
   }
 
+  /**
+   * Discards all remaining blocks, and those that are added later, as they may depend on a stub.
+   */
+  void endBefore(Cid stub) {
+    withheldStub = Optional.of(stub);
+    queue.clear();
+    putBack.clear();
+    earlyQueue.clear();
+    bytes = 0;
+  }
+
+  /**
+   * Ends the plan at once if it contains a block that is a stub. Does nothing if the author has
+   * forked at that block, because a segment does not distinguish the branches.
+   */
+  public void endIfStubIsPlanned(Cid cid) {
+    view.block(cid)
+        .map(SignedBlock::block)
+        .filter(Block::isStub)
+        .filter(stub -> view.at(stub.author(), stub.seq()).size() == 1)
+        .filter(stub -> covers(BlockHeader.of(stub)))
+        .ifPresent(stub -> endBefore(cid));
+  }
+
+  /** Returns the stub before which the plan has ended, or empty if no block was withheld. */
+  public Optional<Cid> withheldStub() {
+    return withheldStub;
+  }
+
+  /** Returns true if a pack of this plan contains a stub. */
+  public boolean hasSentStub() {
+    return hasSentStub;
+  }
+
   public boolean isEmpty() {
     return putBack.isEmpty() && earlyQueue.isEmpty() && queue.isEmpty();
   }
@@ -147,7 +191,10 @@ public final class SendPlan {
   }
 
   /** Records a block that is included in a sent pack. */
-  void markSent(BlockHeader header, boolean isSigned, int length) {
+  void markSent(BlockHeader header, SignedBlock block) {
+    boolean isSigned = block.signature().isPresent();
+    int length = block.block().length();
+    hasSentStub |= block.block().isStub();
     header.back().ifPresent(unauthenticated::remove);
     Boolean isEarly = sentEarly.remove(header.cid());
     if (isEarly != null && isEarly) {

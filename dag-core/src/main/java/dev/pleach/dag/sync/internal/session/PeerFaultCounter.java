@@ -104,6 +104,11 @@ public final class PeerFaultCounter {
     }
   }
 
+  /** Records that an exchange had no result for a reason that is not the peer's fault. */
+  public void recordExcusedExchange(DocumentId document) {
+    openCounts.remove(document);
+  }
+
   /** Records a failed exchange. */
   public void recordFailure(ErrorCode code, boolean isPeersFault, String reason) {
     boolean isGrave = isPeersFault && code == ErrorCode.GARBAGE;

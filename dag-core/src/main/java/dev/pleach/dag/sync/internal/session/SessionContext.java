@@ -197,6 +197,7 @@ public final class SessionContext {
         | Message.CAP_REPEATS
         | (replica().servesChunks() ? Message.CAP_CHUNKS : 0)
         | (replica().erases() ? Message.CAP_ERASES : 0)
+        | (replica().acceptsStubs() ? Message.CAP_STUBS : 0)
         | replica().flow().map(SessionContext::capsOf).orElse(0L);
   }
 
@@ -220,12 +221,18 @@ public final class SessionContext {
     return flow == Flow.BOTH || replica.isTwoWay(scope) ? Flow.BOTH : flow;
   }
 
+  /** Returns true if this side may store stubs, and the peer accepts none. */
+  public boolean mustWithholdStubs() {
+    return replica.acceptsStubs() && !peerHas(Message.CAP_STUBS);
+  }
+
   public PackTarget packTarget() {
     return new PackTarget(
         options.packBytesMax(),
         isPeerInflating,
         isPeerReadingColumns,
-        peerHas(Message.CAP_REPEATS));
+        peerHas(Message.CAP_REPEATS),
+        peerHas(Message.CAP_STUBS));
   }
 
   /** Returns a new id for a locally initiated exchange. The dialler uses odd ids. */

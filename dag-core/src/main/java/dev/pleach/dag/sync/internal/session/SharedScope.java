@@ -106,6 +106,9 @@ public final class SharedScope {
   /** True if the scope was joined after the peer's last claim, until the peer sends a new claim. */
   private boolean isClaimStale;
 
+  /** True if the scope was found equal, and no stub has been added to the scope since. */
+  private boolean hasPeerAllStubs;
+
   private final Consumer<SharedScope> onActive;
   private final OneWaySyncState oneWayState;
 
@@ -527,7 +530,18 @@ public final class SharedScope {
     }
   }
 
+  /** Returns true if the peer is known to have each stub of the scope, or its original. */
+  public boolean hasPeerAllStubs() {
+    return hasPeerAllStubs;
+  }
+
+  /** Records that the scope has a stub that the peer may lack. */
+  public void markStubUnconfirmed() {
+    hasPeerAllStubs = false;
+  }
+
   public void markEqual() {
+    hasPeerAllStubs = true;
     listDelay = 0;
     resendDelay = 0;
     deferrals = 0;

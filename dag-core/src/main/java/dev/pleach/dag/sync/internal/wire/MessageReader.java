@@ -25,7 +25,7 @@ public final class MessageReader {
 
   private static final long UINT32_MAX = 0xffff_ffffL;
   private static final long COUNT_MAX = Long.MAX_VALUE;
-  private static final int FIRST_LATER_TYPE = 64;
+  private static final int FIRST_LATER_TYPE = 65;
 
   /** The message type with which an earlier release reported forked chains. */
   private static final int EQUIV = 33;
@@ -67,6 +67,7 @@ public final class MessageReader {
       case 23 -> new Message.Ack(xid(in), in.int64("packs", 0, UINT32_MAX), digestsOrNull(in));
       case 24 -> done(in);
       case 32 -> push(in);
+      case 64 -> needOriginals(in);
       case EQUIV -> new Message.Skipped(EQUIV);
       default -> throw new MalformedException("no message has the number " + type);
     };
@@ -318,6 +319,11 @@ public final class MessageReader {
     PackedItems tips = tips(in);
     List<Message.Forked> forked = list(in, MessageReader::forked);
     return new Message.Need(xid, digests, tips, forked, prefixes(in, "proofs"));
+  }
+
+  private static Message needOriginals(CborReader in) {
+    return new Message.NeedOriginals(
+        document(in), digestItems(in, "digests", Message.NeedOriginals.DIGESTS_MAX));
   }
 
   private static Message.Forked forked(CborReader in) {

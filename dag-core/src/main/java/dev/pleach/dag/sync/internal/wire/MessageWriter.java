@@ -45,6 +45,7 @@ public final class MessageWriter {
       case 23 -> ack(out, (Message.Ack) message);
       case 24 -> done(out, (Message.Done) message);
       case 32 -> push(out, (Message.Push) message);
+      case 64 -> needOriginals(out, (Message.NeedOriginals) message);
       default ->
           throw new IllegalArgumentException("this message can only be received: " + message);
     }
@@ -219,6 +220,10 @@ public final class MessageWriter {
       out.endList();
     }
     out.endList().bytes(need.proofs().raw()).endList();
+  }
+
+  private static void needOriginals(CborWriter out, Message.NeedOriginals need) {
+    start(out, 64, 2).bytes(need.document().bytes()).bytes(need.digests().raw()).endList();
   }
 
   private static void ack(CborWriter out, Message.Ack ack) {
