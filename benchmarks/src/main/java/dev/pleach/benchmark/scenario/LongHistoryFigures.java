@@ -1,87 +1,204 @@
 package dev.pleach.benchmark.scenario;
 
-import dev.pleach.benchmark.support.AsyncBatchRunner;
+import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.benchmark.support.CpuClock;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.ScratchDirectory;
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.sync.Sum128;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
-import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
-import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
-import java.util.ArrayList;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.replica.Replica;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
- * Measures a new peer joining a node with a long history: how long the first sync takes, and how
- * long the node's own writes wait in the meantime. Both nodes use RocksDB and libp2p on loopback.
+ * Measures one document with a long history in SQLite: writing it, editing it after a restart,
+ * syncing it to a new device, purging it, and erasing it. Both devices share the heap of this
+ * process, so {@code -Xmx} shows how much memory these steps need. The program prints the processor
+ * time, the live heap and the size of the blocks after each step.
  *
  * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.LongHistoryFigures [DOCUMENTSxEDITS...]
+ * java -Xmx64m -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.LongHistoryFigures SAVES CHARACTERS [private]
  * </pre>
+ *
+ * <p>Each save writes a new random text with the given number of characters, and a number.
  */
 public final class LongHistoryFigures {
-  private static final int IN_FLIGHT = 64;
+  private static final String NOTES = "notes";
+  private static final Filter NOTE = Filter.eq("_id", "note");
+  private static final int BYTES_IN_FLIGHT = 500_000;
+  private static final int SAVES_IN_FLIGHT = 500;
 
-  /** The time to wait until the history is packed. Packing starts 10 s after an edit. */
-  private static final int UNTIL_PACKED_MILLIS = 20_000;
+  private final InMemNetwork network = InMemNetwork.create();
+  private final Path folder;
+  private final Device phone;
+  private final DatabaseId database;
 
-  private LongHistoryFigures() {}
+  private LongHistoryFigures(Path folder, boolean isPrivate) {
+    this.folder = folder;
+    this.phone = device("phone");
+    Database created =
+        isPrivate ? phone.pleach().createPrivateDatabase("owner") : phone.pleach().createDatabase();
+    created.createCollection(NOTES);
+    this.database = created.id();
+  }
 
-  /**
-   * Runs the measurement. Each argument describes a history; 200x100 means 200 documents with 100
-   * edits each.
-   */
-  public static void main(String[] arguments) throws InterruptedException {
-    List<String> histories =
-        arguments.length > 0 ? List.of(arguments) : List.of("200x100", "1x10000", "1x20000");
-    for (String history : histories) {
-      String[] parts = history.split("x", 2);
-      run(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]));
+  /** Runs the measurement. */
+  public static void main(String[] arguments) throws Exception {
+    if (arguments.length < 2) {
+      throw new IllegalArgumentException("usage: LongHistoryFigures SAVES CHARACTERS [private]");
+    }
+    try (ScratchDirectory scratch = ScratchDirectory.create()) {
+      new LongHistoryFigures(scratch.path(), arguments.length > 2)
+          .run(Integer.parseInt(arguments[0]), Integer.parseInt(arguments[1]));
     }
   }
 
-  private static void run(int documents, int edits) throws InterruptedException {
-    try (ScratchDirectory scratch = ScratchDirectory.create();
-        Device existingNode = Device.overLibp2p(scratch.path().resolve("old"))) {
-      Database database = existingNode.pleach().createDatabase();
-      Collection notes = database.createCollection("notes");
-      write(notes, documents, edits);
-      Thread.sleep(UNTIL_PACKED_MILLIS);
-      try (Device newNode = Device.overLibp2p(scratch.path().resolve("next"));
-          BackgroundWriter backgroundWriter = new BackgroundWriter(notes, "own")) {
-        Invite invite = database.invite();
-        long startNanos = System.nanoTime();
-        long cpuStartNanos = CpuClock.processNow();
-        Collection fetchedNotes =
-            newNode.pleach().join(invite).awaitCollection("notes", Device.TIMEOUT);
-        Device.await(50, () -> fetchedNotes.countDocuments(Filter.eq("times", edits)) == documents);
-        System.out.printf(
-            "%d x %d edits: synced after %.1f s, %.1f s of processor time; slowest of %s%n",
-            documents,
-            edits,
-            (System.nanoTime() - startNanos) / 1e9,
-            (CpuClock.processNow() - cpuStartNanos) / 1e9,
-            backgroundWriter.summarizeAndReset());
+  private void run(int saves, int characters) throws Exception {
+    try (phone) {
+      measure("writing", phone, () -> write(saves, characters));
+      restart(phone);
+      measure(
+          "editing after a restart",
+          phone,
+          () -> notes(phone).updateOne(NOTE, Update.set("title", "edited")));
+      restart(phone);
+      try (Device laptop = device("laptop")) {
+        measure("syncing to a new device", laptop, () -> join(laptop));
+      }
+      restart(phone);
+      measure("purging", phone, () -> notes(phone).purgeHistory(NOTE));
+      restart(phone);
+      try (Device laptop = device("laptop")) {
+        measure("syncing the purge", laptop, () -> sync(laptop));
+      }
+      try (Device tablet = device("tablet")) {
+        measure("syncing to a new device after the purge", tablet, () -> join(tablet));
+      }
+      measure(
+          "editing after the purge",
+          phone,
+          () -> notes(phone).updateOne(NOTE, Update.set("title", "purged")));
+      restart(phone);
+      measure("erasing", phone, () -> notes(phone).erase(NOTE));
+    }
+  }
+
+  private Device device(String name) {
+    return Device.onNetwork(network, folder.resolve(name), Device::sqlite);
+  }
+
+  private static void restart(Device device) {
+    device.close();
+    device.start();
+  }
+
+  private Collection notes(Device device) {
+    return device.pleach().database(database).collection(NOTES);
+  }
+
+  private void write(int saves, int characters) {
+    Collection notes = notes(phone);
+    Random random = new Random(1);
+    int inFlight = Math.max(1, Math.min(SAVES_IN_FLIGHT, BYTES_IN_FLIGHT / characters));
+    char[] text = new char[characters];
+    for (int save = 1; save <= saves; save++) {
+      for (int i = 0; i < characters; i++) {
+        text[i] = (char) ('!' + random.nextInt(94));
+      }
+      Update update =
+          Update.combine(Update.set("text", new String(text)), Update.set("save", save));
+      CompletionStage<?> written = notes.updateOneAsync(NOTE, update, UpdateOptions.upsert());
+      if (save % inFlight == 0 || save == saves) {
+        written.toCompletableFuture().join();
       }
     }
   }
 
-  private static void write(Collection notes, int documents, int edits) {
-    List<Document> all = new ArrayList<>();
-    for (int i = 0; i < documents; i++) {
-      all.add(Document.of("_id", "note" + i).with("times", 0));
+  private void join(Device other) throws InterruptedException {
+    Database source = phone.pleach().database(database);
+    other.pleach().replica().addReplicator(address()).toCompletableFuture().join();
+    if (database.isPrivate()) {
+      other.pleach().join(source.members().invite());
+    } else {
+      other.pleach().joinDatabase(database);
     }
-    notes.insertMany(all);
-    AsyncBatchRunner.run(
-        IN_FLIGHT,
-        edits * documents,
-        i ->
-            notes.updateOneAsync(
-                Filter.eq("_id", "note" + i % documents),
-                Update.inc("times", 1),
-                UpdateOptions.defaults()));
+    sync(other);
+  }
+
+  private PeerAddress address() {
+    return phone.pleach().replica().listenAddresses().get(0);
+  }
+
+  private void sync(Device other) throws InterruptedException {
+    other.pleach().replica().addReplicator(address()).toCompletableFuture().join();
+    ScopeId scope = phone.pleach().database(database).scope(NOTES).scopeId();
+    Device.await(200, () -> digest(other, scope).equals(digest(phone, scope)));
+    List<?> problems = other.pleach().replica().purges().problems().toCompletableFuture().join();
+    if (!problems.isEmpty()
+        || !notes(other).findById("note").equals(notes(phone).findById("note"))) {
+      throw new IllegalStateException("the devices differ: " + problems);
+    }
+  }
+
+  private static Sum128 digest(Device device, ScopeId scope) {
+    Replica replica = device.pleach().replica();
+    return CompletableFuture.supplyAsync(
+            () -> replica.digestOnLane(scope), replica.scheduler()::run)
+        .join();
+  }
+
+  private interface Step {
+    void run() throws Exception;
+  }
+
+  private static void measure(String label, Device device, Step step) throws Exception {
+    long startNanos = CpuClock.processNow();
+    step.run();
+    double seconds = (CpuClock.processNow() - startNanos) / 1e9;
+    System.gc();
+    long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    System.out.printf(
+        Locale.ROOT,
+        "%s: %.1f s of processor time, %.0f MB of heap, %,d bytes of blocks%n",
+        label,
+        seconds,
+        heap / 1e6,
+        blockBytes(device));
+  }
+
+  /**
+   * Returns the size of all stored blocks, stubs and packs of a device, including the purge
+   * records.
+   */
+  private static long blockBytes(Device device) {
+    long[] bytes = {0};
+    device
+        .store()
+        .blocks()
+        .forEach(
+            block -> bytes[0] += block.bytes().length + (block.signature().isPresent() ? 64 : 0));
+    for (String table : List.of("pack", "stub")) {
+      device
+          .store()
+          .indexes()
+          .scan(
+              table,
+              new byte[0],
+              new byte[0],
+              (key, value) -> (bytes[0] += key.length + value.length) > 0);
+    }
+    return bytes[0];
   }
 }

@@ -55,7 +55,14 @@ public final class Device implements AutoCloseable {
 
   /** Starts a device that connects to other devices over an in-memory network. */
   public static Device onNetwork(InMemNetwork network, Path folder) {
-    return new Device(folder, key -> Optional.of(network.transport(key)));
+    return onNetwork(network, folder, Device::rocksDb);
+  }
+
+  /**
+   * Opens a device on an in-memory network, with the store that {@code stores} opens in the folder.
+   */
+  public static Device onNetwork(InMemNetwork network, Path folder, Function<Path, Store> stores) {
+    return new Device(folder, key -> Optional.of(network.transport(key)), stores);
   }
 
   /** Starts a device that connects to other devices over libp2p on loopback. */
@@ -92,6 +99,11 @@ public final class Device implements AutoCloseable {
 
   public Pleach pleach() {
     return pleach;
+  }
+
+  /** Returns the open store. */
+  public Store store() {
+    return store;
   }
 
   /** Stops the device and leaves its data in the folder. */
