@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
  * Measures one document with a long history in SQLite: writing it, editing it after a restart,
  * syncing it to a new device, purging it, and erasing it. Both devices share the heap of this
  * process, so {@code -Xmx} shows how much memory these steps need. The program prints the processor
- * time, the live heap and the size of the blocks after each step.
+ * time, the live heap and the size of the blocks after each step, and then restarts the device.
  *
  * <pre>
  * java -Xmx64m -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.LongHistoryFigures SAVES CHARACTERS [private]
@@ -68,18 +68,14 @@ public final class LongHistoryFigures {
   private void run(int saves, int characters) throws Exception {
     try (phone) {
       measure("writing", phone, () -> write(saves, characters));
-      restart(phone);
       measure(
           "editing after a restart",
           phone,
           () -> notes(phone).updateOne(NOTE, Update.set("title", "edited")));
-      restart(phone);
       try (Device laptop = device("laptop")) {
         measure("syncing to a new device", laptop, () -> join(laptop));
       }
-      restart(phone);
       measure("purging", phone, () -> notes(phone).purgeHistory(NOTE));
-      restart(phone);
       try (Device laptop = device("laptop")) {
         measure("syncing the purge", laptop, () -> sync(laptop));
       }
@@ -90,7 +86,6 @@ public final class LongHistoryFigures {
           "editing after the purge",
           phone,
           () -> notes(phone).updateOne(NOTE, Update.set("title", "purged")));
-      restart(phone);
       measure("erasing", phone, () -> notes(phone).erase(NOTE));
     }
   }
@@ -130,7 +125,7 @@ public final class LongHistoryFigures {
     Database source = phone.pleach().database(database);
     other.pleach().replica().addReplicator(address()).toCompletableFuture().join();
     if (database.isPrivate()) {
-      other.pleach().join(source.members().invite());
+      other.pleach().join(source.invite());
     } else {
       other.pleach().joinDatabase(database);
     }
@@ -169,6 +164,7 @@ public final class LongHistoryFigures {
     double seconds = (CpuClock.processNow() - startNanos) / 1e9;
     System.gc();
     long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    restart(device); // Closing packs the newest blocks.
     System.out.printf(
         Locale.ROOT,
         "%s: %.1f s of processor time, %.0f MB of heap, %,d bytes of blocks%n",

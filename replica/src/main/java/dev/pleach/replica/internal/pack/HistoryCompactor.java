@@ -2,6 +2,8 @@ package dev.pleach.replica.internal.pack;
 
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
@@ -143,6 +145,14 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
   @Override
   public void beforeBlocksReplaced(DocumentId document) {
     packer.restart(document);
+  }
+
+  /** Stubs of unpacked blocks take five times as much space as packed ones. */
+  @Override
+  public void blocksReplaced(ScopeId scope, List<Block> before, List<Block> after) {
+    if (after.stream().anyMatch(Packer::mayBeEnough)) {
+      markChanged(after.get(0).document());
+    }
   }
 
   private void markChanged(DocumentId document) {

@@ -8,6 +8,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.PurgeProblem.Kind;
 import dev.pleach.replica.internal.access.ScopeAccess;
@@ -26,6 +27,7 @@ import dev.pleach.replica.internal.store.PurgeIndex.Target;
 import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.PurgeRecord.StubKey;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -60,6 +62,12 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
   private static final int TARGETS_PER_STEP = 64;
   private static final long BYTES_PER_STEP = 2 << 20;
 
+  /**
+   * A long history has many records, which arrive one by one. The delay lets the document be merged
+   * once for all of them.
+   */
+  private static final Duration LONG_HISTORY_DELAY = Duration.ofSeconds(2);
+
   private final EngineExecutor executor;
   private final LocalStore local;
   private final Scopes scopes;
@@ -68,6 +76,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
   private final BiConsumer<Target, Optional<Kind>> onExamined;
   private final JobRunner.Handle job;
   private final Set<Target> queue = new LinkedHashSet<>();
+  private final Map<Target, Scheduler.Cancellation> delayed = new LinkedHashMap<>();
 
   /**
    * The targets whose applied records must be applied again, because a repair may have restored
@@ -115,8 +124,24 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
   }
 
   void enqueue(Target target) {
+    Optional.ofNullable(delayed.remove(target)).ifPresent(Scheduler.Cancellation::cancel);
     queue.add(target);
     job.start();
+  }
+
+  /** Only a new record restarts a running delay, so continuous edits cannot postpone a purge. */
+  private void enqueueSoon(Target target, boolean hasNewRecord) {
+    if (!hasNewRecord && delayed.containsKey(target)) {
+      return;
+    }
+    if (local.purges().entries(target).stream()
+        .allMatch(entry -> entry.heights().highest() < PurgeRecord.ROWS_MAX)) {
+      enqueue(target);
+    } else {
+      Optional.ofNullable(
+              delayed.put(target, executor.runAfter(LONG_HISTORY_DELAY, () -> enqueue(target))))
+          .ifPresent(Scheduler.Cancellation::cancel);
+    }
   }
 
   /**
@@ -124,6 +149,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
    * fails.
    */
   public CompletionStage<Void> whenIdle() {
+    List.copyOf(delayed.keySet()).forEach(this::enqueue);
     return job.whenIdle();
   }
 
@@ -164,7 +190,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
       if (!hasRecord) {
         repaired.add(new Target(change.scope(), target));
       }
-      enqueue(new Target(change.scope(), target));
+      enqueueSoon(new Target(change.scope(), target), true);
     }
     if (change.cause() == ChangeCause.DISCARDED) {
       unfinished.keySet().stream()
@@ -174,7 +200,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
       change.documents().stream()
           .map(id -> new Target(change.scope(), id))
           .filter(unfinished::containsKey)
-          .forEach(this::enqueue);
+          .forEach(target -> enqueueSoon(target, false));
     }
   }
 
