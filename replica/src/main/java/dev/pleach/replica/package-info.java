@@ -52,6 +52,7 @@
  *   <li>{@code peers} manages connections, dialling and pools.
  *   <li>{@code scheduling} runs the engine thread and shares its time among peers.
  *   <li>{@code erasure} removes documents and scopes from the store.
+ *   <li>{@code purge} removes former values from the histories of documents.
  *   <li>{@code chunk} stores and transfers chunks, and {@code attachment} garbage-collects them.
  *   <li>{@code scope} presents the joined scopes to sync sessions.
  *   <li>{@code store} maintains the index rows of blocks and tracks corruption.
