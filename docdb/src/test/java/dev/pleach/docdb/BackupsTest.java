@@ -124,10 +124,7 @@ class BackupsTest {
         .isZero();
   }
 
-  /**
-   * Purging the history gives a document a new id, which the scan of the backup may already have
-   * passed.
-   */
+  /** A purge writes its record as a new document, whose id the backup may already have passed. */
   @Test
   void backup_duringHistoryPurges_containsAllDocumentsAndACompleteLongHistory() throws IOException {
     Database database = create(true);
@@ -137,7 +134,9 @@ class BackupsTest {
             i -> todos.updateOneAsync(Filter.all(), Update.inc("n", 1), UpdateOptions.upsert()))
         .toList()
         .forEach(done -> done.toCompletableFuture().join());
-    todos.insertMany(IntStream.range(0, 200).mapToObj(i -> Document.of("_id", i)).toList());
+    todos.insertMany(
+        IntStream.range(0, 200).mapToObj(i -> Document.of("_id", i, "v", "old")).toList());
+    todos.updateMany(Filter.eq("v", "old"), Update.set("v", "new"));
     AtomicBoolean isFinished = new AtomicBoolean();
     CompletableFuture<Void> writer =
         CompletableFuture.runAsync(
@@ -189,6 +188,7 @@ class BackupsTest {
         .hasSize(1)
         .isEqualTo(otherTodos.find().toList());
 
+    todos.updateOne(Filter.all(), Update.set("n", 10));
     todos.purgeHistory(Filter.all());
     todos.updateOne(Filter.all(), Update.inc("n", 4));
     otherTodos.importDocument(todos.exportDocument("hedge"));
