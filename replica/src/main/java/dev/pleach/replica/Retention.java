@@ -30,7 +30,7 @@ public record Retention(Duration period, boolean includesSmallValues) {
 
   /**
    * Returns a retention that saves disk space: commits with fewer than about 100 bytes of former
-   * values are left unchanged.
+   * values are left unchanged, and so are documents in which less than about 1 KB would be freed.
    */
   public static Retention of(Duration period) {
     return new Retention(period, false);

@@ -184,8 +184,10 @@ final class PurgePlan {
     if (!(goal instanceof PurgeGoal.Expired expired) || expired.includesSmallValues()) {
       return true;
     }
+    // An encrypted block may be compressed, and then takes less space than its payload.
+    int length = payload.bytes().length;
     long saved =
-        payload.bytes().length
+        (stored.isStub() ? length : Math.min(length, stored.payload().length))
             - payload.blank(name.documentId(), mask).bytes().length
             - mask.toBytes().length
             - (stored.isStub() ? 0 : STUB_BYTES);
