@@ -7,7 +7,7 @@ const REPEATABLE = new Set([
   'find', 'explain', 'count', 'distinct', 'indexes', 'schema', 'misfits', 'spans', 'cursor', 'indexOf',
   'conflicts', 'history', 'at', 'databases', 'collections', 'status', 'members', 'trouble', 'ownUncounted', 'share',
   'join', 'addPeer', 'createCollection', 'awaitCollection', 'awaitInSync', 'createIndex', 'setSchema', 'stopObserving',
-  'compact'
+  'compact', 'retention', 'setRetention', 'removeRetention'
 ])
 
 const INTERRUPTED = 'the tab that ran the engine was closed during this call: check whether the change was made'

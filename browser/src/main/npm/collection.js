@@ -115,6 +115,16 @@ export class Collection {
     return this.#call('forgetHistory', { filter: filterOf(filter) })
   }
 
+  retention () { return this.#call('retention') }
+
+  async setRetention (retention) {
+    const { seconds, smallValues } = optionsOf('setRetention', retention, { seconds: NUMBER, smallValues: FLAG })
+    if (!Number.isSafeInteger(seconds)) throw invalid('setRetention needs a whole number of seconds, as in { seconds: 30 * 86400 }')
+    await this.#call('setRetention', { seconds, smallValues })
+  }
+
+  async removeRetention () { await this.#call('removeRetention') }
+
   #findOneAnd (call, filter, options, more) {
     return this.#call(call, { ...findOneAndOptionsOf(call, options), filter: filterOf(filter), ...more })
   }

@@ -201,6 +201,8 @@ export interface Revision {
   parents: string[]
   /** False if the commit has no effect, because its author had lost write access. */
   counts: boolean
+  /** True if a purge has removed values from the commit. */
+  isPurged: boolean
 }
 
 /**
@@ -234,8 +236,22 @@ export interface Collection<T = any> {
    * admin role.
    */
   erase (filter: Filter<T>): Promise<{ erasedCount: number }>
-  /** Purges the history of the matching documents. Their current contents and concurrent edits are preserved. */
+  /**
+   * Permanently removes the former values of the matching documents on all devices. Their current contents, conflicts,
+   * commits and concurrent edits are preserved, and deleted documents are skipped. A short value can still be guessed
+   * from the digest of its commit, so use `erase` for short secrets. In a private database, this requires the admin
+   * role.
+   */
   forgetHistory (filter: Filter<T>): Promise<{ forgottenCount: number }>
+  /**
+   * Makes this device purge values in the background once they have been overwritten or removed for the given time.
+   * Without `smallValues`, a value stays if purging would make its document larger. In a private database, the setting
+   * has no effect while this device lacks the admin role.
+   */
+  setRetention (retention: { seconds: number, smallValues?: boolean }): Promise<void>
+  removeRetention (): Promise<void>
+  /** Returns the retention of this collection on this device, or null if none is set. */
+  retention (): Promise<{ seconds: number, smallValues: boolean } | null>
   findOneAndUpdate (filter: Filter<T>, update: Update<T>, options?: FindOneAndOptions): Promise<WithId<T> | null>
   findOneAndReplace (filter: Filter<T>, replacement: Replacement<T>, options?: FindOneAndOptions): Promise<WithId<T> | null>
   findOneAndDelete (filter: Filter<T>, options?: { sort?: Order }): Promise<WithId<T> | null>
@@ -274,11 +290,13 @@ export interface Collection<T = any> {
   history (id: Id): Promise<Revision[]>
   /**
    * Returns a document as of one commit, or as of several concurrent commits. Returns null if it did not exist then.
+   * In an earlier version, a purged value is `{ $purged: true }`, a purged character is U+FFFD, and a purged field name
+   * starts with `$purged-`.
    */
   at (id: Id, ...commits: string[]): Promise<WithId<T> | null>
   /**
    * Restores the version of a document at the given commits, and returns that version. Without a commit, restores a
-   * deleted document.
+   * deleted document. Fails with `InvalidArgument` if values of the version were purged.
    */
   restore (id: Id, ...commits: string[]): Promise<WithId<T>>
 
@@ -326,8 +344,7 @@ export interface Text {
    */
   cursor (at: number): Promise<string>
   /**
-   * Returns the current position of a cursor. Returns null if this device has not received the cursor's character yet,
-   * or if the history has been purged since.
+   * Returns the current position of a cursor. Returns null if this device has not received the cursor's character yet.
    */
   indexOf (cursor: string): Promise<number | null>
   /** Calls `next` with the text now and after each local or remote change. */
@@ -433,6 +450,18 @@ export interface Status {
   peers: { peer: string, isInSync: boolean, behind: number }[]
   /** The addresses from `addPeer` and from invites. */
   addresses: { address: string, isConnected: boolean, lastError: string | null }[]
+  /** The connected peers that keep purged values, because their release does not support purging. */
+  peersKeepingPurged: string[]
+  /**
+   * Up to 100 documents whose purge is incomplete, or has changed what they show. `collection` and `id` are null if
+   * they are unknown. docs/PURGING.md of Pleach describes the kinds.
+   */
+  purgeProblems: {
+    kind: 'waiting' | 'revoked' | 'needs_admin' | 'value_missing' | 'withheld_from_peer'
+    collection: string | null
+    id: any
+    peer: string | null
+  }[]
 }
 
 /** The peer of this site in this browser. */

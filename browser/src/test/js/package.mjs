@@ -82,7 +82,21 @@ test('compaction removes erased data from the files', async () => {
   await pleach.compact()
   assert.ok(!files().includes('Rumpelstiltskin'))
   assert.deepEqual(await people.find(), [{ _id: 2, name: 'Bob' }])
-  assert.equal((await people.history(2)).length, 2)
+  const [first, second] = await people.history(2)
+  assert.deepEqual([first.isPurged, second.isPurged], [true, false])
+  assert.deepEqual(await people.at(2, first.commit), { _id: 2, name: { $purged: true } })
+  await assertRejected(() => people.restore(2, first.commit), /were purged/)
+  assert.deepEqual((await pleach.status()).purgeProblems, [])
+})
+
+test('a retention can be set, read and removed', async () => {
+  const drafts = database.collection('drafts')
+  await drafts.setRetention({ seconds: 30 * 86400 })
+  assert.deepEqual(await drafts.retention(), { seconds: 30 * 86400, smallValues: false })
+  await assertRejected(() => drafts.setRetention({ days: 30 }), /no option 'days'/)
+  await assertRejected(() => drafts.setRetention({}), /whole number of seconds/)
+  await drafts.removeRetention()
+  assert.equal(await drafts.retention(), null)
 })
 
 test('the runtime for web pages imports no Node modules', () => {

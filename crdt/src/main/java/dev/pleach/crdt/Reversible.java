@@ -115,7 +115,7 @@ public final class Reversible {
    * </ul>
    *
    * <p>Nothing is written if the document does not contain the blocks of this edit, for example
-   * because the document was erased or its history was purged.
+   * because the document was erased.
    *
    * @param copies the mapping that is shared by all undo operations on this document
    * @return the start of the reverting edit; the caller must end it, and the result can be reverted

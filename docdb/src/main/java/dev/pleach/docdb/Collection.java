@@ -24,6 +24,7 @@ import dev.pleach.docdb.internal.write.TypedWriter;
 import dev.pleach.docdb.internal.write.UpdateCall;
 import dev.pleach.docdb.internal.write.UpdateRunner;
 import dev.pleach.docdb.internal.write.WriteOperation;
+import dev.pleach.replica.Retention;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -642,11 +643,46 @@ public final class Collection {
   }
 
   /**
-   * Permanently purges the history of the matching documents. The current content of the documents
-   * is unchanged, and edits that other devices make concurrently are preserved. In all other
-   * respects, the rules of {@link #erase} apply.
+   * Permanently removes former values from the histories of the matching documents, on all devices,
+   * relays and remote storages. The documents do not change, and every commit stays in the history.
+   * Deleted documents are skipped: {@link #erase} them. In a private database, purging requires
+   * admin rights. See docs/PURGING.md.
    *
-   * @return the number of matching documents
+   * <p><b>A purge removes</b> the values, characters, list elements, set members, mark values and
+   * field names that were overwritten or removed. The bytes leave the files of a store at its next
+   * {@linkplain Pleach#compact compaction}.
+   *
+   * <p><b>A purge leaves</b>
+   *
+   * <ul>
+   *   <li>the current content, the {@linkplain #conflicts(FilterLike) conflicts} and the {@code
+   *       _id};
+   *   <li>the steps of {@code $inc} that add up to a current number;
+   *   <li>the author and time of each commit, and the kinds and positions of its ops;
+   *   <li>the lengths of strings, the ids and positions of tree nodes, the names and ranges of
+   *       marks, and marks with the value {@code true};
+   *   <li>the digest of each commit, and a token that is derived from each purged field name or set
+   *       member. Anybody who can read the document can test a guess of a short value against
+   *       these;
+   *   <li>the steps of an open {@link UndoManager}, so an undo can write a purged value again.
+   * </ul>
+   *
+   * <p>To remove a short secret such as a PIN, read the document, call {@link #eraseById}, and
+   * insert the document again without the secret. Unlike a purge, the erasure discards concurrent
+   * edits.
+   *
+   * <p><b>Concurrent edits</b> merge as they would without the purge, with one exception: a purged
+   * value never becomes visible again. Without the purge, a former value can reappear if the write
+   * that replaced the value is revoked, or if a concurrent edit changes an overwritten string,
+   * overrules a delete, revives a tree node, or turns an overwritten object into a conflict. In
+   * those cases a purged field or mark is absent, a number is the sum of its remaining steps, a
+   * list element is null, and a character is U+FFFD. The concurrent edit is kept, and {@link
+   * Pleach#purgeWarnings} names the document.
+   *
+   * @return the number of matching documents, including those that had no former values
+   * @throws PurgeIncompleteException if some documents cannot be purged now; the other documents
+   *     are purged
+   * @throws dev.pleach.replica.NotAllowedException if this device may not purge
    */
   public long purgeHistory(FilterLike filter) {
     return erasing().purgeHistory(Filter.of(filter));
@@ -660,6 +696,33 @@ public final class Collection {
   @Deprecated
   public long forgetHistory(FilterLike filter) {
     return purgeHistory(filter);
+  }
+
+  /**
+   * Durably sets the time for which this collection keeps former values. This device then
+   * {@linkplain #purgeHistory purges} older values in the background, and all other devices receive
+   * those purges. The setting itself is not synced. If several devices have a retention, the
+   * shortest period applies. In a private database, the setting has no effect while this device
+   * lacks admin rights. See docs/PURGING.md.
+   */
+  public void setRetention(Retention retention) {
+    erasing().setRetention(Optional.of(retention));
+  }
+
+  /**
+   * Durably removes the {@linkplain #setRetention retention} of this collection on this device, if
+   * there is one.
+   */
+  public void removeRetention() {
+    erasing().setRetention(Optional.empty());
+  }
+
+  /**
+   * Returns the {@linkplain #setRetention retention} of this collection on this device, or empty if
+   * none is set.
+   */
+  public Optional<Retention> retention() {
+    return local.eraser().retention();
   }
 
   // ---------------------------------------------------------------- indexes
@@ -869,7 +932,9 @@ public final class Collection {
 
   /**
    * Returns the commits that changed the value at a path, each with the resulting value, in the
-   * order of {@link #history(Object)}. The history is read once, on the calling thread.
+   * order of {@link #history(Object)}. The history is read once, on the calling thread. Purged
+   * values are marked as by {@link #at}. If the name of a field was purged, the commits that used
+   * the name are not found.
    */
   public List<FieldRevision> history(Object id, String path) {
     FieldPath field = FieldPath.parse(path);
@@ -879,7 +944,8 @@ public final class Collection {
   /**
    * Returns the fields that differ between two versions of a document. Each version is identified
    * by its heads, as for {@link #at}. A version in which the document does not exist, such as the
-   * version with no commits, has no fields.
+   * version with no commits, has no fields. Purged values are marked as by {@link #at}, and two
+   * purged values count as equal.
    *
    * @throws IllegalArgumentException if a commit is not in the local history of the document
    */
@@ -900,10 +966,26 @@ public final class Collection {
    * Returns the version of a document that consists of the given commits and all their ancestors.
    * Returns empty if the document did not exist in that version.
    *
+   * <p>In an earlier version, a {@linkplain #purgeHistory purged} value is <code>{"$purged": true}
+   * </code>, a purged character is U+FFFD, and a purged field name is {@code $purged-} followed by
+   * hexadecimal digits. The current version has no such marks. To write a version back, read the
+   * version with {@link #restorableAt}.
+   *
    * @throws IllegalArgumentException if a commit is not in the local history of the document
    */
   public Optional<Document> at(Object id, List<Cid> heads) {
     return await(() -> start(() -> openHistory(id).at(Frontier.of(heads))));
+  }
+
+  /**
+   * Returns the same version as {@link #at}, after checking that no purge has removed any of its
+   * content. Pass the result to {@code replaceOne} to restore the version.
+   *
+   * @throws IllegalArgumentException if the version lacks purged content, or if a commit is not in
+   *     the local history of the document
+   */
+  public Optional<Document> restorableAt(Object id, List<Cid> heads) {
+    return await(() -> start(() -> openHistory(id).read())).restorableAt(Frontier.of(heads));
   }
 
   /**
@@ -963,7 +1045,7 @@ public final class Collection {
   private DocumentEraser erasing() {
     if (access.isTransactional()) {
       throw new IllegalStateException(
-          "erasing cannot be rolled back, so it is not allowed in a transaction");
+          "erasing and purging cannot be rolled back, so they are not allowed in a transaction");
     }
     return local.eraser();
   }

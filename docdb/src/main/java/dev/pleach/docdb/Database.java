@@ -1,7 +1,9 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.DatabaseNames;
@@ -16,11 +18,13 @@ import dev.pleach.docdb.internal.network.HostRequest;
 import dev.pleach.docdb.internal.network.InviteAddresses;
 import dev.pleach.docdb.internal.store.CollectionName;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
+import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.Direction;
+import dev.pleach.replica.PurgeProblem;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.ScopeMembership;
@@ -28,7 +32,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -711,5 +717,36 @@ public final class Database {
    */
   public void eraseCollection(String name) {
     executor.await(() -> catalogue().erase(CollectionName.require(name)));
+  }
+
+  /**
+   * Returns a warning for each of the problems that concern a local collection of this database.
+   */
+  Map<PurgeProblem, PurgeWarning> describe(List<PurgeProblem> problems) {
+    Map<PurgeProblem, PurgeWarning> warnings = new HashMap<>();
+    for (String name : localCollections()) {
+      ScopeId scope = scope(name).scopeId();
+      DocumentIdMapper ids =
+          new DocumentIdMapper(
+              catalogue().secrets().documentSecret(name), scope, replica.erasures());
+      problems.stream()
+          .filter(problem -> problem.scope().equals(scope))
+          .forEach(
+              problem ->
+                  warnings.put(
+                      problem,
+                      new PurgeWarning(
+                          problem, Optional.of(name), findId(ids, problem.document()))));
+    }
+    return warnings;
+  }
+
+  /**
+   * Returns the {@code _id} of a document, or empty if the document is deleted, missing or corrupt.
+   */
+  private Optional<Value> findId(DocumentIdMapper ids, DocumentId document) {
+    return executor
+        .await(() -> replica.read(document).exceptionally(failure -> Optional.empty()))
+        .flatMap(state -> ids.findIdInState(document, state));
   }
 }

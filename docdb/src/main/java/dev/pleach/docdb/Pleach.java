@@ -30,6 +30,7 @@ import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ChunkSets;
 import dev.pleach.replica.Problem;
+import dev.pleach.replica.PurgeProblem;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.RoomUsage;
@@ -41,7 +42,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -697,6 +700,33 @@ public final class Pleach implements AutoCloseable {
    */
   public Subscription watchProblems(Consumer<Problem> listener) {
     return replica().watchProblems(listener);
+  }
+
+  /**
+   * Returns the documents whose {@linkplain Collection#purgeHistory purge} is incomplete, or has
+   * changed what they show. The list is usually empty, and has at most {@value
+   * PurgeWarning#LISTED_MAX} entries. {@link dev.pleach.replica.Purges} reports all problems, and
+   * the peers whose release keeps purged values.
+   */
+  public List<PurgeWarning> purgeWarnings() {
+    List<PurgeProblem> problems =
+        executor.await(replica.purges()::problems).stream().limit(PurgeWarning.LISTED_MAX).toList();
+    if (problems.isEmpty()) {
+      return List.of();
+    }
+    Map<PurgeProblem, PurgeWarning> named = new HashMap<>();
+    for (Database database : loadedDatabases()) {
+      try {
+        named.putAll(database.describe(problems));
+      } finally {
+        database.release();
+      }
+    }
+    return problems.stream()
+        .map(
+            one ->
+                named.getOrDefault(one, new PurgeWarning(one, Optional.empty(), Optional.empty())))
+        .toList();
   }
 
   /**

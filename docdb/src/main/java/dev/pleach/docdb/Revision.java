@@ -26,6 +26,8 @@ import java.util.Optional;
  * @param member the {@linkplain Member#name name} of the member whose device wrote the commit, even
  *     if the member was removed; empty in a public database, or if this device cannot decrypt the
  *     name
+ * @param isPurged whether a {@linkplain Collection#purgeHistory purge} has removed values from the
+ *     commit
  */
 public record Revision(
     Cid commit,
@@ -36,10 +38,25 @@ public record Revision(
     List<Cid> parents,
     boolean counts,
     Optional<Instant> time,
-    String member) {
+    String member,
+    boolean isPurged) {
   /** Creates a revision with an immutable copy of the list. */
   public Revision {
     parents = List.copyOf(parents);
+  }
+
+  /** Creates a revision that is not purged. */
+  public Revision(
+      Cid commit,
+      AuthorId author,
+      long seq,
+      long height,
+      int opCount,
+      List<Cid> parents,
+      boolean counts,
+      Optional<Instant> time,
+      String member) {
+    this(commit, author, seq, height, opCount, parents, counts, time, member, false);
   }
 
   /** Creates a revision without a member name. */

@@ -38,10 +38,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Undoing.</b> An undo is a new edit: it is durable, is checked against schemas and access
  * rights, and is synced like any other edit. A step that covers several documents is undone in one
- * transaction. A document that was erased, or whose history was purged, is left unchanged. A step
- * that contains a transaction is undone either in all documents that the step changed, or in none.
+ * transaction. A document that was erased is left unchanged. A purge does not affect the steps. A
+ * step that contains a transaction is undone either in all documents that the step changed, or in
+ * none.
  *
- * <p>Thread-safe. {@link #undo} and {@link #redo} throw {@link IllegalStateException} if they are
+ * <p>Thread-safe. The methods that undo and redo throw {@link IllegalStateException} if they are
  * called on the engine thread or inside a transaction.
  */
 public final class UndoManager implements AutoCloseable {
@@ -87,25 +88,41 @@ public final class UndoManager implements AutoCloseable {
   }
 
   /**
-   * Durably reverts the most recent step. A step is skipped if the changes of other devices have
-   * left nothing of it to revert. A transaction is skipped if that applies to any of its documents.
-   * If this method throws an exception, nothing is written and the step is retained.
+   * Calls {@link #undoStep}, which handles exactly one step and reports what became of the step.
    *
-   * @return false if there was nothing to undo
+   * @return false if nothing was reverted and no step remains to undo, so {@code while (undo())}
+   *     undoes all steps
+   */
+  public boolean undo() {
+    return hasWritten(undoStep()) || canUndo();
+  }
+
+  /**
+   * Calls {@link #redoStep}, which handles exactly one step and reports what became of the step.
+   *
+   * @return false if nothing was applied and no step remains to redo
+   */
+  public boolean redo() {
+    return hasWritten(redoStep()) || canRedo();
+  }
+
+  /**
+   * Durably reverts the most recent step. If nothing of the step is left to revert, the step is
+   * discarded; an older step is never reverted in its place. If this method throws an exception,
+   * nothing is written and the step is retained.
+   *
    * @throws InvalidDocumentException if the result would violate a schema; call {@link #skipUndo}
    *     to continue with the earlier steps
    */
-  public boolean undo() {
+  public UndoResult undoStep() {
     return revertNewest(undoStack, redoStack);
   }
 
   /**
-   * Durably reverts the most recent {@link #undo}, by the same rules. Any new step discards the
-   * steps that could be redone.
-   *
-   * @return false if there was nothing to redo
+   * Durably reverts the most recent undo, by the rules of {@link #undoStep}. Any new step discards
+   * the steps that could be redone.
    */
-  public boolean redo() {
+  public UndoResult redoStep() {
     return revertNewest(redoStack, undoStack);
   }
 
@@ -128,16 +145,16 @@ public final class UndoManager implements AutoCloseable {
   }
 
   /**
-   * Returns true if there is a step to undo. {@link #undo} may still find that the changes of other
-   * devices have left nothing to revert.
+   * Returns true if there is a step to undo whose documents still exist. {@link #undo} may still
+   * find that the changes of other devices have left nothing to revert.
    */
   public boolean canUndo() {
     return hasStep(undoStack);
   }
 
   /**
-   * Returns true if there is a step to redo. {@link #redo} may still find that the changes of other
-   * devices have left nothing to apply.
+   * Returns true if there is a step to redo whose documents still exist. {@link #redo} may still
+   * find that the changes of other devices have left nothing to apply.
    */
   public boolean canRedo() {
     return hasStep(redoStack);
@@ -260,12 +277,24 @@ public final class UndoManager implements AutoCloseable {
 
   // ---------------------------------------------------------------- reverting
 
-  private boolean hasStep(Deque<UndoStep> steps) {
-    return findNewestStep(steps).isPresent();
+  private static boolean hasWritten(UndoResult result) {
+    return result == UndoResult.REVERTED || result == UndoResult.PARTLY_REVERTED;
   }
 
-  /** A step to revert, with those of its parts whose documents still exist. */
-  private record RevertibleStep(UndoStep step, List<UndoStep.Part> parts, boolean isAllOrNone) {}
+  private boolean hasStep(Deque<UndoStep> steps) {
+    List<UndoStep> all;
+    synchronized (this) {
+      all = List.copyOf(steps);
+    }
+    return all.stream().anyMatch(step -> !prepare(step).parts().isEmpty());
+  }
+
+  /**
+   * A step to revert, with those of its parts that can be reverted because their documents still
+   * exist.
+   */
+  private record RevertibleStep(
+      List<UndoStep.Part> parts, boolean isAllOrNone, boolean isComplete) {}
 
   /** Aborts the undo of a transaction when one of its documents cannot be reverted. */
   private static final class PartialUndoException extends RuntimeException {
@@ -273,35 +302,30 @@ public final class UndoManager implements AutoCloseable {
   }
 
   private boolean skip(Deque<UndoStep> steps) {
-    Optional<RevertibleStep> next = findNewestStep(steps);
-    next.ifPresent(one -> discard(steps, one.step()));
+    Optional<UndoStep> next = newest(steps);
+    next.ifPresent(step -> discard(steps, step));
     return next.isPresent();
   }
 
+  private synchronized Optional<UndoStep> newest(Deque<UndoStep> steps) {
+    return Optional.ofNullable(steps.peek());
+  }
+
   /**
-   * Returns the newest step that can be reverted, and discards steps whose documents no longer
-   * exist. That check reads the store, so it runs outside the monitor to avoid blocking other
-   * threads.
+   * Checks which documents of a step still exist. That check reads the store, so it runs outside
+   * the monitor to avoid blocking other threads.
    */
-  private Optional<RevertibleStep> findNewestStep(Deque<UndoStep> steps) {
-    while (true) {
-      UndoStep step;
-      List<UndoStep.Part> parts;
-      boolean isAllOrNone;
-      synchronized (this) {
-        step = steps.peek();
-        if (step == null) {
-          return Optional.empty();
-        }
-        parts = step.newestFirst();
-        isAllOrNone = step.hasTransaction();
-      }
-      List<UndoStep.Part> remaining = parts.stream().filter(part -> !part.isObsolete()).toList();
-      if (isAllOrNone ? remaining.size() == parts.size() : !remaining.isEmpty()) {
-        return Optional.of(new RevertibleStep(step, remaining, isAllOrNone));
-      }
-      discard(steps, step);
+  private RevertibleStep prepare(UndoStep step) {
+    List<UndoStep.Part> parts;
+    boolean isAllOrNone;
+    synchronized (this) {
+      parts = step.newestFirst();
+      isAllOrNone = step.hasTransaction();
     }
+    List<UndoStep.Part> remaining = parts.stream().filter(part -> !part.isObsolete()).toList();
+    boolean isComplete = remaining.size() == parts.size();
+    return new RevertibleStep(
+        isAllOrNone && !isComplete ? List.of() : remaining, isAllOrNone, isComplete);
   }
 
   private synchronized void discard(Deque<UndoStep> steps, UndoStep step) {
@@ -311,31 +335,34 @@ public final class UndoManager implements AutoCloseable {
     }
   }
 
-  private boolean revertNewest(Deque<UndoStep> from, Deque<UndoStep> to) {
+  private UndoResult revertNewest(Deque<UndoStep> from, Deque<UndoStep> to) {
     executor.requireNotOnEngineThread();
     transactions.requireNoTransaction();
     synchronized (revertLock) {
       endStep();
-      for (Optional<RevertibleStep> next = findNewestStep(from);
-          next.isPresent();
-          next = findNewestStep(from)) {
-        List<UndoStep.Part> written;
-        try {
-          written = commit(next.get());
-        } catch (PartialUndoException e) {
-          written = List.of();
-        } catch (InvalidDocumentException e) {
-          throw new InvalidDocumentException(
-              e.getMessage()
-                  + "; the step is retained: try again later, or discard it with skipUndo() or skipRedo()");
-        }
-        discard(from, next.get().step());
-        if (!written.isEmpty()) {
-          pushInverseStep(to, written, next.get().isAllOrNone());
-          return true;
-        }
+      Optional<UndoStep> step = newest(from);
+      if (step.isEmpty()) {
+        return UndoResult.NO_STEP;
       }
-      return false;
+      RevertibleStep next = prepare(step.get());
+      List<UndoStep.Part> written;
+      try {
+        written = next.parts().isEmpty() ? List.of() : commit(next);
+      } catch (PartialUndoException e) {
+        written = List.of();
+      } catch (InvalidDocumentException e) {
+        throw new InvalidDocumentException(
+            e.getMessage()
+                + "; the step is retained: try again later, or discard it with skipUndo() or skipRedo()");
+      }
+      discard(from, step.get());
+      if (written.isEmpty()) {
+        return UndoResult.NOTHING_TO_REVERT;
+      }
+      pushInverseStep(to, written, next.isAllOrNone());
+      return next.isComplete() && areAllReverted(next.parts(), written)
+          ? UndoResult.REVERTED
+          : UndoResult.PARTLY_REVERTED;
     }
   }
 
@@ -392,19 +419,17 @@ public final class UndoManager implements AutoCloseable {
     return EditHooks.afterAll(
         edits,
         () -> {
-          if (next.isAllOrNone() && parts.size() > 1) {
-            requireAllReverted(parts, recording);
+          if (next.isAllOrNone() && parts.size() > 1 && !areAllReverted(parts, recording.parts())) {
+            throw new PartialUndoException();
           }
           validation.validate();
         });
   }
 
-  private static void requireAllReverted(List<UndoStep.Part> parts, UndoRecording recording) {
-    Set<DocumentName> written = new HashSet<>();
-    recording.parts().forEach(part -> written.add(part.name()));
-    if (parts.stream()
-        .anyMatch(part -> !written.contains(part.name()) && part.change().changesValue())) {
-      throw new PartialUndoException();
-    }
+  private static boolean areAllReverted(List<UndoStep.Part> parts, List<UndoStep.Part> written) {
+    Set<DocumentName> names = new HashSet<>();
+    written.forEach(part -> names.add(part.name()));
+    return parts.stream()
+        .allMatch(part -> names.contains(part.name()) || !part.change().changesValue());
   }
 }

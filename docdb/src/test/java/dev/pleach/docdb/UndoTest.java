@@ -178,7 +178,9 @@ class UndoTest {
     pair.sync();
     aliceCollection.eraseById("erased");
 
-    assertThat(undo.undo()).isTrue();
+    assertThat(List.of(undo.undoStep(), undo.undoStep(), undo.undoStep()))
+        .containsExactly(
+            UndoResult.NOTHING_TO_REVERT, UndoResult.NOTHING_TO_REVERT, UndoResult.REVERTED);
     assertThat(aliceCollection.find().toList())
         .containsExactlyInAnyOrder(
             json("{'_id':'a','n':1000}"), json("{'_id':'ticked','ok':true}"));
@@ -360,5 +362,42 @@ class UndoTest {
     assertThat(aliceCollection.findById("a").orElseThrow().text("t")).contains("<" + book + ">");
     undo.undo();
     assertThat(aliceCollection.findById("a")).contains(json("{'_id':'a','t':'<>'}"));
+  }
+
+  @Test
+  void undoStep_handlesExactlyOneStepAndReportsItsResult() {
+    UndoManager undo = insertAndCreateUndoManager("'n':0,'state':'new'");
+    aliceCollection.insertMany(List.of(json("{'_id':'b'}"), json("{'_id':'c'}")));
+    aliceCollection.updateOne(DOCUMENT_A, Update.inc("n", 1));
+    aliceCollection.updateOne(DOCUMENT_A, Update.set("state", "open"));
+    aliceCollection.updateOne(Filter.eq("_id", "b"), Update.set("n", 1));
+    aliceCollection.eraseById("b");
+    pair.sync();
+    bobCollection.updateOne(DOCUMENT_A, Update.set("state", "done"));
+    pair.sync();
+
+    assertThat(undo.canUndo()).isTrue();
+    assertThat(undo.undoStep()).as("erased").isEqualTo(UndoResult.NOTHING_TO_REVERT);
+    assertThat(undo.undoStep()).as("overwritten").isEqualTo(UndoResult.NOTHING_TO_REVERT);
+    syncAndAssertFields("'n':1,'state':'done'");
+    assertThat(undo.undoStep()).isEqualTo(UndoResult.REVERTED);
+    assertThat(undo.undoStep()).isEqualTo(UndoResult.PARTLY_REVERTED);
+    assertThat(undo.undoStep()).isEqualTo(UndoResult.NO_STEP);
+    assertThat(aliceCollection.find().toList())
+        .containsExactly(json("{'_id':'a','n':0,'state':'done'}"));
+    assertThat(undo.redoStep()).isEqualTo(UndoResult.REVERTED);
+  }
+
+  @Test
+  void undo_newestStepHasNothingToRevert_leavesTheOlderStepToTheNextCall() {
+    UndoManager undo = insertAndCreateUndoManager("'n':0");
+    aliceCollection.updateOne(DOCUMENT_A, Update.inc("n", 1));
+    aliceCollection.insertOne(json("{'_id':'b'}"));
+    aliceCollection.eraseById("b");
+
+    assertThat(undo.undo()).isTrue();
+    syncAndAssertFields("'n':1");
+    assertThat(List.of(undo.undo(), undo.undo())).containsExactly(true, false);
+    syncAndAssertFields("'n':0");
   }
 }

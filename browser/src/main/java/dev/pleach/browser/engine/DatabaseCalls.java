@@ -8,6 +8,7 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.PurgeWarning;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.DocumentListener;
@@ -16,6 +17,7 @@ import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.Subscription;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -179,7 +181,29 @@ final class DatabaseCalls {
             "documents", status.documents(),
             "peers", status.peers().stream().map(DatabaseCalls::toDocument).toList(),
             "addresses", status.replicators().stream().map(DatabaseCalls::toDocument).toList())
+        .with(
+            "peersKeepingPurged",
+            CallResults.ofStrings(
+                pleach
+                    .replica()
+                    .purges()
+                    .peersRetainingValues()
+                    .toCompletableFuture()
+                    .join()
+                    .stream()
+                    .map(Object::toString)))
+        .with(
+            "purgeProblems",
+            CallResults.ofDocuments(pleach.purgeWarnings().stream().map(DatabaseCalls::toDocument)))
         .toValue();
+  }
+
+  private static Document toDocument(PurgeWarning warning) {
+    return Document.of(
+        "kind", warning.problem().kind().name().toLowerCase(Locale.ROOT),
+        "collection", CallResults.stringOrNull(warning.collection()),
+        "id", warning.id().orElse(Value.NULL),
+        "peer", CallResults.stringOrNull(warning.problem().peer().map(Object::toString)));
   }
 
   private static Document toDocument(PeerStatus peer) {

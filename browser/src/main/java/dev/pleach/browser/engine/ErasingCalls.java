@@ -8,6 +8,8 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
+import dev.pleach.replica.Retention;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -35,7 +37,17 @@ final class ErasingCalls implements AutoCloseable {
   }
 
   Map<String, CallHandler> handlers() {
-    return Map.of("erase", this::erase, "forgetHistory", this::forgetHistory);
+    return Map.of(
+        "erase",
+        this::erase,
+        "forgetHistory",
+        this::forgetHistory,
+        "retention",
+        this::retention,
+        "setRetention",
+        this::setRetention,
+        "removeRetention",
+        this::removeRetention);
   }
 
   Map<String, CallHandler.Async> asyncHandlers() {
@@ -50,6 +62,31 @@ final class ErasingCalls implements AutoCloseable {
   private Value forgetHistory(Arguments in) {
     Document filter = in.document("filter");
     return Document.of("forgottenCount", collections.apply(in).purgeHistory(filter)).toValue();
+  }
+
+  private Value retention(Arguments in) {
+    return CallResults.orNull(
+        collections
+            .apply(in)
+            .retention()
+            .map(
+                one ->
+                    Document.of(
+                        "seconds",
+                        one.period().getSeconds(),
+                        "smallValues",
+                        one.includesSmallValues())));
+  }
+
+  private Value setRetention(Arguments in) {
+    Duration period = Duration.ofSeconds(in.optionalLong("seconds").orElse(0L));
+    collections.apply(in).setRetention(new Retention(period, in.isSet("smallValues")));
+    return CallHandler.noResult();
+  }
+
+  private Value removeRetention(Arguments in) {
+    collections.apply(in).removeRetention();
+    return CallHandler.noResult();
   }
 
   private CompletionStage<Value> compact() {

@@ -39,10 +39,16 @@ final class HistoryCalls {
   private static Document toDocument(Revision item) {
     Document document =
         Document.of(
-            "commit", item.commit().toString(),
-            "author", item.author().hex(),
-            "parents", CallResults.ofStrings(item.parents().stream().map(Cid::toString)),
-            "counts", item.counts());
+            "commit",
+            item.commit().toString(),
+            "author",
+            item.author().hex(),
+            "parents",
+            CallResults.ofStrings(item.parents().stream().map(Cid::toString)),
+            "counts",
+            item.counts(),
+            "isPurged",
+            item.isPurged());
     return item.time().map(time -> document.with("time", time)).orElse(document);
   }
 
@@ -62,7 +68,7 @@ final class HistoryCalls {
     Collection collection = collections.apply(in);
     Value id = in.value("id");
     Optional<Document> before =
-        in.has("commits") ? collection.at(id, commits(in)) : beforeDelete(collection, id);
+        in.has("commits") ? collection.restorableAt(id, commits(in)) : beforeDelete(collection, id);
     Document document =
         before.orElseThrow(
             () ->
@@ -84,7 +90,7 @@ final class HistoryCalls {
               .flatMap(commit -> parents.getOrDefault(commit, List.of()).stream())
               .distinct()
               .toList();
-      found = at.isEmpty() ? found : collection.at(id, at);
+      found = at.isEmpty() ? found : collection.restorableAt(id, at);
     }
     return found;
   }

@@ -43,6 +43,37 @@ class SharingTest {
   }
 
   @Test
+  void forgetHistory_marksEarlierVersionsAndRefusesToRestoreThem() {
+    alice.create("");
+    alice.call("insert", "'documents': [{'_id': 1, 'n': 1}]");
+    alice.call("update", "'filter': {}, 'update': {'$set': {'n': 2}}");
+    alice.call("forgetHistory", "'filter': {}");
+    Document first =
+        new Arguments(Document.parse("{\"all\":" + alice.call("history", "'id': 1") + "}"))
+            .documents("all")
+            .get(0);
+    String version = "'id': 1, 'commits': ['" + first.text("commit").orElseThrow() + "']";
+
+    assertThat(first.toJson()).contains("\"isPurged\":true");
+    assertThat(alice.call("at", version)).contains("\"n\":{\"$purged\":true}");
+    assertThat(alice.call("restore", version))
+        .startsWith("InvalidArgument")
+        .contains("were purged");
+    assertThat(alice.call("status", ""))
+        .contains("\"purgeProblems\":[]", "\"peersKeepingPurged\":[]");
+  }
+
+  @Test
+  void retention_isSetReadAndRemoved() {
+    alice.create("");
+    alice.call("setRetention", "'seconds': 3600, 'smallValues': true");
+    assertThat(alice.call("setRetention", "'seconds': 0")).startsWith("InvalidArgument");
+    assertThat(alice.call("retention", "")).isEqualTo("{\"seconds\":3600,\"smallValues\":true}");
+    alice.call("removeRetention", "");
+    assertThat(alice.call("retention", "")).isEqualTo("null");
+  }
+
+  @Test
   void observeText_afterHistoryPurgeAndErasure_continues() throws Exception {
     share();
     String text = "'id': 1, 'path': 'text', ";

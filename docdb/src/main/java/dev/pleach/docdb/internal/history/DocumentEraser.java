@@ -17,6 +17,7 @@ import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.PurgeResult;
 import dev.pleach.replica.Replica;
+import dev.pleach.replica.Retention;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -158,5 +159,13 @@ public final class DocumentEraser {
       throw new PurgeIncompleteException(result.purged(), skipped);
     }
     return result.purged();
+  }
+
+  public void setRetention(Optional<Retention> retention) {
+    executor.await(() -> replica.purges().setRetention(scope.id(), retention));
+  }
+
+  public Optional<Retention> retention() {
+    return executor.await(() -> replica.purges().retention(scope.id()));
   }
 }

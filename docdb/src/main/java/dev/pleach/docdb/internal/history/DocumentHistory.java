@@ -1,9 +1,12 @@
 package dev.pleach.docdb.internal.history;
 
+import dev.pleach.crdt.ContainerRef;
+import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.DocumentCrdt;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.crdt.DocumentState;
 import dev.pleach.crdt.EventGraph;
+import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.Path;
 import dev.pleach.crdt.Payload;
 import dev.pleach.dag.AuthorId;
@@ -103,8 +106,22 @@ public final class DocumentHistory {
 
     public List<FieldChange> diff(Frontier from, Frontier to) {
       return FieldChange.between(
-          replay(withAncestors(blocks, from), excluded).orElse(Document.EMPTY),
-          replay(withAncestors(blocks, to), excluded).orElse(Document.EMPTY));
+          versionAt(blocks, from, excluded).orElse(Document.EMPTY),
+          versionAt(blocks, to, excluded).orElse(Document.EMPTY));
+    }
+
+    /** Returns a version without marks, or throws if the version lacks purged content. */
+    public Optional<Document> restorableAt(Frontier heads) {
+      List<Block> ancestors = withAncestors(blocks, heads);
+      DocumentState state = replay(DocumentCrdt.MAP.empty(), ancestors, excluded);
+      Optional<Document> version = toDocument(state);
+      if (version.isPresent() && ancestors.size() < blocks.size() && state.lacksPurgedContent()) {
+        throw new IllegalArgumentException(
+            "this version of "
+                + Document.of(Document.ID, id).toJson()
+                + " cannot be restored, because some of its values were purged; choose a later version, or read this version with 'at' and write the remaining values");
+      }
+      return version;
     }
 
     /**
@@ -116,13 +133,24 @@ public final class DocumentHistory {
       List<Revision> revisions = revisions();
       List<FieldRevision> found = new ArrayList<>();
       EventGraph<Payload> graph = new EventGraph<>();
-      DocumentState state = DocumentCrdt.MAP.empty();
+      DocumentState state = DocumentState.markingPurgedValues(ContainerType.MAP);
       Optional<Value> visible = Optional.empty();
       for (int i = 0; i < blocks.size(); i++) {
         Block block = blocks.get(i);
         graph.append(block, Payload.of(block), !excluded.contains(block.cid()));
         Optional<Value> value = DocumentCrdt.MAP.advance(state, graph, i).get(path);
-        if (!value.equals(visible)) {
+        if (i == blocks.size() - 1 && blocks.stream().anyMatch(Block::isStub)) {
+          value =
+              replay(DocumentCrdt.MAP.empty(), blocks, excluded)
+                  .get(path); // The current version has no marks.
+        }
+        // Purged values look equal, so only the ops show that a commit has changed the value.
+        boolean isPurgedWrite =
+            block.isStub()
+                && !excluded.contains(block.cid())
+                && value.equals(Optional.of(DocumentState.PURGED_VALUE))
+                && setsField(block, field);
+        if (isPurgedWrite || !value.equals(visible)) {
           found.add(new FieldRevision(revisions.get(i), value));
           visible = value;
         }
@@ -170,11 +198,41 @@ public final class DocumentHistory {
     return replica
         .history(document)
         .thenCombine(
-            replica.hidden(document),
-            (blocks, excluded) -> replay(withAncestors(blocks, heads), excluded));
+            replica.hidden(document), (blocks, excluded) -> versionAt(blocks, heads, excluded));
   }
 
-  /** Returns the last visible state of a document before the document was deleted. */
+  /**
+   * Returns a version with its purged values marked. The current version has no marks, like the
+   * result of a query.
+   */
+  private Optional<Document> versionAt(List<Block> blocks, Frontier heads, Set<Cid> excluded) {
+    List<Block> ancestors = withAncestors(blocks, heads);
+    DocumentState empty =
+        ancestors.size() == blocks.size()
+            ? DocumentCrdt.MAP.empty()
+            : DocumentState.markingPurgedValues(ContainerType.MAP);
+    return toDocument(replay(empty, ancestors, excluded));
+  }
+
+  private static boolean setsField(Block block, FieldPath field) {
+    List<Value> path = field.parts().stream().<Value>map(Value::of).toList();
+    return Payload.of(block).ops().stream()
+        .filter(op -> op.kind() == OpKind.SET || op.kind() == OpKind.SET_TIMED)
+        .anyMatch(op -> keysOf(op.container()).equals(path));
+  }
+
+  private static List<Value> keysOf(ContainerRef container) {
+    List<Value> keys = new ArrayList<>();
+    for (ContainerRef at = container; at.parent().isPresent(); at = at.parent().get()) {
+      keys.add(0, at.key().orElse(Value.NULL));
+    }
+    return keys;
+  }
+
+  /**
+   * Returns the last visible state of a document before the document was deleted, for matching
+   * against a filter. Purged values are absent.
+   */
   CompletionStage<Optional<Document>> lastVisibleState() {
     return replica.history(document).thenCombine(replica.hidden(document), this::lastVisibleState);
   }
@@ -182,7 +240,7 @@ public final class DocumentHistory {
   private Optional<Document> lastVisibleState(List<Block> blocks, Set<Cid> excluded) {
     Optional<Document> visible = Optional.empty();
     for (int end = blocks.size(); end > 0 && visible.isEmpty(); end--) {
-      visible = replay(blocks.subList(0, end), excluded);
+      visible = toDocument(replay(DocumentCrdt.MAP.empty(), blocks.subList(0, end), excluded));
     }
     return visible;
   }
@@ -206,12 +264,15 @@ public final class DocumentHistory {
     return ancestors;
   }
 
-  private Optional<Document> replay(List<Block> blocks, Set<Cid> excluded) {
+  private static DocumentState replay(DocumentState empty, List<Block> blocks, Set<Cid> excluded) {
     EventGraph<Payload> graph = new EventGraph<>();
     blocks.forEach(
         block -> graph.append(block, Payload.of(block), !excluded.contains(block.cid())));
-    DocumentSnapshot snapshot =
-        DocumentCrdt.MAP.advance(DocumentCrdt.MAP.empty(), graph, 0).snapshot();
+    return DocumentCrdt.MAP.advance(empty, graph, 0);
+  }
+
+  private Optional<Document> toDocument(DocumentState state) {
+    DocumentSnapshot snapshot = state.snapshot();
     return snapshot.exists()
         ? Optional.of(DocumentIdMapper.materialize(id, snapshot))
         : Optional.empty();
@@ -244,6 +305,7 @@ public final class DocumentHistory {
         block.links(),
         isAuthorized,
         time == 0 ? Optional.empty() : Optional.of(Instant.ofEpochSecond(time)),
-        member);
+        member,
+        block.isStub());
   }
 }

@@ -68,7 +68,7 @@ public final class DocumentIdMapper {
   }
 
   /** Finds the {@code _id} in the merged state, including its conflicts. */
-  Optional<Value> findIdInState(DocumentId document, DocumentSnapshot state) {
+  public Optional<Value> findIdInState(DocumentId document, DocumentSnapshot state) {
     Optional<Value> visibleId = state.get(ID_PATH);
     return visibleId.isPresent() && isIdOf(document, visibleId.get())
         ? visibleId

@@ -32,10 +32,7 @@ public final class UndoStep {
       DocumentName originalName,
       DocumentName name,
       Reversible change) {
-    /**
-     * Returns true if the document was erased, its history was purged, or its collection was
-     * evicted or dropped.
-     */
+    /** Returns true if the document was erased, or its collection was evicted or dropped. */
     public boolean isObsolete() {
       return scope.isClosed() || !scope.idMapper().resolve(originalName).equals(name);
     }

@@ -32,6 +32,9 @@ final class CommitFormatter {
     if (payload.isVoid()) {
       return List.of("changes that this release cannot read");
     }
+    if (block.isStub()) {
+      return List.of("changes whose former values were purged");
+    }
     List<String> lines = new ArrayList<>();
     for (Op op : payload.ops()) {
       if (lines.size() == CHANGES_MAX) {

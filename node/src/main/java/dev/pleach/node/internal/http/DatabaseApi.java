@@ -279,6 +279,9 @@ final class DatabaseApi {
       json.put("member", revision.member());
     }
     revision.time().ifPresent(time -> json.put("time", time.toString()));
+    if (revision.isPurged()) {
+      json.put("purged", true);
+    }
     return revision.counts() ? json : json.put("counts", false);
   }
 
@@ -396,7 +399,7 @@ final class DatabaseApi {
               .flatMap(commit -> parents.getOrDefault(commit, List.of()).stream())
               .distinct()
               .toList();
-      found = at.isEmpty() ? found : collection.at(id, at);
+      found = at.isEmpty() ? found : collection.restorableAt(id, at);
     }
     return found;
   }

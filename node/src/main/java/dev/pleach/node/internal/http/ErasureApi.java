@@ -12,15 +12,23 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.PurgeIncompleteException;
+import dev.pleach.docdb.PurgeWarning;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.MemberFormatter;
+import dev.pleach.port.StoreException;
 import dev.pleach.replica.Erasures;
 import dev.pleach.replica.LostEdits;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.PurgeProblem;
+import dev.pleach.replica.Retention;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -59,6 +67,8 @@ final class ErasureApi {
         this::erase,
         "doc/forget-history",
         this::purgeHistory,
+        "collection/retention",
+        this::retention,
         "collection/erase",
         this::eraseCollection);
   }
@@ -94,7 +104,7 @@ final class ErasureApi {
     if (isSet(in, "dryRun")) {
       out.send(dryRunResult(ids).put("deleted", deleted.size()));
     } else {
-      eraseInBatches(in, out, ids, "erasedCount", collection::eraseByIds);
+      out.send(Json.node("erasedCount", runInBatches(in, out, ids, collection::eraseByIds)));
     }
   }
 
@@ -106,13 +116,51 @@ final class ErasureApi {
     if (isSet(in, "dryRun")) {
       out.send(dryRunResult(ids).put("deleted", collection.deletedIds(filter).size()));
     } else {
-      eraseInBatches(
-          in,
-          out,
-          ids,
-          "forgottenCount",
-          batch -> collection.purgeHistory(Filter.in(Document.ID, batch.toArray())));
+      Map<Value, String> skipped = new LinkedHashMap<>();
+      long count = runInBatches(in, out, ids, batch -> purge(collection, batch, skipped));
+      if (!skipped.isEmpty()) {
+        throw new PurgeIncompleteException(count, skipped);
+      }
+      out.send(Json.node("forgottenCount", count));
     }
+  }
+
+  /** Purges one batch, and collects the skipped documents so that the later batches still run. */
+  private static long purge(Collection collection, List<Value> ids, Map<Value, String> skipped) {
+    try {
+      return collection.purgeHistory(Filter.in(Document.ID, ids.toArray()));
+    } catch (PurgeIncompleteException e) {
+      skipped.putAll(e.skipped());
+      return e.purgedCount();
+    }
+  }
+
+  /** Sets or removes the retention if the request has a period, and sends the current retention. */
+  private void retention(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    requireKnownFields(
+        in, List.of("database", "collection", "wait", "partial", "period", "smallValues"));
+    String period = in.has("period") ? AdminApi.requiredString(in, "period") : "";
+    boolean includesSmallValues = isSet(in, "smallValues");
+    Collection collection = databaseApi.collection(in);
+    if (!period.isEmpty() && !period.equals("off")) {
+      Duration duration =
+          MemberFormatter.duration(period)
+              .orElseThrow(
+                  () ->
+                      new Failures.BadInputException(
+                          "'"
+                              + period
+                              + "' is not a valid retention period: use 30m, 12h, 30d, 4w or off"));
+      collection.setRetention(new Retention(duration, includesSmallValues));
+    } else if (includesSmallValues) {
+      throw new Failures.BadInputException("including small values needs a period, such as 30d");
+    } else if (period.equals("off")) {
+      collection.removeRetention();
+    }
+    Optional<Retention> retention = collection.retention();
+    ObjectNode answer = Json.node("periodSeconds", retention.map(one -> one.period().getSeconds()));
+    retention.ifPresent(one -> answer.put("smallValues", one.includesSmallValues()));
+    out.send(answer);
   }
 
   private void eraseCollection(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
@@ -146,14 +194,7 @@ final class ErasureApi {
    * dryRun}. Also rejects the request if this device may not erase.
    */
   private void check(JsonNode in, String... extraFields) {
-    List<String> known = Stream.concat(FIELDS.stream(), Stream.of(extraFields)).toList();
-    for (Map.Entry<String, JsonNode> field : in.properties()) {
-      if (!known.contains(field.getKey())) {
-        throw new Failures.BadInputException(
-            "nothing was done: '%s' is not a field of this request; the valid fields are %s"
-                .formatted(field.getKey(), String.join(", ", known)));
-      }
-    }
+    requireKnownFields(in, Stream.concat(FIELDS.stream(), Stream.of(extraFields)).toList());
     Database database = databaseApi.database(in);
     Optional<Role> role =
         database.isPrivate() ? database.members().self().flatMap(Member::role) : Optional.empty();
@@ -161,6 +202,16 @@ final class ErasureApi {
       throw new NotAllowedException(
           "erasing requires the admin role, and this device's role is '%s'; ask an admin"
               .formatted(role.get().word()));
+    }
+  }
+
+  private static void requireKnownFields(JsonNode in, List<String> known) {
+    for (Map.Entry<String, JsonNode> field : in.properties()) {
+      if (!known.contains(field.getKey())) {
+        throw new Failures.BadInputException(
+            "nothing was done: '%s' is not a field of this request; the valid fields are %s"
+                .formatted(field.getKey(), String.join(", ", known)));
+      }
     }
   }
 
@@ -192,11 +243,10 @@ final class ErasureApi {
     }
   }
 
-  private static void eraseInBatches(
+  private static long runInBatches(
       JsonNode in,
       AdminServer.ResponseWriter out,
       List<Value> ids,
-      String countField,
       ToLongFunction<List<Value>> work)
       throws IOException {
     requireExpected(in, ids.size());
@@ -207,12 +257,12 @@ final class ErasureApi {
       }
       count += work.applyAsLong(ids.subList(from, Math.min(ids.size(), from + BATCH_SIZE)));
     }
-    out.send(Json.node(countField, count));
+    return count;
   }
 
   /**
-   * Adds two lists to a status: the peers that do not support erasure, and the local edits that
-   * were lost by an erasure.
+   * Adds four lists to a status: the peers that do not support erasure, the local edits that were
+   * lost by an erasure, the peers that do not support purging, and the problems with purges.
    */
   void addTo(ObjectNode status) {
     Erasures erasures = pleach.replica().erasures();
@@ -233,5 +283,29 @@ final class ErasureApi {
               "at",
               one.at().toString()));
     }
+    ArrayNode peersWithoutPurge = status.putArray("peersKeepingPurged");
+    AdminApi.await(pleach.replica().purges().peersRetainingValues())
+        .forEach(peer -> peersWithoutPurge.add(peer.toString()));
+    ArrayNode problems = status.putArray("purgeProblems");
+    try {
+      pleach.purgeWarnings().forEach(warning -> problems.add(toJson(warning)));
+    } catch (StoreException e) {
+      status.remove(
+          "purgeProblems"); // The rest of the status is especially useful after such a failure.
+    }
+  }
+
+  private static ObjectNode toJson(PurgeWarning warning) {
+    PurgeProblem problem = warning.problem();
+    ObjectNode json =
+        Json.node(
+            "kind",
+            problem.kind().name().toLowerCase(Locale.ROOT),
+            "document",
+            problem.document().hex());
+    warning.collection().ifPresent(name -> json.put("collection", name));
+    warning.id().ifPresent(id -> json.set(Document.ID, DatabaseApi.json(id)));
+    problem.peer().ifPresent(peer -> json.put("peer", peer.toString()));
+    return json;
   }
 }

@@ -58,11 +58,25 @@ public final class MemberFormatter {
     if (stripped.equalsIgnoreCase("never")) {
       return Optional.empty();
     }
-    Matcher time = TIME.matcher(stripped);
+    return Optional.of(
+        duration(stripped)
+            .orElseThrow(
+                () ->
+                    new Failures.BadInputException(
+                        "'"
+                            + text
+                            + "' is not a valid duration for an invite: use 30m, 12h, 7d, 4w or never")));
+  }
+
+  /**
+   * Parses a positive duration such as {@code 30m}, {@code 12h}, {@code 7d} or {@code 4w}. Returns
+   * empty for any other string.
+   */
+  public static Optional<Duration> duration(String text) {
+    Matcher time = TIME.matcher(text);
     long count = time.matches() ? Long.parseLong(time.group(1)) : 0;
     if (count == 0) {
-      throw new Failures.BadInputException(
-          "'" + text + "' is not a valid duration for an invite: use 30m, 12h, 7d, 4w or never");
+      return Optional.empty();
     }
     return Optional.of(
         switch (time.group(2).toLowerCase(Locale.ROOT)) {

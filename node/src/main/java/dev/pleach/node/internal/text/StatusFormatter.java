@@ -57,6 +57,7 @@ public final class StatusFormatter {
     text.topics();
     text.storages();
     text.erasures();
+    text.purges();
     text.problems();
     return text.lines;
   }
@@ -192,6 +193,68 @@ public final class StatusFormatter {
                       ? " of '" + sanitize(one.path("collection")) + "'"
                       : "",
                   count(one.path("commits"), "edit")));
+    }
+  }
+
+  private void purges() {
+    JsonNode peersWithoutPurge = status.path("peersKeepingPurged");
+    JsonNode problems = status.path("purgeProblems");
+    if (!peersWithoutPurge.isEmpty() || !problems.isEmpty()) {
+      title("Purges");
+    }
+    for (JsonNode peer : peersWithoutPurge) {
+      lines.add(
+          "  "
+              + peer.asText()
+              + " keeps purged values, because its release does not support purging");
+      remedy("update that peer");
+    }
+    for (int i = 0; i < Math.min(problems.size(), LISTED_MAX); i++) {
+      purgeProblem(problems.path(i));
+    }
+    if (problems.size() > LISTED_MAX) {
+      lines.add("  'client status --json' lists more documents");
+    }
+  }
+
+  private void purgeProblem(JsonNode problem) {
+    String document =
+        "  document "
+            + sanitize(
+                problem.has("_id")
+                    ? TextNode.valueOf(problem.path("_id").toString())
+                    : problem.path("document"))
+            + (problem.has("collection")
+                ? " of '" + sanitize(problem.path("collection")) + "'"
+                : "");
+    switch (problem.path("kind").asText()) {
+      case "waiting" -> {
+        lines.add(document + " keeps its former values until missing commits or keys arrive");
+        remedy("sync with a device that has the purge");
+      }
+      case "revoked" -> {
+        lines.add(document + " was purged by a device that has lost the right to purge");
+        remedy("sync with a device that still has the former values");
+      }
+      case "needs_admin" -> {
+        lines.add(document + " keeps a former value after concurrent purges");
+        remedy("sync with a device of an admin");
+      }
+      case "value_missing" -> {
+        lines.add(
+            document
+                + " lacks a purged value that a concurrent edit or a revocation would have made visible");
+        remedy("check the document, and write the affected field again");
+      }
+      case "withheld_from_peer" -> {
+        lines.add(
+            document
+                + " cannot be sent to "
+                + problem.path("peer").asText()
+                + ", whose release does not support purging");
+        remedy("update that peer");
+      }
+      default -> lines.add(document + ": " + sanitize(problem.path("kind")));
     }
   }
 

@@ -152,4 +152,23 @@ class StatusFormatterTest {
             "    the log that E writes is incomplete: 1 is lacking",
             "    a/c is stale");
   }
+
+  @Test
+  void of_purgeProblems_namesDocumentsAndPeers() {
+    assertThat(
+            text(
+                """
+                {'peerId': 'ME', 'scopes': 1, 'peersKeepingPurged': ['OLD'],
+                 'purgeProblems': [
+                  {'kind': 'needs_admin', 'document': 'ab', 'collection': 'jobs', '_id': 'roof'},
+                  {'kind': 'withheld_from_peer', 'document': 'cd', 'peer': 'OLD'}]}
+                """))
+        .containsSequence(
+            "Purges",
+            "  OLD keeps purged values, because its release does not support purging",
+            "    → update that peer",
+            "  document \"roof\" of 'jobs' keeps a former value after concurrent purges",
+            "    → sync with a device of an admin",
+            "  document cd cannot be sent to OLD, whose release does not support purging");
+  }
 }

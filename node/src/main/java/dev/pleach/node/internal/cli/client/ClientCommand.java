@@ -120,7 +120,10 @@ public final class ClientCommand extends CommandGroup {
   @Command(
       name = "collection",
       description = "Manages the collections of a database.",
-      subcommands = ErasingCommand.EraseCollection.class)
+      subcommands = {
+        ErasingCommand.EraseCollection.class,
+        ErasingCommand.CollectionRetention.class
+      })
   static final class CollectionGroup extends CommandGroup {
     @Command(name = "create", description = "Creates a collection.")
     void create(@Parameters(paramLabel = "COLLECTION") String name) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -116,7 +117,7 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
       name = "purge-history",
       aliases = "forget-history",
       description = {
-        "Permanently erases the earlier values of documents on all devices, relays and"
+        "Permanently removes the former values of documents on all devices, relays and"
             + " remote storages.",
         "The current contents of the documents do not change. Edits that other devices"
             + " have not sent yet are kept."
@@ -134,9 +135,45 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
           "doc/forget-history",
           Json.node("collection", collection, "filter", JsonArguments.filter(filter)),
           (found, documents) ->
-              ("This erases the history of %s on all devices: earlier values, and values that"
-                      + " lost a conflict.")
+              ("This removes the former values of %s on all devices. Earlier versions"
+                      + " cannot be restored afterwards.")
                   .formatted(documents));
+    }
+  }
+
+  /**
+   * Implements {@code client collection retention}, which prints or changes the retention of a
+   * collection.
+   */
+  @Command(
+      name = "retention",
+      description = {
+        "Sets how long a collection keeps former values. Without a PERIOD, prints the current setting.",
+        "This node purges older values in the background, permanently and on all devices. In a private database, the node purges only while it has the admin role."
+      })
+  static final class CollectionRetention extends NodeCommand implements Runnable {
+    @Parameters(index = "0", paramLabel = "COLLECTION")
+    private String collection = "";
+
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "PERIOD",
+        description = "30m, 12h, 30d, 4w, or off to keep former values.")
+    private @Nullable String period;
+
+    @Option(
+        names = "--small-values",
+        description = "Also purges values so small that purging makes the document larger.")
+    private boolean includesSmallValues;
+
+    @Override
+    public void run() {
+      ObjectNode arguments =
+          Json.node("collection", collection, "smallValues", includesSmallValues);
+      client()
+          .call(
+              "collection/retention", period == null ? arguments : arguments.put("period", period));
     }
   }
 

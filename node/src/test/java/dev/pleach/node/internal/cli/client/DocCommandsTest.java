@@ -135,8 +135,33 @@ class DocCommandsTest {
         .containsExactly(Json.node("forgottenCount", 2));
 
     assertThat(values("find")).isEqualTo(before);
-    assertThat(values("history", "hedge", "n").toString()).doesNotContain("\"value\":2");
+    JsonNode first = values("history", "hedge", "n").get(0);
+    assertThat(first.path("purged").asBoolean()).isTrue();
+    assertThat(first.path("value")).isEqualTo(Json.node("$purged", true));
+    String commit = first.path("commit").asText();
+    assertThat(values("at", "hedge", commit).get(0).path("n")).isEqualTo(first.path("value"));
+    assertThat(values("diff", "hedge", commit).get(0).path("before"))
+        .isEqualTo(first.path("value"));
+    assertThat(client("status", "--json").values().get(0).path("purgeProblems")).hasToString("[]");
+    values("delete", "hedge");
+    values("restore", "hedge");
+    assertThat(values("find")).isEqualTo(before);
     assertThat(values("history", "7", "n").toString()).contains("\"value\":3");
+  }
+
+  @Test
+  void retention_isSetPrintedAndRemoved() {
+    assertThat(client("collection", "retention", plants, "30d").values())
+        .containsExactly(Json.node("periodSeconds", 2_592_000, "smallValues", false));
+    client("collection", "retention", plants, "12h", "--small-values");
+    assertThat(client("collection", "retention", plants, "soon").messages()).contains("30d");
+    assertThat(client("collection", "retention", plants, "999999w").exitCode()).isEqualTo(2);
+    assertThat(client("collection", "retention", plants, "off", "--small-values").exitCode())
+        .isEqualTo(2);
+    assertThat(client("collection", "retention", plants).values())
+        .containsExactly(Json.node("periodSeconds", 43_200, "smallValues", true));
+    assertThat(client("collection", "retention", plants, "off").values())
+        .hasToString("[{\"periodSeconds\":null}]");
   }
 
   @Test

@@ -1,0 +1,167 @@
+package dev.pleach.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Revision;
+import dev.pleach.docdb.Update;
+import dev.pleach.docdb.UpdateOptions;
+import dev.pleach.replica.Changes;
+import dev.pleach.replica.Position;
+import dev.pleach.replica.Replica;
+import dev.pleach.replica.Retention;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the retention of a collection in virtual time. */
+@Tag("long")
+class RetentionTest {
+  private static final Retention MONTH = Retention.of(Duration.ofDays(30));
+
+  private final Random random = new Random(1);
+  private final TestNetwork network = TestNetwork.of(1);
+  private final TestDevice ann = network.device("ann");
+  private final TestDevice bob = network.device("bob");
+
+  @AfterEach
+  void close() {
+    network.close();
+  }
+
+  private void share() {
+    Database database = ann.pleach().createPrivateDatabase("ann");
+    database.createCollection("notes");
+    bob.pleach().join(database.members().invite(InviteTerms.of(Role.WRITE).withName("bob")));
+    network.settle();
+    network.disconnectAll();
+  }
+
+  private static Collection notes(TestDevice device) {
+    return device.pleach().databases().get(0).collection("notes");
+  }
+
+  private static void save(TestDevice device, String id, Object value) {
+    notes(device)
+        .updateOne(Filter.eq("_id", id), Update.set("value", value), UpdateOptions.upsert());
+  }
+
+  private static List<Boolean> purged(TestDevice device, String id) {
+    return notes(device).history(id).stream().map(Revision::isPurged).toList();
+  }
+
+  private String randomText(int length) {
+    return random
+        .ints(length, '!', '~')
+        .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+        .toString();
+  }
+
+  private void passDays(int days) {
+    network.pass(Duration.ofDays(days));
+  }
+
+  @Test
+  void formerValue_isPurgedOnAllDevicesOnlyAfterThePeriodSinceItWasOverwritten() {
+    share();
+    Collection notes = notes(ann);
+    notes.setRetention(Retention.of(Duration.ofDays(30)));
+    save(ann, "a", randomText(2_000));
+    passDays(20);
+    save(ann, "a", randomText(2_000));
+    passDays(20);
+    save(ann, "a", "third");
+    network.meet(ann, bob);
+    ann.restart();
+
+    passDays(9);
+    assertThat(purged(ann, "a")).containsExactly(false, false, false);
+    passDays(3);
+    network.meet(ann, bob);
+    assertThat(purged(bob, "a")).containsExactly(true, false, false);
+    assertThat(notes(ann).retention()).contains(MONTH);
+    assertThat(notes(bob).retention()).isEmpty();
+    passDays(20);
+    assertThat(purged(ann, "a")).containsExactly(true, true, false);
+    assertThat(notes(ann).findById("a")).contains(Document.of("_id", "a", "value", "third"));
+  }
+
+  @Test
+  void smallValues_stayUnlessTheyAreIncluded() {
+    share();
+    notes(ann).setRetention(MONTH);
+    for (int i = 0; i < 20; i++) {
+      save(ann, "a", "state " + i);
+    }
+    passDays(32);
+    assertThat(purged(ann, "a")).containsOnly(false);
+
+    notes(ann).setRetention(MONTH.includingSmallValues());
+    passDays(2);
+    assertThat(purged(ann, "a").subList(0, 19)).containsOnly(true);
+  }
+
+  @Test
+  void defaultRetention_makesNoDocumentLarger() {
+    share();
+    notes(ann).setRetention(MONTH);
+    for (int length : List.of(10, 100, 200, 300, 1_000, 2_000)) {
+      for (int saves : List.of(2, 9, 10)) {
+        String id = length + " characters saved " + saves + " times";
+        for (int i = 0; i < saves; i++) {
+          // Repeated characters are compressed in the stored block.
+          save(ann, id, saves == 10 ? String.valueOf(i).repeat(length) : randomText(length));
+        }
+        long before = blockBytes();
+        passDays(32);
+        assertThat(blockBytes()).as(id).isLessThanOrEqualTo(before);
+      }
+    }
+    assertThat(purged(ann, "2000 characters saved 2 times")).containsExactly(true, false);
+  }
+
+  /** Returns the size of the blocks of the collection, including its purge records. */
+  private long blockBytes() {
+    Replica replica = ann.pleach().replica();
+    ScopeId scope = ann.pleach().databases().get(0).scope("notes").scopeId();
+    return network
+        .await(replica.changes(scope, Position.START, Changes.DOCUMENTS_MAX))
+        .documents()
+        .stream()
+        .flatMap(document -> network.await(replica.history(document)).stream())
+        .mapToLong(Block::length)
+        .sum();
+  }
+
+  @Test
+  void removedRetention_andRetentionOfAWriter_purgeNothingUntilTheWriterIsAnAdmin() {
+    share();
+    notes(ann).setRetention(MONTH);
+    notes(ann).removeRetention();
+    notes(bob).setRetention(MONTH);
+    save(bob, "a", randomText(2_000));
+    save(bob, "a", "second");
+    network.meet(ann, bob);
+    ann.restart();
+    passDays(32);
+    network.meet(ann, bob);
+    assertThat(notes(ann).retention()).isEmpty();
+    assertThat(purged(bob, "a")).containsOnly(false);
+
+    Database database = ann.pleach().databases().get(0);
+    database.members().grant("bob", Role.ADMIN, List.of());
+    network.meet(ann, bob);
+    passDays(2);
+    assertThat(purged(bob, "a")).containsExactly(true, false);
+  }
+}
