@@ -10,6 +10,7 @@ import dev.pleach.port.HeadMove;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.Purges;
 import dev.pleach.simulator.internal.storage.DiskContents;
 import dev.pleach.simulator.internal.storage.DiskUnavailableException;
 import dev.pleach.simulator.internal.storage.PowerCutException;
@@ -155,11 +156,16 @@ public final class SimulatedDisk {
     return Collections.unmodifiableMap(contents.allBlocks);
   }
 
-  /** Returns true if a block, an index row or a state record contains a sequence of bytes. */
+  /**
+   * Returns true if a block, an unencrypted purge record, an index row or a state record contains a
+   * sequence of bytes.
+   */
   public boolean contains(byte[] part) {
     String wanted = new String(part, StandardCharsets.ISO_8859_1);
     Stream<byte[]> blocks =
-        contents.allBlocks.values().stream().map(signed -> signed.block().bytes());
+        contents.allBlocks.values().stream()
+            .map(SignedBlock::block)
+            .flatMap(block -> Stream.of(block.bytes(), Purges.plainContentsOf(block)));
     Stream<byte[]> rows =
         Stream.concat(contents.indexes.values().stream(), Stream.of(contents.states))
             .flatMap(table -> Stream.concat(table.keySet().stream(), table.values().stream()));

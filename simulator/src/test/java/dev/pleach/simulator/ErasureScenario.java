@@ -8,13 +8,15 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.Erasures;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.PurgeResult;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.simulator.internal.storage.DiskUnavailableException;
 import dev.pleach.simulator.internal.storage.PowerCutException;
 import java.time.Duration;
@@ -72,10 +74,8 @@ final class ErasureScenario {
   private final Set<AcknowledgedWrite> lostToRestore = new HashSet<>();
 
   private final int[] erasureCounts = new int[DOCUMENTS];
-  private final Set<SimulatedHost> purgingHosts = new HashSet<>();
   private final boolean mayRemoveAdmin;
   private boolean isAdminRemoved;
-  private boolean isAnyRestored;
   private int markerCount;
 
   private ErasureScenario(long seed) {
@@ -247,7 +247,6 @@ final class ErasureScenario {
           .filter(write -> write.writer().equals(actor))
           .forEach(lostToRestore::add);
       actor.replaceDisk(backup.disk().copy());
-      isAnyRestored = true;
     }
     actor.start();
   }
@@ -298,6 +297,7 @@ final class ErasureScenario {
 
   /**
    * Writes a unique marker as a key of the map, a character of the text and an element of the list.
+   * Also overwrites a field, so that a purge finds a dead value.
    */
   private void write(SimulatedHost actor, int document) {
     String marker = Character.toString(0x4e00 + markerCount++);
@@ -313,6 +313,7 @@ final class ErasureScenario {
                           incarnation[0] =
                               peer.replica().erasures().timesErased(originalName(peer, document));
                           editor.set(Path.of(marker), Value.of(true));
+                          editor.set(Path.of("latest"), Value.of(marker));
                           editor.insertText(
                               Path.of(Markers.TEXT), Markers.text(now).length() / 2, marker);
                           editor.push(Path.of(Markers.LIST), List.of(Value.of(marker)));
@@ -348,19 +349,10 @@ final class ErasureScenario {
   }
 
   private void purgeHistory(SimulatedHost actor, int document) {
-    purgingHosts.add(actor);
-    Optional<Integer> count =
+    Optional<PurgeResult> result =
         tryCall(
-            actor,
-            peer ->
-                peer.replica()
-                    .erasures()
-                    .forgetHistory(
-                        scope(peer, "a").scopeId(),
-                        scope(peer, "b"),
-                        List.of(
-                            new DocumentEdit(originalName(peer, document), (editor, now) -> {}))));
-    eventLog.add(actor + " purges the history of " + document + ": " + count);
+            actor, peer -> peer.replica().purges().purge(List.of(originalName(peer, document))));
+    eventLog.add(actor + " purges the history of " + document + ": " + result);
   }
 
   private void awaitConvergence(List<SimulatedHost> members) {
@@ -397,9 +389,14 @@ final class ErasureScenario {
     allowed.add(
         ScopeMembership.erasureListName(scope(peer(hosts.get(0)), "a").scopeId()).documentId());
     IntStream.range(0, DOCUMENTS).forEach(document -> allowed.add(current(document)));
-    assertThat(host.disk().blocks().values().stream().map(signed -> signed.block().document()))
+    assertThat(host.disk().blocks().values().stream().map(signed -> subjectOf(signed.block())))
         .as("the documents on the disk of %s", host)
         .isSubsetOf(allowed);
+  }
+
+  /** Returns the document of a block, or the target if the block is a purge record. */
+  private static DocumentId subjectOf(Block block) {
+    return PurgeRecord.decode(block).map(PurgeRecord::target).orElse(block.document());
   }
 
   private void checkNothingElseIsLost() {
@@ -425,12 +422,8 @@ final class ErasureScenario {
       Optional<DocumentSnapshot> state, Set<String> expected, Set<String> erasedMarkers) {
     Set<String> keys = state.map(Markers::fields).map(Map::keySet).orElse(Set.of());
     assertThat(keys).containsAll(expected).noneMatch(erasedMarkers::contains);
-    // If two history generations were created concurrently, one text is visible and the other text
-    // is a conflict.
-    if (purgingHosts.size() < 2) {
-      Markers.check(expected, state.stream().toList(), "b");
-    }
-    if (purgingHosts.size() < 2 && !isAnyRestored && state.isPresent()) {
+    Markers.check(expected, state.stream().toList(), "b");
+    if (state.isPresent()) {
       assertThat(Markers.list(state.get())).doesNotHaveDuplicates();
       assertThat(Markers.text(state.get()).chars().boxed()).doesNotHaveDuplicates();
     }

@@ -1,11 +1,13 @@
 package dev.pleach.test;
 
+import dev.pleach.port.Batch;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.simulator.NetworkConditions;
 import dev.pleach.simulator.ProcessEndedException;
 import dev.pleach.simulator.SeededRandom;
+import dev.pleach.simulator.SimulatedDisk;
 import dev.pleach.simulator.SimulatedNetwork;
 import dev.pleach.simulator.Timeline;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -56,6 +59,7 @@ final class Environment {
   private final Map<String, SharedFolder> folders = new HashMap<>();
   private final StepLog steps = new StepLog();
   private final List<ScenarioFailure> uncaught = new ArrayList<>();
+  private BiConsumer<SimulatedDisk, Batch> commitListener = (disk, batch) -> {};
   private Duration quietPeriod = QUIET_PERIOD;
   private Duration lastWriteTime = Duration.ZERO;
   private String lastWriter = "";
@@ -138,6 +142,15 @@ final class Environment {
    */
   void expectAttachmentRetries() {
     quietPeriod = QUIET_PERIOD_WITH_ATTACHMENTS;
+  }
+
+  /** Sets the listener that receives each batch that becomes durable on any device. */
+  void onCommit(BiConsumer<SimulatedDisk, Batch> listener) {
+    commitListener = listener;
+  }
+
+  void notifyCommit(SimulatedDisk disk, Batch batch) {
+    commitListener.accept(disk, batch);
   }
 
   /** Records that a device has changed a document or a folder, which restarts the quiet period. */

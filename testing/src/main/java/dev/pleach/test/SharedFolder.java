@@ -5,7 +5,9 @@ import dev.pleach.port.ContentStore;
 import dev.pleach.port.NameSystem;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.StorageException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -31,6 +33,12 @@ final class SharedFolder {
   RemoteStorage open(BooleanSupplier isAlive, Runnable onWrite) {
     Handle handle = new Handle(isAlive, onWrite);
     return new RemoteStorage(address, handle, handle);
+  }
+
+  List<byte[]> files() {
+    List<byte[]> files = new ArrayList<>(contents.values());
+    records.values().forEach(record -> files.add(record.bytes()));
+    return files;
   }
 
   private final class Handle implements ContentStore, NameSystem {

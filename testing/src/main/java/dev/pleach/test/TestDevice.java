@@ -105,6 +105,14 @@ public final class TestDevice {
     return disk.contains(text.getBytes(StandardCharsets.UTF_8));
   }
 
+  SimulatedDisk disk() {
+    return disk;
+  }
+
+  DeviceKeys keys() {
+    return keys;
+  }
+
   Running requireRunning() {
     Running current = running;
     if (current == null) {
@@ -168,9 +176,10 @@ public final class TestDevice {
     disk.watch(
         batch -> {
           // Periodic maintenance writes only records, and must not keep the network from settling.
-          if (!batch.headMoves().isEmpty()) {
+          if (!batch.headMoves().isEmpty() || !batch.blocks().isEmpty()) {
             onWrite.run();
           }
+          environment.notifyCommit(disk, batch);
         });
     DeviceStore store = new DeviceStore(disk.open(), () -> isDiskFull);
     PleachOptions.Builder builder =

@@ -33,6 +33,10 @@ public final class TestNetwork implements AutoCloseable {
     environment = new Environment(seed);
   }
 
+  Environment environment() {
+    return environment;
+  }
+
   /** Creates a network without devices. Prefer {@link #run(long, Test)}, which reports failures. */
   public static TestNetwork of(long seed) {
     return new TestNetwork(seed);

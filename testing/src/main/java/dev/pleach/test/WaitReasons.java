@@ -5,6 +5,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Database;
 import dev.pleach.replica.PeerStatus;
+import dev.pleach.replica.PurgeProblem;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaStatus;
 import java.util.ArrayList;
@@ -33,7 +34,8 @@ final class WaitReasons {
     addCount(status.damaged().size(), "document(s) are corrupt");
     addCount(
         environment.await(replica.erasures().awaitedEditions()).size(),
-        "document(s) wait for the replacement that purgeHistory has written");
+        "document(s) wait for the replacement that an earlier release has written");
+    describePurges();
     List<DocumentId> awaitingTransactions =
         environment.await(replica.documentsAwaitingTransactions());
     for (Database database : device.pleach().databases()) {
@@ -50,6 +52,24 @@ final class WaitReasons {
       reasons.add("loses frames with probability " + loss);
     }
     return List.copyOf(reasons);
+  }
+
+  private void describePurges() {
+    List<PurgeProblem> problems = environment.await(replica.purges().problems());
+    for (PurgeProblem.Kind kind : PurgeProblem.Kind.values()) {
+      addCount(problems.stream().filter(problem -> problem.kind() == kind).count(), describe(kind));
+    }
+  }
+
+  private static String describe(PurgeProblem.Kind kind) {
+    return switch (kind) {
+      case WAITING -> "document(s) have a purge that waits for commits, a transaction or a key";
+      case REVOKED -> "document(s) wait for the original commits of a revoked purge";
+      case NEEDS_ADMIN -> "document(s) wait for an admin to combine concurrent purges";
+      case VALUE_MISSING -> "document(s) lack a purged value";
+      case WITHHELD_FROM_PEER ->
+          "purged document(s) cannot be sent to a peer of an earlier release";
+    };
   }
 
   private void addCount(long count, String text) {

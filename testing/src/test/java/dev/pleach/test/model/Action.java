@@ -24,7 +24,11 @@ enum Action {
 
   ERASE(3, RemovalActions::erase, Feature.ERASE),
   ERASE_BLINDLY(4, RemovalActions::eraseBlindly, Feature.BLIND_ERASE),
-  PURGE(4, RemovalActions::purge, Feature.PURGE),
+  PURGE(6, PurgeActions::purge, Feature.PURGE),
+  EDIT_BEFORE_PURGE(5, PurgeActions::editMemo, Feature.PURGE),
+  SET_RETENTION(3, PurgeActions::setRetention, Feature.RETENTION),
+  LET_VALUES_EXPIRE(3, PurgeActions::passTime, Feature.RETENTION),
+  EDIT_BEFORE_EXPIRY(5, PurgeActions::editMemo, Feature.RETENTION),
   DROP_COLLECTION(3, RemovalActions::dropCollection, Feature.DROP_COLLECTION),
   DROP_EVERYWHERE(2, RemovalActions::dropEverywhere, Feature.DROP_EVERYWHERE),
   ERASE_COLLECTION(2, RemovalActions::eraseCollection, Feature.ERASE_COLLECTION),

@@ -13,11 +13,9 @@ final class Checks {
   static boolean hasHiddenChanges(Run run, Peer peer) {
     Replica replica = peer.device.pleach().replica();
     var awaitingTransactions = replica.documentsAwaitingTransactions();
-    var awaited = replica.erasures().awaitedEditions();
     peer.database()
         .syncedCollections(); // The blocking call ends with an exception if the device crashes.
-    return !run.network.await(awaitingTransactions).isEmpty()
-        || !run.network.await(awaited).isEmpty();
+    return !run.network.await(awaitingTransactions).isEmpty();
   }
 
   /** Returns true if the device may write according to its own copy of the member log. */

@@ -54,6 +54,7 @@ final class DeviceActions {
       run.log(peer + " is restored from its snapshot");
       run.model.writesOn(peer.name()).clear();
       run.model.restored.add(peer.name());
+      run.model.discards.merge(peer.name(), 1, Integer::sum);
       peer.device.restore(peer.snapshot.orElseThrow());
     }
   }

@@ -33,7 +33,7 @@ final class DocumentChecks {
   }
 
   void checkDocument(DocumentLocation location) {
-    Document document = run.owner().read(location).orElse(Document.EMPTY);
+    Document document = run.twin.read(run.owner(), location).orElse(Document.EMPTY);
     List<Write> writes = model.writesIn(document);
     run.check(
         writes.stream().noneMatch(model.refused::contains),

@@ -3,6 +3,7 @@ package dev.pleach.test.model;
 import dev.pleach.docdb.Filter;
 import dev.pleach.simulator.SeededRandom;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The collection and id of one of the few documents that all scenarios edit. */
 record DocumentLocation(String collection, String id) {
@@ -20,6 +21,11 @@ record DocumentLocation(String collection, String id) {
           new DocumentLocation(JOBS, "x"),
           new DocumentLocation(JOBS, "y"),
           new DocumentLocation(NOTES, "x"));
+
+  static final List<DocumentLocation> ALL_AND_ACCOUNTS =
+      Stream.concat(
+              ALL.stream(), COLLECTIONS.stream().map(name -> new DocumentLocation(name, ACCOUNT)))
+          .toList();
 
   /** Chooses a random document, which is the first document in two of three cases. */
   static DocumentLocation draw(SeededRandom random) {

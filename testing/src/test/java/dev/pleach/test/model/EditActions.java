@@ -151,7 +151,9 @@ final class EditActions {
     }
     Write write = track(run, peer, location, seen.orElseThrow());
     run.log(peer + " " + description + " in " + location + " as " + write.token());
-    Update update = write.with(change.apply(write, seen.orElseThrow()));
+    Update tracked = write.with(change.apply(write, seen.orElseThrow()));
+    Update update =
+        run.mayPurge() ? Update.combine(tracked, PurgeActions.setSecret(run, write)) : tracked;
     Collection collection = peer.find(location.collection()).orElseThrow();
     commit(run, write, () -> collection.updateOne(location.filter(), update).matchedCount() == 1);
   }

@@ -37,7 +37,9 @@ enum Feature {
   CRASHES,
   FULL_DISK,
   CLOCKS,
-  FRAME_LOSS;
+  FRAME_LOSS,
+  /** Purges in the background, on several devices at once. */
+  RETENTION;
 
   /** Parses names that are joined by {@code +}. */
   static Set<Feature> parse(String names) {

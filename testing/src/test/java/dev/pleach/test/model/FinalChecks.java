@@ -30,11 +30,18 @@ final class FinalChecks {
     run.log("all faults end, and all devices sync");
     run.network.recover();
     run.network.settle();
+    if (run.has(Feature.RETENTION)) {
+      PurgeActions.finishRetention(run);
+    }
     Set<String> writers = writers();
     if (writers.size() < run.peers.size()) {
       checkState(peer -> writers.contains(peer.name()), false);
       run.log(Run.OWNER + " gives all members their rights back");
       restoreRights(writers);
+    }
+    if (run.mayPurge() && run.has(Feature.FOLDER)) {
+      run.log(Run.OWNER + " begins to sync with the folder");
+      run.owner().device.pleach().syncThrough(SharingActions.FOLDER);
     }
     run.log("a fresh device joins");
     run.join("fresh", Role.WRITE, "*");
@@ -80,6 +87,9 @@ final class FinalChecks {
     }
     checkConvergence(compared);
     run.checkSettled();
+    if (run.mayPurge()) {
+      new PurgeChecks(run, compared, areAllWritesAuthorized).check();
+    }
     Set<String> names = new HashSet<>();
     compared.forEach(peer -> names.add(peer.name()));
     DocumentChecks documents = new DocumentChecks(run, areAllWritesAuthorized);
@@ -117,7 +127,10 @@ final class FinalChecks {
     }
     List<Long> balances =
         DocumentLocation.COLLECTIONS.stream()
-            .map(name -> run.owner().read(new DocumentLocation(name, DocumentLocation.ACCOUNT)))
+            .map(
+                name ->
+                    run.twin.read(
+                        run.owner(), new DocumentLocation(name, DocumentLocation.ACCOUNT)))
             .flatMap(Optional::stream)
             .map(account -> account.int64("balance").orElse(0))
             .toList();

@@ -28,6 +28,21 @@ enum Invariant {
   EVENT_SEQUENCE,
   /** A device returns the same documents before and after a restart. */
   RESTART_CHANGES_NOTHING,
+  /**
+   * A device shows the documents and conflicts that the original commits give. The only exception
+   * is a purged value that a concurrent edit or a change of rights needs again, which the device
+   * reports.
+   */
+  TWIN,
+  /** A purge blanks only dead values, and a retention blanks only expired commits. */
+  PURGES_ONLY_DEAD_VALUES,
+  /** A purged value is on no device, host or folder. */
+  PURGED_IS_GONE,
+  /**
+   * All devices end with the same stubs and originals, and no purge stays unfinished without a
+   * reason.
+   */
+  PURGES_FINISH,
   /** An erased value is in no document and on no disk. */
   ERASED_IS_GONE,
   /**

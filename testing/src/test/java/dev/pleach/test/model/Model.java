@@ -53,7 +53,11 @@ final class Model {
 
   final List<Erasure> erasures = new ArrayList<>();
   final Set<ScopeId> erasedScopes = new HashSet<>();
-  final Set<String> purgedCollections = new HashSet<>();
+  final List<Purge> purges = new ArrayList<>();
+
+  /** For each device, the number of times that the device has discarded data. */
+  final Map<String, Integer> discards = new HashMap<>();
+
   final Map<Attachment, byte[]> attachments = new HashMap<>();
 
   /** For each member that has lost the right to write, the writes that the owner had received. */
@@ -84,9 +88,18 @@ final class Model {
     }
   }
 
+  /**
+   * Describes an acknowledged purge of one document.
+   *
+   * @param discards the author's entry in {@link #discards} at the time of the purge
+   * @param deadWrites the writes whose secrets the author had seen overwritten
+   */
+  record Purge(String author, int discards, DocumentId document, List<Write> deadWrites) {}
+
   /** Returns the tracked writes in a document's log, in order and with any duplicates. */
   List<Write> writesIn(Document document) {
     return document.list("log").orElse(List.of()).stream()
+        .filter(token -> token instanceof Value.Text) // A purged element that returns is null.
         .map(token -> writes.get(((Value.Text) token).value()))
         .toList();
   }
@@ -106,12 +119,8 @@ final class Model {
   }
 
   private boolean mayBeErased(Write write) {
-    // A purge changes the document's id too, so the id no longer identifies which erasure applies.
-    boolean isPurged = purgedCollections.contains(write.location().collection());
     return erasedScopes.contains(write.scope())
-        || erasures.stream()
-            .anyMatch(
-                one -> one.covers(write) || (isPurged && one.location().equals(write.location())));
+        || erasures.stream().anyMatch(one -> one.covers(write));
   }
 
   /** Returns the writes that an erasure must have removed from all devices. */

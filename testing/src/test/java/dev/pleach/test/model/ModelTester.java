@@ -30,7 +30,7 @@ final class ModelTester {
         format(scenario.features()));
   }
 
-  private static String format(Set<Feature> features) {
+  static String format(Set<Feature> features) {
     return features.stream().map(Feature::name).collect(Collectors.joining("+"));
   }
 }

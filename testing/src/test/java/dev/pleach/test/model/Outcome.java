@@ -3,6 +3,7 @@ package dev.pleach.test.model;
 import dev.pleach.dag.Digest;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The result of a scenario.
@@ -10,4 +11,8 @@ import java.util.Map;
  * @param violations the first violation of each invariant
  * @param steps one line for each step
  */
-record Outcome(Map<Invariant, String> violations, List<String> steps, Digest traceHash) {}
+record Outcome(
+    Map<Invariant, String> violations,
+    Set<Milestone> milestones,
+    List<String> steps,
+    Digest traceHash) {}

@@ -5,12 +5,11 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Database;
-import dev.pleach.docdb.Filter;
 import dev.pleach.simulator.SeededRandom;
 import java.util.List;
 import java.util.Optional;
 
-/** Performs the actions that erase, purge and drop data. */
+/** Performs the actions that erase and drop data. */
 final class RemovalActions {
   private RemovalActions() {}
 
@@ -48,18 +47,6 @@ final class RemovalActions {
     }
   }
 
-  static void purge(Run run, SeededRandom random) {
-    Peer peer = run.drawPeer(random);
-    String name = DocumentLocation.draw(random).collection();
-    peer.find(name)
-        .ifPresent(
-            collection -> {
-              run.log(peer + " purges the history of " + name);
-              run.model.purgedCollections.add(name);
-              collection.purgeHistory(Filter.all());
-            });
-  }
-
   /** Drops a collection from one device, and usually creates the collection again at once. */
   static void dropCollection(Run run, SeededRandom random) {
     Peer peer = run.drawPeer(random);
@@ -72,6 +59,7 @@ final class RemovalActions {
     Database database = peer.database();
     // The Javadoc of dropCollection states that changes which no peer has received are lost.
     run.model.writesOn(peer.name()).removeIf(write -> write.location().collection().equals(name));
+    run.model.discards.merge(peer.name(), 1, Integer::sum);
     peer.liveQueries.remove(name);
     database.evictCollection(name);
     if (createsAgain) {

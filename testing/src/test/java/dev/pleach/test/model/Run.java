@@ -1,6 +1,7 @@
 package dev.pleach.test.model;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -10,22 +11,29 @@ import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.NotAMemberException;
+import dev.pleach.docdb.PurgeIncompleteException;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.port.StorageException;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.Replica;
 import dev.pleach.simulator.ProcessEndedException;
 import dev.pleach.simulator.SeededRandom;
 import dev.pleach.test.ScenarioFailure;
 import dev.pleach.test.TestDevice;
 import dev.pleach.test.TestNetwork;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -40,6 +48,9 @@ final class Run {
   final Model model = new Model();
   final List<Peer> peers = new ArrayList<>();
 
+  final Set<Milestone> milestones = EnumSet.noneOf(Milestone.class);
+  final BlockRecorder recorder;
+  final TwinChecks twin;
   private final Scenario scenario;
   private final Map<Invariant, String> violations = new EnumMap<>(Invariant.class);
   private final List<String> steps = new ArrayList<>();
@@ -51,6 +62,8 @@ final class Run {
   private Run(Scenario scenario) {
     this.scenario = scenario;
     this.network = TestNetwork.of(scenario.seed());
+    this.recorder = new BlockRecorder(network);
+    this.twin = new TwinChecks(this);
   }
 
   static Outcome execute(Scenario scenario) {
@@ -65,16 +78,20 @@ final class Run {
     } catch (RuntimeException | ScenarioFailure e) {
       run.reportException(e);
     }
-    return new Outcome(run.violations, run.steps, run.network.traceHash());
+    return new Outcome(run.violations, run.milestones, run.steps, run.network.traceHash());
   }
 
   private void setUp() {
+    if (mayPurge()) {
+      recorder.start();
+    }
     TestDevice first = network.device(OWNER);
     Database database =
         has(Feature.MEMBERS)
             ? first.pleach().createPrivateDatabase(OWNER)
             : first.pleach().createDatabase();
     peers.add(new Peer(first, database.id()));
+    recorder.setDatabase(database.id());
     for (String name : DocumentLocation.COLLECTIONS) {
       database
           .createCollection(name)
@@ -128,6 +145,27 @@ final class Run {
 
   boolean has(Feature feature) {
     return scenario.features().contains(feature);
+  }
+
+  boolean mayPurge() {
+    return has(Feature.PURGE) || has(Feature.RETENTION);
+  }
+
+  /** Returns true if the author of a block has lost the right to write at some time. */
+  boolean isByDemotedMember(Block block) {
+    return model.demoted.containsKey(recorder.deviceOf(block.author()));
+  }
+
+  /** Calls the engine of a device. Unlike a plain wait, the call fails if the device crashes. */
+  <T> T ask(Peer peer, Function<Replica, CompletionStage<T>> call) {
+    Replica replica = peer.device.pleach().replica();
+    CompletableFuture<T> result = call.apply(replica).toCompletableFuture();
+    try {
+      replica.scheduler().await(result, Duration.ofHours(1));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return network.await(result);
   }
 
   Peer owner() {
@@ -205,6 +243,7 @@ final class Run {
   static boolean isRefusal(Throwable thrown) {
     return thrown instanceof NotAllowedException
         || thrown instanceof NotAMemberException
+        || thrown instanceof PurgeIncompleteException
         || thrown instanceof UnknownCollectionException
         || thrown instanceof InvalidQueryException
         || thrown instanceof InvalidDocumentException;
@@ -244,6 +283,9 @@ final class Run {
   void checkSettled() {
     for (Peer peer : peers) {
       attempt(() -> QueryChecks.check(this, peer));
+      if (mayPurge()) {
+        attempt(() -> twin.checkIfChanged(peer));
+      }
     }
   }
 }

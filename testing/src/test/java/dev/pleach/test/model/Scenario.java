@@ -29,6 +29,15 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
     return draw(seed, features);
   }
 
+  /**
+   * Generates a scenario with purges, a retention or both, and with three or four other features.
+   */
+  static Scenario drawWithPurges(long seed) {
+    Set<Feature> features = EnumSet.copyOf(draw(seed).features());
+    features.add(seed % 4 == 3 ? Feature.RETENTION : Feature.PURGE);
+    return draw(seed, features);
+  }
+
   static Scenario draw(long seed, Set<Feature> features) {
     List<Action> weighted = new ArrayList<>();
     for (Action action : Action.values()) {

@@ -23,6 +23,7 @@ import java.util.Set;
  * Performs the actions that change which devices have the data, and how the data is transferred.
  */
 final class SharingActions {
+  static final String FOLDER = "folder:shared";
   private static final int PEERS_MAX = 5;
 
   private SharingActions() {}
@@ -118,7 +119,7 @@ final class SharingActions {
     boolean keepsSyncing = random.chance(0.15);
     run.log(
         peer + (keepsSyncing ? " begins to sync with the folder" : " syncs with the folder once"));
-    StorageSync sync = peer.device.pleach().syncThrough("folder:shared");
+    StorageSync sync = peer.device.pleach().syncThrough(FOLDER);
     run.network.settle();
     if (!keepsSyncing) {
       sync.close();

@@ -24,6 +24,11 @@ record Write(
     return "<write " + number + ">";
   }
 
+  /** Returns a string that only this write stores, and that the next write overwrites. */
+  String secret() {
+    return "<secret " + number + ">";
+  }
+
   /** Returns an amount that makes a wrong sum very unlikely to match by accident. */
   long amount() {
     return (long) number * number * number + 1;

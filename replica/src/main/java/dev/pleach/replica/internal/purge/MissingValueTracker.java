@@ -155,7 +155,10 @@ final class MissingValueTracker implements ReplicaEvents.Listener {
     }
   }
 
-  /** Returns false on a relay, and if the document is exactly as its only purge has left it. */
+  /**
+   * Returns false on a relay, and if the document is exactly as its first purge has left it. A
+   * later purge may have found the document without a value already.
+   */
   private boolean mayDifferFromPurge(Target target, DocumentName name) {
     List<Cid> heads = local.heads(target.document()).heads();
     if (histories.read(name, heads.get(0)).payloadType() == Block.TYPE_SEALED) {
@@ -166,6 +169,6 @@ final class MissingValueTracker implements ReplicaEvents.Listener {
             .allMatch(tip -> access.isFullyAuthorized(tip.author()))
         || !local.purges().entries(target).stream()
             .flatMap(entry -> local.purges().record(entry).stream())
-            .allMatch(record -> record.heads().equals(heads));
+            .allMatch(record -> record.generation() == 1 && record.heads().equals(heads));
   }
 }

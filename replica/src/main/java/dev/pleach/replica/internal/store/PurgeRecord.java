@@ -149,15 +149,19 @@ public final class PurgeRecord {
    * block.
    */
   public static byte[] plainContentsOf(Block block) {
-    if (block.payloadType() != Block.TYPE_PURGE) {
-      return new byte[0];
-    }
-    return DagCbor.decodeLenient(
-            block.payload(), Block.PAYLOAD_BYTES_MAX, in -> new PurgeRecord(block, in))
-        .value()
+    return decode(block)
         .filter(record -> record.contentsType == Block.TYPE_PURGE)
         .flatMap(record -> Compression.inflate(record.contents, 0, INFLATED_BYTES_MAX))
         .orElse(new byte[0]);
+  }
+
+  /** Decodes a record without checking that the record belongs to its document. */
+  public static Optional<PurgeRecord> decode(Block block) {
+    return block.payloadType() == Block.TYPE_PURGE
+        ? DagCbor.decodeLenient(
+                block.payload(), Block.PAYLOAD_BYTES_MAX, in -> new PurgeRecord(block, in))
+            .value()
+        : Optional.empty();
   }
 
   private static byte[] hash(AuthorId author, byte[] payload) {

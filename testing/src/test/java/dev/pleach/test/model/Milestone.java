@@ -1,0 +1,19 @@
+package dev.pleach.test.model;
+
+/** Names the situations that a soak run counts, to show that the scenarios reach them. */
+enum Milestone {
+  /** A device has written a purge record. */
+  PURGED,
+  /** Several devices have purged the same document. */
+  PURGED_BY_SEVERAL_DEVICES,
+  /** A document has differed from its twin, because a concurrent edit needed a purged value. */
+  VALUE_MISSING_AFTER_CONCURRENT_EDIT,
+  /** A document with commits of a demoted member has differed from its twin. */
+  VALUE_MISSING_AFTER_CHANGE_OF_RIGHTS,
+  /** A device has replaced a stub with its original. */
+  ORIGINAL_RESTORED,
+  /** A revoked purge has remained, because no device had the originals. */
+  REVOKED_WITHOUT_ORIGINALS,
+  /** The disks were searched for a purged value. */
+  PURGED_VALUE_SEARCHED
+}
