@@ -21,13 +21,14 @@ final class ModelTester {
     Outcome outcome = Run.execute(shrunk);
     return String.format(
         "%s is violated with %s: %s%nSteps, shrunk:%n  %s%nTo repeat this failure: ./mvnw -pl testing"
-            + " -am test -Dtest=ReplayTest -Dpleach.model.seed=%d -Dpleach.model.features=%s",
+            + " -am test -Dtest=ReplayTest -Dpleach.model.seed=%d -Dpleach.model.features=%s -Dpleach.model.steps=%d",
         invariant,
         shrunk.features(),
         Checks.abbreviate(outcome.violations().get(invariant)),
         String.join(System.lineSeparator() + "  ", outcome.steps()),
         scenario.seed(),
-        format(scenario.features()));
+        format(scenario.features()),
+        Scenario.OPERATIONS);
   }
 
   static String format(Set<Feature> features) {

@@ -10,8 +10,12 @@ final class NetworkActions {
 
   static void meet(Run run, SeededRandom random) {
     List<Peer> pair = drawPair(run, random);
-    run.log(pair.get(0) + " meets " + pair.get(1));
-    run.network.meet(pair.get(0).device, pair.get(1).device);
+    meet(run, pair.get(0), pair.get(1));
+  }
+
+  static void meet(Run run, Peer one, Peer other) {
+    run.log(one + " meets " + other);
+    run.network.meet(one.device, other.device);
     run.checkSettled();
   }
 

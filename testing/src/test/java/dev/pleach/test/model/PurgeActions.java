@@ -2,6 +2,7 @@ package dev.pleach.test.model;
 
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Update;
@@ -58,8 +59,22 @@ final class PurgeActions {
   }
 
   static void purge(Run run, SeededRandom random) {
-    Peer peer = run.drawPeer(random);
-    String name = DocumentLocation.draw(random).collection();
+    purge(run, run.drawPeer(random), DocumentLocation.draw(random).collection());
+  }
+
+  /** Lets an admin purge and pass the purge on, before the owner removes the admin. */
+  static void purgeAndLoseRights(Run run, SeededRandom random) {
+    Peer admin = run.peers.get(1);
+    SharingActions.changeRole(run, admin, Optional.of(Role.ADMIN));
+    if (random.chance(0.5)) {
+      NetworkActions.meet(run, admin, run.owner());
+    }
+    purge(run, admin, DocumentLocation.JOBS);
+    NetworkActions.meet(run, admin, run.peers.get(2));
+    SharingActions.changeRole(run, admin, Optional.of(Role.READ).filter(any -> random.chance(0.3)));
+  }
+
+  private static void purge(Run run, Peer peer, String name) {
     if (peer.find(name).isEmpty()) {
       return;
     }

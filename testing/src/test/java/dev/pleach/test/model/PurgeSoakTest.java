@@ -16,8 +16,9 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests many random scenarios with purges on one thread, and continues after a failure. Choose the
  * scenarios with {@code -Dpleach.soak.from} and {@code -Dpleach.soak.count}. {@code
- * -Dpleach.model.features=A+B} replaces the randomly selected features. Failures are not shrunk;
- * use {@link ReplayTest} for that.
+ * -Dpleach.model.features=A+B} replaces the randomly selected features, and {@code
+ * -Dpleach.model.steps} sets the length of a scenario. Failures are not shrunk; use {@link
+ * ReplayTest} for that.
  */
 @Tag("soak")
 class PurgeSoakTest {

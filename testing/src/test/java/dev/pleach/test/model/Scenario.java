@@ -6,10 +6,22 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Describes a run completely: the same scenario always gives the same outcome. */
 record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
-  static final int OPERATIONS = 50;
+  static final int OPERATIONS = Integer.getInteger("pleach.model.steps", 50);
+
+  /** The features that make a scenario several times slower, mostly because much time passes. */
+  private static final Set<Feature> SLOW_FEATURES =
+      EnumSet.of(
+          Feature.ATTACHMENTS,
+          Feature.BACKUPS,
+          Feature.FOLDER,
+          Feature.HOSTING,
+          Feature.FULL_DISK,
+          Feature.CLOCKS,
+          Feature.FRAME_LOSS);
 
   /**
    * An action with its own seed, so that removing other operations does not change its arguments.
@@ -21,20 +33,29 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
    * be exercised too rarely.
    */
   static Scenario draw(long seed) {
+    return draw(seed, drawFeatures(seed, List.of(Feature.values())));
+  }
+
+  private static Set<Feature> drawFeatures(long seed, List<Feature> candidates) {
     SeededRandom random = SeededRandom.of(seed).split("features");
     Set<Feature> features = EnumSet.noneOf(Feature.class);
     for (int count = random.between(3, 4); features.size() < count; ) {
-      features.add(random.pick(List.of(Feature.values())));
+      features.add(random.pick(candidates));
     }
-    return draw(seed, features);
+    return features;
   }
 
   /**
-   * Generates a scenario with purges, a retention or both, and with three or four other features.
+   * Generates a scenario with purges or a retention, and with three or four other features. Only
+   * one scenario in five may have slow features.
    */
   static Scenario drawWithPurges(long seed) {
-    Set<Feature> features = EnumSet.copyOf(draw(seed).features());
-    features.add(seed % 4 == 3 ? Feature.RETENTION : Feature.PURGE);
+    List<Feature> candidates =
+        Stream.of(Feature.values())
+            .filter(feature -> seed % 5 == 0 || !SLOW_FEATURES.contains(feature))
+            .toList();
+    Set<Feature> features = drawFeatures(seed, candidates);
+    features.add(seed % 8 == 7 ? Feature.RETENTION : Feature.PURGE);
     return draw(seed, features);
   }
 

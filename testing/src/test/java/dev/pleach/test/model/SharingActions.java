@@ -45,6 +45,10 @@ final class SharingActions {
                 Optional.of(Role.READ),
                 Optional.of(Role.ADMIN),
                 Optional.of(Role.ADMIN)));
+    changeRole(run, member, role);
+  }
+
+  static void changeRole(Run run, Peer member, Optional<Role> role) {
     Members members = run.owner().database().members();
     if (members.list().stream()
         .anyMatch(one -> one.name().equals(member.name()) && one.role().equals(role))) {
