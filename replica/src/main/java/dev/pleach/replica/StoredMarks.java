@@ -3,13 +3,17 @@ package dev.pleach.replica;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.port.IndexRow;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.StoreSchema;
+import dev.pleach.replica.internal.store.StubStore;
 import java.util.Optional;
 
 /**
  * Identifies the blocks that a store contains only because they authenticate earlier blocks. The
- * ancestors of such blocks may be missing. This class is for tools that read a replica's store
- * directly.
+ * ancestors of such blocks may be missing. Also decodes stored stubs. This class is for tools that
+ * read a replica's store directly.
  *
  * @hidden
  */
@@ -25,5 +29,19 @@ public final class StoredMarks {
     return index.equals(DocumentRows.SIGNATURE_BLOCKS)
         ? Optional.of(Cid.ofBlock(Digest.of(key)))
         : Optional.empty();
+  }
+
+  /**
+   * Returns the CID of the stub that an index row stores or deletes, or empty for any other row.
+   */
+  public static Optional<Cid> stubCid(IndexRow row) {
+    return row.index().equals(StoreSchema.Tables.STUBS)
+        ? Optional.of(Cid.ofBlock(Digest.of(row.key())))
+        : Optional.empty();
+  }
+
+  /** Returns the stub that an index row stores, or empty for any other row. */
+  public static Optional<SignedBlock> stub(IndexRow row) {
+    return stubCid(row).flatMap(cid -> row.value().map(value -> StubStore.decode(cid, value)));
   }
 }

@@ -3,16 +3,14 @@ package dev.pleach.test.model;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Keyring;
 import dev.pleach.dag.member.MemberLog;
 import dev.pleach.port.Batch;
-import dev.pleach.port.IndexRow;
+import dev.pleach.replica.StoredMarks;
 import dev.pleach.replica.internal.store.PurgeRecord;
-import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.simulator.SimulatedDisk;
 import dev.pleach.simulator.internal.storage.DiskContents;
 import dev.pleach.test.NetworkInspector;
@@ -58,16 +56,13 @@ final class BlockRecorder {
 
   private void record(SimulatedDisk disk, Batch batch) {
     Set<Cid> stubsOfDisk = stubs.computeIfAbsent(disk, any -> new HashSet<>());
-    for (IndexRow row : batch.indexRows()) {
-      if (row.index().equals(StoreSchema.Tables.STUBS)) {
-        Cid cid = Cid.ofBlock(Digest.of(row.key()));
-        if (row.value().isPresent()) {
-          stubsOfDisk.add(cid);
-        } else if (stubsOfDisk.remove(cid)) {
-          hasRestoredOriginal |= disk.blocks().containsKey(cid);
-        }
-      }
-    }
+    batch.dropped().stream()
+        .filter(cid -> !disk.blocks().containsKey(cid))
+        .forEach(stubsOfDisk::remove);
+    batch.blocks().forEach(one -> hasRestoredOriginal |= stubsOfDisk.remove(one.block().cid()));
+    batch.indexRows().stream()
+        .filter(row -> row.value().isPresent())
+        .forEach(row -> StoredMarks.stubCid(row).ifPresent(stubsOfDisk::add));
     boolean hasPacks =
         batch.indexRows().stream().anyMatch(row -> row.index().equals(DiskContents.PACK));
     (hasPacks ? disk.blocks().values() : batch.blocks()).forEach(signed -> record(signed.block()));

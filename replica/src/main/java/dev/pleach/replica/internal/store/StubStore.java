@@ -100,7 +100,8 @@ public final class StubStore implements ForwardingStore {
     return Digest.sha256(Arrays.copyOfRange(row, CHECKSUM_BYTES, row.length)).prefix64();
   }
 
-  private static SignedBlock decode(Cid cid, byte[] row) {
+  /** Decodes a row of the table {@code stub}. */
+  public static SignedBlock decode(Cid cid, byte[] row) {
     if (row.length <= CHECKSUM_BYTES || ByteBuffer.wrap(row).getLong() != checksum(row)) {
       throw new CorruptDataException("the stub of block " + cid + " is corrupt");
     }

@@ -53,7 +53,9 @@ public final class DiskChecker {
     batch
         .indexRows()
         .forEach(row -> updateDetached(row.index(), row.key(), row.value().isPresent()));
-    for (SignedBlock signed : batch.blocks()) {
+    List<SignedBlock> written = new ArrayList<>(batch.blocks());
+    batch.indexRows().forEach(row -> StoredMarks.stub(row).ifPresent(written::add));
+    for (SignedBlock signed : written) {
       Block block = signed.block();
       if (detached.contains(block.cid())) {
         continue;
@@ -68,10 +70,7 @@ public final class DiskChecker {
         throw failure("stored an invalid block: " + violation.get());
       }
     }
-    batch.blocks().stream()
-        .map(SignedBlock::block)
-        .sorted(Block.TOPOLOGICAL)
-        .forEach(this::trackBlock);
+    written.stream().map(SignedBlock::block).sorted(Block.TOPOLOGICAL).forEach(this::trackBlock);
     Set<DocumentId> touched = new HashSet<>();
     batch.headMoves().stream()
         .filter(move -> move.next().isEmpty())

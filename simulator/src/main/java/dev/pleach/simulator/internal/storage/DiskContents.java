@@ -9,6 +9,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.HeadMove;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
+import dev.pleach.replica.StoredMarks;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -72,6 +73,7 @@ public final class DiskContents {
     batch.dropped().forEach(allBlocks::remove); // the index rows contain the packs
     packedBlocks(batch).forEach(signed -> allBlocks.remove(signed.block().cid()));
     batch.indexRows().forEach(this::write);
+    batch.indexRows().forEach(this::trackStub);
     packedBlocks(batch).forEach(signed -> allBlocks.put(signed.block().cid(), signed));
     batch.states().forEach(this::write);
   }
@@ -80,6 +82,12 @@ public final class DiskContents {
     blocks.merge(
         block.block().cid(), block, (old, added) -> old.signature().isPresent() ? old : added);
     allBlocks.put(block.block().cid(), Objects.requireNonNull(blocks.get(block.block().cid())));
+  }
+
+  private void trackStub(IndexRow row) {
+    StoredMarks.stubCid(row)
+        .filter(cid -> !blocks.containsKey(cid))
+        .ifPresent(cid -> allBlocks.compute(cid, (key, old) -> StoredMarks.stub(row).orElse(null)));
   }
 
   private void write(HeadMove move) {
