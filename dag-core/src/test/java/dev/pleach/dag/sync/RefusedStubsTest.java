@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Tests that Bob receives stubs again that he has refused, as he does without their purge record.
  */
-@Tag("long")
 class RefusedStubsTest {
   private final SyncSimulation simulation = new SyncSimulation(1);
   private final TestReplica alice = simulation.replica("alice");
@@ -86,6 +85,7 @@ class RefusedStubsTest {
 
   @ParameterizedTest
   @CsvSource({"3, 0", "4, 1", "260, 0", "100, 1"})
+  @Tag("long")
   void refusal_forAnHour_countsAsNoFault(int blocks, int common) {
     writePurged(blocks, common);
     bob.refusal = delivery -> true;
@@ -102,6 +102,7 @@ class RefusedStubsTest {
     "200, 8, alice, bob",
     "200, 8, bob, alice"
   })
+  @Tag("long")
   void push_unknownDocuments_areInAscendingOrder(
       int common, int type, String dialler, String listener) {
     for (int i = 0; i < common + 20; i++) {

@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests sync between Alice, who has stubs, and Bob, who does not accept stubs. */
-@Tag("long")
 class WithheldStubsTest {
   private final SyncSimulation simulation = new SyncSimulation(1);
   private final TestReplica alice = simulation.replica("alice");
@@ -139,6 +138,7 @@ class WithheldStubsTest {
     "5, 0, 2, 2",
     "5, 1, 2, 2"
   })
+  @Tag("long")
   void sync_peerLacksStub_withholdsStubAndDescendants(int blocks, int common, int stub, int ofBob) {
     List<SignedBlock> written = new ArrayList<>(writeAtAlice(blocks));
     copyToBob(written.subList(0, common));
@@ -191,6 +191,7 @@ class WithheldStubsTest {
   }
 
   @Test
+  @Tag("long")
   void sync_senderAcceptsNoBlocks_endsExchangeWithoutFailure() {
     alice.flow = Optional.of(Flow.OUT);
     purge(writeAtAlice(5).get(2));
@@ -245,6 +246,7 @@ class WithheldStubsTest {
   }
 
   @Test
+  @Tag("long")
   void withheldDocuments_moreThan1024_areLimited() {
     for (int i = 0; i < 1_030; i++) {
       DocumentName one = atAlice.name("d" + i);
