@@ -12,6 +12,7 @@ import dev.pleach.port.Store;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.DocumentRows.BlockPosition;
+import dev.pleach.replica.internal.store.PackIndex;
 import dev.pleach.replica.internal.store.PackRules;
 import dev.pleach.replica.internal.store.PackStore;
 import dev.pleach.replica.internal.store.StoreFormat;
@@ -199,11 +200,19 @@ final class Packer {
    * of their rows.
    */
   private Run mergeWithPreceding(DocumentId document, Run run, List<PackStore.Row> replaced) {
-    List<PackStore.Row> preceding =
-        rows.packs().rows(document, Math.max(0, run.first() - PackRules.BLOCKS_MAX), run.first());
+    PackIndex index = rows.packs().indexOf(document);
+    List<PackIndex.Extent> preceding =
+        index.isIntact()
+            ? index.extents().stream().filter(pack -> pack.firstOrdinal() < run.first()).toList()
+            : List.of();
     Run joined = run;
     for (int i = preceding.size() - 1; i >= 0 && joined.fullness() < 1; i--) {
-      PackStore.Row row = preceding.get(i);
+      long first = preceding.get(i).firstOrdinal();
+      List<PackStore.Row> found = rows.packs().rows(document, first, first + 1);
+      if (found.isEmpty()) {
+        return joined;
+      }
+      PackStore.Row row = found.get(0);
       if (row.columns().length >= 2 * joined.fullness() * PackRules.BYTES_MAX) {
         return joined; // its compressed size already shows that it is much larger
       }
