@@ -25,7 +25,7 @@ enum Action {
   ERASE(3, RemovalActions::erase, Feature.ERASE),
   ERASE_BLINDLY(4, RemovalActions::eraseBlindly, Feature.BLIND_ERASE),
   PURGE(6, PurgeActions::purge, Feature.PURGE),
-  EDIT_BEFORE_PURGE(5, PurgeActions::editMemo, Feature.PURGE),
+  EDIT_BEFORE_PURGE(8, PurgeActions::editMemo, Feature.PURGE),
   PURGE_AND_LOSE_RIGHTS(1, PurgeActions::purgeAndLoseRights, Feature.PURGE, Feature.MEMBERS),
   SET_RETENTION(3, PurgeActions::setRetention, Feature.RETENTION),
   LET_VALUES_EXPIRE(3, PurgeActions::passTime, Feature.RETENTION),

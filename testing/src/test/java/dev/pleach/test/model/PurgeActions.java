@@ -42,6 +42,14 @@ final class PurgeActions {
 
   private PurgeActions() {}
 
+  /** Adds values that the first edits overwrite, so that an early purge has an effect. */
+  static Document withInitialValues(Document document) {
+    return document
+        .with("secret", "none")
+        .with("memo", "first memo")
+        .with("object", Document.of("first", "first value", "list", List.of(0)));
+  }
+
   static Update setSecret(Run run, Write write) {
     boolean isLarge =
         write.number() % 4 == 0 && run.has(Feature.RETENTION) && !run.has(Feature.HOSTING);

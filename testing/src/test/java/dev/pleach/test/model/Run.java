@@ -102,6 +102,9 @@ final class Run {
     for (DocumentLocation location : DocumentLocation.ALL) {
       Document document =
           EditActions.newDocument(location).with("text", "Dear ").with("list", List.of(1, 2));
+      if (mayPurge()) {
+        document = PurgeActions.withInitialValues(document);
+      }
       database
           .collection(location.collection())
           .insertOne(has(Feature.MISSING_COUNTER) ? document : document.with("sum", 0));

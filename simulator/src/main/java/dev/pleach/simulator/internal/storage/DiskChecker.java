@@ -45,7 +45,10 @@ public final class DiskChecker {
     this.verified = verified;
     ApiBridge.indexes(disk)
         .forEach((index, rows) -> rows.keySet().forEach(key -> updateDetached(index, key, true)));
-    disk.blocks().values().forEach(signed -> trackBlock(signed.block()));
+    disk.blocks().values().stream()
+        .map(SignedBlock::block)
+        .sorted(Block.TOPOLOGICAL)
+        .forEach(this::trackBlock);
   }
 
   /** Checks a batch that has just become durable. */

@@ -1,0 +1,53 @@
+package dev.pleach.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Update;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests combinations of purges that the model-based tester reaches only rarely. */
+@Tag("long")
+class PurgeRegressionTest {
+  private static final Filter NOTE = Filter.eq("_id", "note");
+
+  private static Collection notes(TestDevice device) {
+    return device.pleach().databases().get(0).collection("notes");
+  }
+
+  private static void purgeAfter(TestDevice device, Update update) {
+    notes(device).updateOne(NOTE, update);
+    notes(device).purgeHistory(Filter.all());
+  }
+
+  @Test
+  void secondPurge_ofDocumentThatLacksValue_keepsTheProblem() {
+    TestNetwork.run(
+        1,
+        network -> {
+          TestDevice ann = network.device("ann");
+          TestDevice bob = network.device("bob");
+          Database database = ann.pleach().createDatabase();
+          database
+              .createCollection("notes")
+              .insertOne(Document.of("_id", "note", "text", "old", "rank", 0));
+          bob.pleach().join(database.invite(), "bob", List.of("*"));
+          network.settle();
+          network.disconnectAll();
+          purgeAfter(ann, Update.set("text", "new"));
+          notes(bob).updateOne(NOTE, Update.editText("text", 0, 0, "very "));
+          network.meet(ann, bob);
+
+          purgeAfter(ann, Update.set("rank", 1));
+          network.meet(ann, bob);
+
+          assertThat(ann.waitingFor()).contains("1 document(s) lack a purged value");
+          assertThat(bob.waitingFor()).contains("1 document(s) lack a purged value");
+        });
+  }
+}
