@@ -27,6 +27,7 @@ enum Action {
   PURGE(6, PurgeActions::purge, Feature.PURGE),
   EDIT_BEFORE_PURGE(8, PurgeActions::editMemo, Feature.PURGE),
   PURGE_AND_LOSE_RIGHTS(1, PurgeActions::purgeAndLoseRights, Feature.PURGE, Feature.MEMBERS),
+  PURGE_BESIDE_EDIT(1, PurgeActions::purgeBesideEdit, Feature.PURGE),
   SET_RETENTION(3, PurgeActions::setRetention, Feature.RETENTION),
   LET_VALUES_EXPIRE(3, PurgeActions::passTime, Feature.RETENTION),
   EDIT_BEFORE_EXPIRY(5, PurgeActions::editMemo, Feature.RETENTION),

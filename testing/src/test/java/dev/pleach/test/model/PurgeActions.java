@@ -57,17 +57,30 @@ final class PurgeActions {
   }
 
   static void editMemo(Run run, SeededRandom random) {
-    int kind = random.nextInt(MEMO_EDITS.size());
-    Function<String, Update> edit = MEMO_EDITS.get(kind);
+    editMemo(run, run.drawPeer(random), DocumentLocation.draw(random), random.pick(MEMO_EDITS));
+  }
+
+  private static void editMemo(
+      Run run, Peer peer, DocumentLocation location, Function<String, Update> edit) {
     EditActions.update(
         run,
-        random,
+        peer,
+        location,
         "applies " + edit.apply("memo"),
         (write, seen) -> edit.apply("memo " + write.number()));
   }
 
   static void purge(Run run, SeededRandom random) {
     purge(run, run.drawPeer(random), DocumentLocation.draw(random).collection());
+  }
+
+  /** Lets one device edit a string while the owner overwrites and purges the string. */
+  static void purgeBesideEdit(Run run, SeededRandom random) {
+    DocumentLocation location = DocumentLocation.draw(random);
+    Peer editor = run.peers.get(random.between(1, 2));
+    run.attempt(() -> editMemo(run, editor, location, text -> Update.editText("memo", 0, 0, text)));
+    editMemo(run, run.owner(), location, text -> Update.set("memo", text));
+    purge(run, run.owner(), location.collection());
   }
 
   /** Lets an admin purge and pass the purge on, before the owner removes the admin. */

@@ -176,6 +176,9 @@ final class PurgeChecks {
       SimulatedDisk disk = NetworkInspector.disk(device);
       List<Block> blocks = disk.blocks().values().stream().map(SignedBlock::block).toList();
       String text = plaintext(copy, originals, blocks);
+      if (device.equals(copy.peer().device)) {
+        requireReadable(copy, text, "the disk of " + device);
+      }
       checkAbsent(
           secrets,
           secret -> text.contains(secret) || device.diskContains(secret),
@@ -186,8 +189,21 @@ final class PurgeChecks {
           FolderReader.blocksOf(
               NetworkInspector.files(run.network, SharingActions.FOLDER),
               copy.peer().database().scope(copy.location().collection()));
-      checkAbsent(secrets, plaintext(copy, originals, blocks)::contains, "the folder");
+      String text = plaintext(copy, originals, blocks);
+      requireReadable(copy, text, "the folder");
+      checkAbsent(secrets, text::contains, "the folder");
     }
+  }
+
+  /**
+   * Checks that the search finds a live value, so that a failed decoding cannot pass as a purge.
+   */
+  private void requireReadable(Copy copy, String text, String place) {
+    Optional<String> live = copy.peer().read(copy.location()).flatMap(one -> one.text("secret"));
+    run.check(
+        live.filter(secret -> !text.contains(secret)).isEmpty(),
+        Invariant.PURGED_IS_GONE,
+        () -> "the search does not find the live secret of " + copy.location() + " on " + place);
   }
 
   private void checkAbsent(List<String> secrets, Predicate<String> isPresent, String place) {
