@@ -50,4 +50,28 @@ class PurgeRegressionTest {
           assertThat(bob.waitingFor()).contains("1 document(s) lack a purged value");
         });
   }
+
+  @Test
+  void purgedDocument_syncedThroughFolder_reachesNewDevice() {
+    TestNetwork.run(
+        1,
+        network -> {
+          TestDevice ann = network.device("ann");
+          TestDevice bob = network.device("bob");
+          network.disconnectAll();
+          Database database = ann.pleach().createDatabase();
+          database.createCollection("notes").insertOne(Document.of("_id", "note", "text", "old"));
+          ann.pleach().syncThrough("folder:shared");
+          network.settle();
+          purgeAfter(ann, Update.set("text", "new"));
+          network.settle();
+
+          bob.pleach().join(database.invite(), "bob", List.of("*"));
+          bob.pleach().syncThrough("folder:shared");
+          network.settle();
+
+          assertThat(notes(bob).findById("note"))
+              .contains(Document.of("_id", "note", "text", "new"));
+        });
+  }
 }

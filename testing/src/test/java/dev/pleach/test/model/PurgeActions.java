@@ -40,6 +40,11 @@ final class PurgeActions {
           text -> Update.push("object.list", text),
           text -> Update.unset("object"));
 
+  /** Indexes into {@link #MEMO_EDITS}. */
+  private static final int SET_MEMO = 0;
+
+  private static final int INSERT_INTO_MEMO = 2;
+
   private PurgeActions() {}
 
   /** Adds values that the first edits overwrite, so that an early purge has an effect. */
@@ -57,16 +62,17 @@ final class PurgeActions {
   }
 
   static void editMemo(Run run, SeededRandom random) {
-    editMemo(run, run.drawPeer(random), DocumentLocation.draw(random), random.pick(MEMO_EDITS));
+    int kind = random.nextInt(MEMO_EDITS.size());
+    editMemo(run, run.drawPeer(random), DocumentLocation.draw(random), kind);
   }
 
-  private static void editMemo(
-      Run run, Peer peer, DocumentLocation location, Function<String, Update> edit) {
+  private static void editMemo(Run run, Peer peer, DocumentLocation location, int kind) {
+    Function<String, Update> edit = MEMO_EDITS.get(kind);
     EditActions.update(
         run,
         peer,
         location,
-        "applies " + edit.apply("memo"),
+        "applies the memo edit " + kind,
         (write, seen) -> edit.apply("memo " + write.number()));
   }
 
@@ -78,8 +84,8 @@ final class PurgeActions {
   static void purgeBesideEdit(Run run, SeededRandom random) {
     DocumentLocation location = DocumentLocation.draw(random);
     Peer editor = run.peers.get(random.between(1, 2));
-    run.attempt(() -> editMemo(run, editor, location, text -> Update.editText("memo", 0, 0, text)));
-    editMemo(run, run.owner(), location, text -> Update.set("memo", text));
+    run.attempt(() -> editMemo(run, editor, location, INSERT_INTO_MEMO));
+    editMemo(run, run.owner(), location, SET_MEMO);
     purge(run, run.owner(), location.collection());
   }
 

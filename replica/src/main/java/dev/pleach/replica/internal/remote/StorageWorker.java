@@ -170,7 +170,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     this.receiver = receiver;
     this.links = links;
     this.onLogRead = onLogRead;
-    this.engineThread = new BlockingEngineCalls(engineThread, ports.store(), local.rows());
+    this.engineThread = new BlockingEngineCalls(engineThread, local.store(), local.rows());
     this.thread = Workers.newWorker(ports.scheduler());
     this.fetcher = new ContentFetcher(storage.contents(), ports.scheduler());
     this.chunks =
