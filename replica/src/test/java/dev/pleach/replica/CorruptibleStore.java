@@ -79,6 +79,7 @@ public final class CorruptibleStore implements ForwardingStore {
     CommitResult result = store.commit(batch);
     if (result instanceof CommitResult.Committed) {
       batch.blocks().forEach(signed -> corruptBlocks.remove(signed.block().cid()));
+      batch.dropped().forEach(corruptBlocks::remove);
     }
     return result;
   }

@@ -40,7 +40,7 @@ final class InstrumentedDevice {
   private final ManualScheduler scheduler;
   private final InMemNetwork network;
   private final Random random;
-  private final KeyStore keys;
+  final KeyStore keys;
   private Transport transport;
   private int writeCount;
 

@@ -8,13 +8,19 @@ import dev.pleach.crdt.Path;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.sync.Delivery;
+import dev.pleach.dag.sync.DeliveryResult;
 import dev.pleach.dag.sync.PackRecord;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.ForwardingStore;
+import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.ingest.ReceiverFixture;
+import dev.pleach.replica.internal.store.BlockReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,10 +38,12 @@ final class SubscribedReplica {
   /** The time after which the engine has resolved an in-doubt commit. */
   static final Duration RECOVERY_DELAY = Duration.ofSeconds(5);
 
-  final ManualScheduler scheduler = new ManualScheduler();
+  ManualScheduler scheduler = new ManualScheduler();
   final CorruptibleStore store = new CorruptibleStore(InMemStore.create());
   final List<DocumentChange> changes = new ArrayList<>();
-  final Replica replica;
+  private final Random random;
+  private final KeyStore keys;
+  Replica replica;
 
   /** Fails every write while true. */
   boolean isStoreDown;
@@ -44,12 +52,23 @@ final class SubscribedReplica {
   private boolean isFailedWriteStored;
 
   SubscribedReplica(int seed) {
-    Random random = new Random(seed);
+    random = new Random(seed);
+    keys = InMemKeyStore.create(random::nextBytes);
+    open();
+  }
+
+  /** Simulates a crash and a restart. The pending tasks of the old replica never run. */
+  void crash() {
+    scheduler = new ManualScheduler();
+    open();
+  }
+
+  private void open() {
     replica =
         Replica.open(
             new ReplicaPorts(
                 new FailingStore(),
-                InMemKeyStore.create(random::nextBytes),
+                keys,
                 scheduler,
                 scheduler,
                 () -> 1_700_000_000_000L + scheduler.nanos() / 1_000_000,
@@ -98,22 +117,39 @@ final class SubscribedReplica {
 
   /** Delivers all blocks that the sender has of one document. */
   void receive(SubscribedReplica sender, String document) {
-    DocumentName name = Histories.name(document);
+    receive(Histories.name(document), sender.storedBlocks(id(document)));
+  }
+
+  DeliveryResult receive(DocumentName name, List<SignedBlock> blocks) {
+    return await(deliver(replica, name, blocks));
+  }
+
+  /** Passes blocks to a replica as if a peer had sent them. */
+  static CompletionStage<DeliveryResult> deliver(
+      Replica replica, DocumentName name, List<SignedBlock> blocks) {
     List<PackRecord> records =
-        sender.await(sender.replica.history(id(document))).stream()
-            .map(block -> sender.store.blocks().get(block.cid()).orElseThrow())
-            .map(signed -> new PackRecord(signed.block().bytes(), signed.signature()))
+        blocks.stream()
+            .map(signed -> new PackRecord(new Decoded.Ok<>(signed.block()), signed.signature()))
             .toList();
     Delivery delivery =
         new Delivery(
-            1, name.scope(), id(document), Optional.of(name), Delivery.Origin.EXCHANGE, records);
-    await(
-        replica.executor.call(
-            () ->
-                replica
-                    .engine
-                    .blockReceiver()
-                    .receive(List.of(delivery), sender.replica.peerId())));
+            1,
+            name.scope(),
+            name.documentId(),
+            Optional.of(name),
+            Delivery.Origin.EXCHANGE,
+            records);
+    return replica.executor.call(
+        () ->
+            replica.engine.blockReceiver().receive(List.of(delivery), ReceiverFixture.PEER).get(0));
+  }
+
+  /** Returns the blocks and stubs of a document as they are stored, in causal order. */
+  List<SignedBlock> storedBlocks(DocumentId document) {
+    BlockReader blocks = replica.engine.localStore().blocks();
+    return blocks.history(document).stream()
+        .map(block -> blocks.require(document, block.cid()))
+        .toList();
   }
 
   List<DocumentChange> changesOf(String document) {

@@ -19,6 +19,7 @@ import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.store.PurgeRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -440,7 +441,11 @@ public final class CachedDocument {
   public List<Block> appendPurgeRecord(byte[] payload) {
     Block block =
         Block.append(author.get(), id, Optional.empty(), List.of(), Block.TYPE_PURGE, 1, payload);
-    return List.of(mergeCreated(access.authorizeErasure(block)));
+    Block authorized = access.authorizeErasure(block);
+    if (!PurgeRecord.isNamed(name, authorized)) {
+      throw new IllegalStateException("the author or the members have changed; purge again");
+    }
+    return List.of(mergeCreated(authorized));
   }
 
   private List<Block> foreignHeads() {

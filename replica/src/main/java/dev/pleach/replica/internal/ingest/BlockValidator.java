@@ -125,7 +125,7 @@ public final class BlockValidator {
       }
       Optional<Rejection> rejection = checkWithoutParents(signed, authentic);
       if (rejection.isPresent()) {
-        reject(cid, rejection.get());
+        reject(signed.block(), rejection.get());
         return;
       }
       List<Cid> missing =
@@ -172,7 +172,7 @@ public final class BlockValidator {
         SignedBlock signed = ready.remove();
         Optional<Rejection> rejection = checkWithParents(signed.block());
         if (rejection.isPresent()) {
-          reject(signed.block().cid(), rejection.get());
+          reject(signed.block(), rejection.get());
         } else {
           batch.add(name, signed);
           access.onAccepted(signed.block());
@@ -222,24 +222,27 @@ public final class BlockValidator {
      * Records a rejection. The sender is notified only of its own blocks, not of descendants that
      * other peers sent.
      */
-    private void recordRejection(Cid cid, Rejection rejection) {
-      rejectionCache.add(cid, rejection);
-      if (!fromOtherPeers.contains(cid)) {
+    private void recordRejection(Block block, Rejection rejection) {
+      if (!block.isStub()) { // The original of an invalid stub may be valid.
+        rejectionCache.add(block.cid(), rejection);
+      }
+      if (!fromOtherPeers.contains(block.cid())) {
         report.rejected.add(rejection);
       }
     }
 
     /** Rejects a block. A permanent rejection also applies to the block's buffered descendants. */
-    private void reject(Cid cid, Rejection rejection) {
-      recordRejection(cid, rejection);
+    private void reject(Block block, Rejection rejection) {
+      recordRejection(block, rejection);
       if (!rejection.isLasting()) {
         return;
       }
-      ArrayDeque<Cid> rejectedQueue = new ArrayDeque<>(List.of(cid));
+      ArrayDeque<Cid> rejectedQueue = new ArrayDeque<>(List.of(block.cid()));
       while (!rejectedQueue.isEmpty()) {
         Cid ancestor = rejectedQueue.remove();
         for (OrphanBuffer.Entry entry : takeOrphans(ancestor)) {
-          recordRejection(entry.cid(), new Rejection.RejectedAncestor(entry.cid(), ancestor));
+          recordRejection(
+              entry.block().block(), new Rejection.RejectedAncestor(entry.cid(), ancestor));
           rejectedQueue.add(entry.cid());
         }
       }

@@ -9,6 +9,7 @@ import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.PurgeCommit;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.store.BlockReplacement;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord.Heights;
@@ -66,19 +67,22 @@ final class OriginalRestorer {
       }
     }
     OptionalLong from = originals.isEmpty() ? OptionalLong.empty() : OptionalLong.of(0);
+    int restored = 0; // A stub that is stored only to authenticate others is not replaced.
     while (from.isPresent()) {
       PurgeCommit commit = committer.newPurgeCommit();
-      from =
-          commit
-              .replace(
-                  name,
-                  new Heights(lowest, highest),
-                  from.getAsLong(),
-                  stub -> originals.getOrDefault(stub.block().cid(), stub))
-              .next();
-      commit.reevaluate(name);
-      commit.commit();
+      BlockReplacement replacement =
+          commit.replace(
+              name,
+              new Heights(lowest, highest),
+              from.getAsLong(),
+              stub -> originals.getOrDefault(stub.block().cid(), stub));
+      from = replacement.next();
+      if (!replacement.after().isEmpty()) {
+        restored += replacement.after().size();
+        commit.reevaluate(name);
+        commit.commit();
+      }
     }
-    return originals.size();
+    return restored;
   }
 }

@@ -161,7 +161,7 @@ final class MissingValueTracker implements ReplicaEvents.Listener {
    */
   private boolean mayDifferFromPurge(Target target, DocumentName name) {
     List<Cid> heads = local.heads(target.document()).heads();
-    if (histories.read(name, heads.get(0)).payloadType() == Block.TYPE_SEALED) {
+    if (heads.isEmpty() || histories.read(name, heads.get(0)).payloadType() == Block.TYPE_SEALED) {
       return false;
     }
     ScopeAccess access = histories.access(target.scope());

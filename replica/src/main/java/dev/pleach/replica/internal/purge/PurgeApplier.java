@@ -27,6 +27,7 @@ import dev.pleach.replica.internal.store.PurgeIndex.Target;
 import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.PurgeRecord.StubKey;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.store.Tombstones;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -166,6 +167,14 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
     enqueueUnfinished(scope.bytes());
   }
 
+  /** The document may be a record that an examination could not read. */
+  @Override
+  public void documentCorrupted(ScopeId scope, DocumentId document) {
+    if (local.name(document).filter(name -> name.rootType() == PurgeRecord.ROOT_TYPE).isPresent()) {
+      enqueueUnfinished(scope.bytes());
+    }
+  }
+
   @Override
   public void blocksReplaced(ScopeId scope, List<Block> before, List<Block> after) {
     if (!after.get(0).isStub()) {
@@ -276,6 +285,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
     /** The stored records, with the states that they have after the commit. */
     private final List<Entry> entries = new ArrayList<>();
 
+    private final List<Entry> corruptEntries = new ArrayList<>();
     private boolean isChanged;
     private boolean hasReplaced;
 
@@ -290,7 +300,11 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
 
     /** Returns false if records remain to be applied in a later commit. */
     boolean applyRecords() {
-      boolean isErased = local.tombstones().isErased(target.scope(), target.document());
+      // The records of an erased scope are discarded without tombstones, in case the erasure is
+      // reversed.
+      boolean isErased =
+          !local.tombstones().isScopeErased(target.scope())
+              && local.tombstones().isErased(target.scope(), target.document());
       boolean isRepaired = repaired.remove(target);
       boolean isComplete = true;
       for (Entry entry : local.purges().entries(target)) {
@@ -301,6 +315,8 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
           commit.removal().put(entry.deletion());
         } else if (isErased) {
           commit.removal().deletePurgeRecord(entry);
+        } else if (isJoined && local.corruption().isCorrupt(entry.id())) {
+          corruptEntries.add(entry);
         } else if (isRepaired) {
           setState(entry, State.PENDING);
           commit.removal().put(PurgeIndex.markUnfinished(target, true));
@@ -401,6 +417,22 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
       }
     }
 
+    /**
+     * Peers cannot repair a record that they have deleted, so a corrupt record is discarded once no
+     * stub needs it. The record gets no tombstone, so that peers that still have it send it again.
+     * Returns false if a corrupt record remains.
+     */
+    private boolean discardCorruptRecords(RecordCoverage coverage) {
+      List<Entry> covered = corruptEntries.stream().filter(coverage::coversStubsOf).toList();
+      for (Entry entry : covered) {
+        local.name(entry.id()).ifPresent(commit.removal()::remove);
+        commit.removal().put(entry.deletion());
+        commit.removal().updateRemovals(target.scope(), Tombstones.Removals::withDiscard);
+        isChanged = true;
+      }
+      return covered.size() == corruptEntries.size();
+    }
+
     /** Deletes the superseded records. Returns the reason why the target remains unfinished. */
     Optional<Kind> finish() {
       if (!isJoined && !entries.isEmpty()) {
@@ -408,6 +440,9 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
       }
       RecordCoverage coverage = new RecordCoverage(local, entries);
       SortedSet<Kind> reasons = new TreeSet<>();
+      if (!discardCorruptRecords(coverage)) {
+        reasons.add(Kind.WAITING);
+      }
       for (Entry entry : entries) {
         RecordCoverage.Verdict verdict = coverage.of(entry);
         if (verdict == RecordCoverage.Verdict.SUPERSEDED) {

@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +58,9 @@ final class PurgePlan {
   private final Frontier heads;
   private final DeadContent dead;
   private final Set<DocumentId> replacedRecords = new HashSet<>();
+
+  /** The applied records that have a row that belongs to a stub and is not superseded. */
+  private final Set<DocumentId> neededRecords = new HashSet<>();
 
   /** The events that get a larger mask. */
   private final BitSet blanked = new BitSet();
@@ -153,12 +157,14 @@ final class PurgePlan {
     blanked.set(event, isBlanked);
     required.set(event, isBlanked || isProvisional);
     candidates.set(event, isBlanked || stored.isStub());
-    for (PurgeIndex.Listing one : records) {
-      if (one.isApplied()
-          && (isBlanked
-              || !one.record().maskOf(StubKey.of(stored)).equals(Optional.of(payload.mask())))) {
+    for (PurgeIndex.Listing one : isProvisional ? List.<PurgeIndex.Listing>of() : records) {
+      StubKey key = StubKey.of(stored);
+      if (isBlanked || !one.record().maskOf(key).equals(Optional.of(payload.mask()))) {
         replacedRecords.add(one.entry().id());
         required.set(event);
+      }
+      if (!RecordCoverage.isSuperseded(one.record(), key, records)) {
+        neededRecords.add(one.entry().id());
       }
     }
   }
@@ -196,7 +202,13 @@ final class PurgePlan {
   }
 
   private void selectRows(Events<Payload> events) {
-    if (required.isEmpty()) {
+    // An outdated record also remains if it lists a block that is no stub here. Repeating its other
+    // rows again would not help.
+    boolean isUseless =
+        blanked.isEmpty()
+            && !hasProvisional
+            && Collections.disjoint(replacedRecords, neededRecords);
+    if (required.isEmpty() || isUseless) {
       candidates.clear();
       return;
     }

@@ -163,7 +163,15 @@ public final class PurgeService {
   }
 
   private void onExamined(Target target, Optional<Kind> reason) {
-    if (reason.isPresent() && reason.get() != Kind.NEEDS_ADMIN && local.mayHaveStubs()) {
+    // A record may name a document of another scope, whose CIDs must not be sent to this scope's
+    // peers.
+    if (reason.isPresent()
+        && reason.get() != Kind.NEEDS_ADMIN
+        && local.mayHaveStubs()
+        && local
+            .name(target.document())
+            .filter(name -> name.scope().equals(target.scope()))
+            .isPresent()) {
       fetcher.start(target);
     } else {
       fetcher.stop(target);

@@ -4,6 +4,7 @@ import dev.pleach.crdt.ContainerType;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.PurgeResult;
 import dev.pleach.replica.ReplicaPorts;
@@ -268,8 +269,17 @@ final class PurgeWriter {
             histories.access(target.scope())::encryptPurgeContents);
     byte[] random = new byte[Long.BYTES];
     ports.entropy().fill(random);
+    Block block =
+        Block.append(
+            author.id(),
+            target.documentId(),
+            Optional.empty(),
+            List.of(),
+            Block.TYPE_PURGE,
+            1,
+            payload);
+    Block authorized = histories.access(target.scope()).authorizeErasure(block);
     return new Draft(
-        PurgeRecord.nameFor(target, author.id(), payload, ByteBuffer.wrap(random).getLong()),
-        payload);
+        PurgeRecord.nameFor(target, authorized, ByteBuffer.wrap(random).getLong()), payload);
   }
 }

@@ -4,9 +4,11 @@ import dev.pleach.crdt.PurgeMask;
 import dev.pleach.dag.block.Block;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex.Entry;
+import dev.pleach.replica.internal.store.PurgeIndex.Listing;
 import dev.pleach.replica.internal.store.PurgeIndex.State;
 import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.PurgeRecord.StubKey;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -73,6 +75,36 @@ final class RecordCoverage {
       return Verdict.SUPERSEDED;
     }
     return isOutdated ? Verdict.OUTDATED : Verdict.NEEDED;
+  }
+
+  /**
+   * Returns true if the row of an applied record is superseded by one of the records that list the
+   * same stub.
+   */
+  static boolean isSuperseded(PurgeRecord record, StubKey key, List<Listing> records) {
+    PurgeMask mask = record.maskOf(key).orElseThrow();
+    return records.stream()
+        .map(Listing::record)
+        .anyMatch(other -> supersedes(other, other.maskOf(key).orElseThrow(), record, mask));
+  }
+
+  /** Returns true if the applied records list every stub that an unreadable record may list. */
+  boolean coversStubsOf(Entry unreadable) {
+    List<Entry> applied = entries.stream().filter(one -> one.state() == State.APPLIED).toList();
+    List<Block> unlisted = new ArrayList<>();
+    local
+        .blocks()
+        .forEachPage(
+            unreadable.target(),
+            page ->
+                page.stream()
+                    .filter(
+                        block -> block.isStub() && unreadable.heights().contains(block.height()))
+                    .filter(
+                        stub -> local.purges().listing(applied, stub, StubKey.of(stub)).isEmpty())
+                    .findFirst()
+                    .ifPresent(unlisted::add));
+    return !applied.isEmpty() && unlisted.isEmpty();
   }
 
   /** This is a strict order, so for each block at least one row remains. */

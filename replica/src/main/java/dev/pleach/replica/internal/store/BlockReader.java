@@ -199,7 +199,8 @@ public final class BlockReader {
   private List<Block> readInTopologicalOrder(DocumentId document) {
     Map<Cid, Block> read = new HashMap<>();
     List<Cid> heads = store.heads().heads(document).heads();
-    Optional<Block> only = heads.size() == 1 ? findIfOnlyBlock(heads.get(0)) : Optional.empty();
+    Optional<Block> only =
+        heads.size() == 1 ? findIfOnlyBlock(document, heads.get(0)) : Optional.empty();
     if (heads.isEmpty() || only.isPresent()) {
       return only.map(List::of).orElse(List.of());
     }
@@ -213,8 +214,12 @@ public final class BlockReader {
    * Returns the head block if it has no links. Most documents consist of one block, and therefore
    * have no packs.
    */
-  private Optional<Block> findIfOnlyBlock(Cid head) {
-    return store.blocks().get(head).map(SignedBlock::block).filter(one -> one.links().isEmpty());
+  private Optional<Block> findIfOnlyBlock(DocumentId document, Cid head) {
+    return store
+        .blocks()
+        .get(head)
+        .map(SignedBlock::block)
+        .filter(one -> one.links().isEmpty() && one.document().equals(document));
   }
 
   private List<Block> blocks(Collection<Cid> cids, Map<Cid, Block> read) {

@@ -72,10 +72,16 @@ public final class BlockReplacement {
       }
     }
     replacement.closeRun();
-    for (DocumentRows.BlockPosition position : local.rows().unpackedBlocks(document)) {
-      // A repaired block has the ordinal 0, and is visited by every replacement.
-      if ((position.ordinal() == 0
-          || position.ordinal() >= from && replacement.hasCapacity(position.ordinal()))) {
+    List<DocumentRows.BlockPosition> positions = local.rows().unpackedBlocks(document);
+    for (DocumentRows.BlockPosition position : positions) {
+      if (position.ordinal() >= Math.max(1, from) && replacement.hasCapacity(position.ordinal())) {
+        replacement.visitUnpacked(local.blocks().require(document, position.tip().cid()));
+      }
+    }
+    // Repaired blocks have the ordinal 0, at which no replacement can continue. The last
+    // replacement visits them.
+    for (DocumentRows.BlockPosition position : positions) {
+      if (position.ordinal() == 0 && replacement.next.isEmpty()) {
         replacement.visitUnpacked(local.blocks().require(document, position.tip().cid()));
       }
     }

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.store;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.sync.UnreadableDocumentException;
 import dev.pleach.port.Batch;
@@ -343,7 +344,18 @@ public final class CorruptionTracker {
     if (mark.hasUnreadablePack()) {
       changed.addAll(rowsForUnpackedBlocks(document, restored.values(), isRepaired));
     }
-    store.commit(new Batch(List.copyOf(restored.values()), List.of(), changed, records));
+    // A stub replaces a corrupt original, and a restored original may have to be purged again.
+    List<Cid> stubs =
+        restored.values().stream()
+            .map(SignedBlock::block)
+            .filter(Block::isStub)
+            .map(Block::cid)
+            .toList();
+    if (stubs.size() < restored.size()) {
+      changed.addAll(
+          PurgeIndex.rowsToReapply(store, new PurgeIndex.Target(mark.scope(), document)));
+    }
+    store.commit(new Batch(List.copyOf(restored.values()), List.of(), changed, records, stubs));
     unreadable.keySet().removeAll(mark.blocks());
     mark.blocks().clear();
     mark.blocks().addAll(missing);

@@ -91,7 +91,13 @@ public final class PackStore {
 
   /** Returns a block of a document, from the block's own record or from a pack. */
   public Optional<SignedBlock> find(BlockStore records, DocumentId document, Cid cid) {
+    // The stub of another document may claim the CID of a packed block.
     Optional<SignedBlock> unpacked = records.get(cid);
+    if (unpacked
+        .filter(one -> one.block().isStub() && !one.block().document().equals(document))
+        .isPresent()) {
+      return indexOf(document).get(cid).or(() -> unpacked);
+    }
     return unpacked.isPresent() ? unpacked : indexOf(document).get(cid);
   }
 

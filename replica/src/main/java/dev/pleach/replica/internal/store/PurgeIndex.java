@@ -139,6 +139,26 @@ public final class PurgeIndex {
         UNFINISHED, target.key(), isUnfinished ? Optional.of(new byte[0]) : Optional.empty());
   }
 
+  /** Returns the rows that let the records of a target be applied again. */
+  static List<IndexRow> rowsToReapply(Store store, Target target) {
+    List<IndexRow> changed = new ArrayList<>();
+    store
+        .indexes()
+        .scan(
+            RECORDS,
+            target.key(),
+            target.key(),
+            (key, value) -> {
+              Entry entry = decode(key, value);
+              if (entry.state() == State.APPLIED) {
+                changed.add(entry.withState(State.PENDING).row());
+                changed.add(markUnfinished(target, true));
+              }
+              return true;
+            });
+    return changed;
+  }
+
   public boolean isUnfinished(Target target) {
     return store.indexes().get(UNFINISHED, target.key()).isPresent();
   }
@@ -265,13 +285,27 @@ public final class PurgeIndex {
         continue;
       }
       if (block.isStub()
-          && listing(entries, block, StubKey.of(block)).stream()
-              .noneMatch(one -> isFromAdmin.test(one.record().block()))) {
+          && (isInOtherDocument(block)
+              || listing(entries, block, StubKey.of(block)).stream()
+                  .noneMatch(one -> isFromAdmin.test(one.record().block())))) {
         return Optional.empty();
       }
       admitted.add(signed);
     }
     return Optional.of(admitted);
+  }
+
+  /** A stub can claim any CID, and must not take the place of a block in another document. */
+  private boolean isInOtherDocument(Block stub) {
+    try {
+      return store
+          .blocks()
+          .get(stub.cid())
+          .filter(stored -> !stored.block().document().equals(stub.document()))
+          .isPresent();
+    } catch (CorruptDataException e) {
+      return false; // The stub may repair the block.
+    }
   }
 
   /** A stored record and its entry. */
@@ -281,15 +315,28 @@ public final class PurgeIndex {
     }
   }
 
-  /** Returns the records among the entries that list a block. */
+  /**
+   * Returns the readable records among the entries that list a block.
+   *
+   * @throws CorruptDataException if only an unreadable record may list the block
+   */
   public List<Listing> listing(List<Entry> entries, Block block, StubKey key) {
     List<Listing> found = new ArrayList<>(1);
+    Optional<Entry> corrupt = Optional.empty();
     for (Entry entry : entries) {
-      if (entry.heights().contains(block.height())) {
+      if (!entry.heights().contains(block.height())) {
+        continue;
+      }
+      if (corruption.isCorrupt(entry.id())) {
+        corrupt = Optional.of(entry);
+      } else {
         record(entry)
             .filter(record -> record.keys().contains(key))
             .ifPresent(record -> found.add(new Listing(entry, record)));
       }
+    }
+    if (found.isEmpty() && corrupt.isPresent()) {
+      throw new CorruptDataException("purge record " + corrupt.get().id() + " is corrupt");
     }
     return found;
   }

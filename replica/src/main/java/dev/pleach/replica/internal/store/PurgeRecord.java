@@ -92,6 +92,7 @@ public final class PurgeRecord {
   private final List<PurgeMask> masks = new ArrayList<>();
   private final long contentsType;
   private final byte[] contents;
+  private final int maskLength;
 
   /** The blanked ops of each row. The list is empty until the contents have been decrypted. */
   private List<byte[]> ops = List.of();
@@ -117,6 +118,7 @@ public final class PurgeRecord {
       indexes.put(StubKey.read(keys), masks.size());
       masks.add(PurgeMask.read(maskBytes));
     }
+    maskLength = maskBytes.position();
     contentsType = in.int64("type", 0, Block.TYPE_PURGE);
     contents = in.bytes("contents", Block.PAYLOAD_BYTES_MAX);
     in.endList();
@@ -127,21 +129,17 @@ public final class PurgeRecord {
    * to.
    */
   public static Optional<PurgeRecord> of(DocumentName name, Block block) {
-    if (name.rootType() != ROOT_TYPE
-        || block.payloadType() != Block.TYPE_PURGE
-        || !block.links().isEmpty()) {
-      return Optional.empty();
-    }
-    byte[] payload = block.payload();
-    return Arrays.equals(
-            name.idHash().bytes(),
-            0,
-            BOUND_NAME_BYTES,
-            hash(block.author(), payload),
-            0,
-            BOUND_NAME_BYTES)
-        ? DagCbor.decodeLenient(payload, payload.length, in -> new PurgeRecord(block, in)).value()
-        : Optional.empty();
+    return isNamed(name, block) ? decode(block) : Optional.empty();
+  }
+
+  /** Returns true if a name was derived from a block that has the header of a record. */
+  public static boolean isNamed(DocumentName name, Block block) {
+    return name.rootType() == ROOT_TYPE
+        && block.payloadType() == Block.TYPE_PURGE
+        && block.opCount() == 1
+        && block.links().isEmpty()
+        && Arrays.equals(
+            name.idHash().bytes(), 0, BOUND_NAME_BYTES, hash(block), 0, BOUND_NAME_BYTES);
   }
 
   /**
@@ -164,8 +162,15 @@ public final class PurgeRecord {
         : Optional.empty();
   }
 
-  private static byte[] hash(AuthorId author, byte[] payload) {
-    return Digest.hmacSha256(author.bytes(), payload).bytes();
+  /**
+   * The hash includes the member state, so that a former admin cannot invalidate a record by
+   * signing it again.
+   */
+  private static byte[] hash(Block block) {
+    ByteArrayOutputStream message = new ByteArrayOutputStream();
+    message.writeBytes(block.payload());
+    block.fields().authority().forEach(entry -> message.writeBytes(entry.digest().bytes()));
+    return Digest.hmacSha256(block.author().bytes(), message.toByteArray()).bytes();
   }
 
   /**
@@ -173,11 +178,11 @@ public final class PurgeRecord {
    * replace the record. Its id sorts before the target's id, so that syncs and archives, which go
    * in id order, transfer a record before the stubs that need it.
    *
+   * @param draft a block of any document, with the author, member state and payload of the record
    * @param random the number at which the search begins
    */
-  public static DocumentName nameFor(
-      DocumentName target, AuthorId author, byte[] payload, long random) {
-    ByteBuffer idHash = ByteBuffer.wrap(hash(author, payload));
+  public static DocumentName nameFor(DocumentName target, Block draft, long random) {
+    ByteBuffer idHash = ByteBuffer.wrap(hash(draft));
     for (int attempt = 0; attempt < NAME_ATTEMPTS_MAX; attempt++) {
       DocumentName name =
           new DocumentName(
@@ -216,10 +221,11 @@ public final class PurgeRecord {
       ops.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(row.ops.length).array());
       ops.writeBytes(row.ops);
     }
-    Block contents =
-        encrypt.apply(
-            contentsBlock(
-                target, author, Block.TYPE_PURGE, Compression.deflate(ops.toByteArray())));
+    byte[] compressed = Compression.deflate(ops.toByteArray());
+    if (compressed.length > Block.PAYLOAD_BYTES_MAX) {
+      throw new IllegalArgumentException(TOO_LARGE);
+    }
+    Block contents = encrypt.apply(contentsBlock(target, author, Block.TYPE_PURGE, compressed));
     byte[] payload =
         CborWriter.write(
             256,
@@ -336,8 +342,15 @@ public final class PurgeRecord {
     return all;
   }
 
-  /** Returns the estimated memory use in bytes. */
+  /** Returns the estimated memory use in bytes. The length of encrypted ops is unknown. */
   int weight() {
-    return ROW_WEIGHT * (1 + masks.size()) + 6 * block.length();
+    int opsLength =
+        contentsType == Block.TYPE_PURGE && contents.length >= Integer.BYTES
+            ? Math.max(0, Math.min(INFLATED_BYTES_MAX, ByteBuffer.wrap(contents).getInt()))
+            : 4 * contents.length;
+    return ROW_WEIGHT * (1 + masks.size())
+        + 2 * block.length()
+        + Long.BYTES * maskLength
+        + opsLength;
   }
 }
