@@ -15,11 +15,13 @@ import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
+import dev.pleach.docdb.Revision;
 import dev.pleach.docdb.Update;
 import dev.pleach.node.CommandRun;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
+import dev.pleach.replica.Retention;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileSystems;
@@ -55,6 +57,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>The folder "generations" has format 4, and contains a public and a private database with
  * history generations. Each database has the notes "never", "once" and "twice", which are named
  * after the number of their purges, and the note "edited", which was edited after its purge.
+ *
+ * <p>The folder of format 5 has the same databases and notes, but the purges have left stubs. The
+ * stubs of "once" are in a pack. The second purge of "twice" has superseded the first record. Each
+ * purged note had a field "former", and the collections have a retention of 100 years.
  */
 class OldFormatsTest {
   @TempDir private Path folder;
@@ -65,6 +71,7 @@ class OldFormatsTest {
     unpack("/golden/format-2.zip");
     unpack("/golden/format-3.zip");
     unpack("/golden/format-4.zip");
+    unpack("/golden/format-5.zip");
     unpack("/golden/generations.zip");
   }
 
@@ -180,12 +187,31 @@ class OldFormatsTest {
   }
 
   @Test
+  void format5_purgedDocuments_keepTheirStubsAndRetention() {
+    DataDirectory directory = DataDirectory.of(folder.resolve("format-5"));
+    try (Store store = directory.openStore();
+        Pleach pleach = open(store, directory.keys(), InMemNetwork.create())) {
+      assertThat(pleach.databases()).hasSize(2);
+      for (Database database : pleach.databases()) {
+        Collection notes = database.collection("notes");
+        assertNotes(notes, 0);
+        assertThat(notes.retention()).contains(Retention.of(Duration.ofDays(36_500)));
+        assertThat(notes.history("never")).noneMatch(Revision::isPurged);
+        assertThat(notes.history("once")).filteredOn(Revision::isPurged).hasSizeGreaterThan(64);
+        assertThat(notes.history("twice")).anyMatch(Revision::isPurged);
+      }
+      assertThat(pleach.purgeWarnings()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"generations", "format-5"})
   @Tag("long")
-  void generations_purgedDocuments_areCompleteAndEditableAndSyncToNewDevice() {
-    assertVerifies("generations");
+  void purgedDocuments_areCompleteAndEditableAndSyncToNewDevice(String data) {
+    assertVerifies(data);
     for (int start = 0; start < 2; start++) {
       InMemNetwork network = InMemNetwork.create();
-      DataDirectory directory = DataDirectory.of(folder.resolve("generations"));
+      DataDirectory directory = DataDirectory.of(folder.resolve(data));
       try (Store store = directory.openStore();
           Pleach pleach = open(store, directory.keys(), network)) {
         assertThat(pleach.databases())
@@ -201,7 +227,7 @@ class OldFormatsTest {
           assertNewDeviceReceivesNotes(pleach, database, network, start + 1);
         }
       }
-      assertVerifies("generations");
+      assertVerifies(data);
     }
   }
 
