@@ -417,6 +417,7 @@ class PurgeGuardsTest {
   /** The second purge also deletes the record of the first purge. */
   @ParameterizedTest
   @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  @Tag("long")
   void purge_failsAtEveryWrite_completesLater(boolean isWritten, boolean crashes) {
     for (int write = 0; ; write++) {
       SubscribedReplica replica = new SubscribedReplica(3);

@@ -10,11 +10,13 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.block.SignedBlock;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests merges that need the payloads that a long history has released from memory. */
+@Tag("long")
 class ReleasedPayloadsTest {
   private static final DocumentName NAME = Histories.NAME;
   private static final DocumentId ID = NAME.documentId();
