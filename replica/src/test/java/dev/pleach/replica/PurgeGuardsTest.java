@@ -168,6 +168,7 @@ class PurgeGuardsTest {
   }
 
   @Test
+  @Tag("long")
   void record_ofNonAdmin_isDeletedAndAdmitsNoStub() {
     ManualScheduler scheduler = new ManualScheduler();
     InMemNetwork network = InMemNetwork.on(scheduler::run);
@@ -235,6 +236,7 @@ class PurgeGuardsTest {
   }
 
   @Test
+  @Tag("long")
   void consolidation_outdatedRecordListsUnknownBlock_ends() {
     Block dead = writeHistory(device).get(1).block();
     Block unknown = new Histories(NAME).next(3).block();
@@ -451,6 +453,7 @@ class PurgeGuardsTest {
   }
 
   @Test
+  @Tag("long")
   void purge_remainingContentIsTooLarge_reportsTheDocumentAsSkipped() {
     byte[] noise = new byte[Block.PAYLOAD_BYTES_MAX - 100];
     new Random(1).nextBytes(noise);
