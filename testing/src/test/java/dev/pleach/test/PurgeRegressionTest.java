@@ -2,11 +2,14 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Update;
+import dev.pleach.replica.Replica;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,6 +75,23 @@ class PurgeRegressionTest {
 
           assertThat(notes(bob).findById("note"))
               .contains(Document.of("_id", "note", "text", "new"));
+        });
+  }
+
+  @Test
+  void awaitPeers_forPurgedCommit_isConfirmed() {
+    TestNetwork.run(
+        1,
+        network -> {
+          TestDevice ann = network.device("ann");
+          Database database = ann.pleach().createDatabase();
+          database.createCollection("notes").insertOne(Document.of("_id", "note", "text", "old"));
+          network.device("bob").pleach().join(database.invite(), "bob", List.of("*"));
+          Replica replica = ann.pleach().replica();
+          List<Cid> insert = network.await(replica.heads(notes(ann).documentId("note"))).heads();
+          purgeAfter(ann, Update.set("text", "new"));
+
+          assertThat(network.await(replica.awaitPeers(insert, 1, Duration.ofMinutes(1)))).isTrue();
         });
   }
 }

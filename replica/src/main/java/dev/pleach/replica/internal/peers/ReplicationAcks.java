@@ -135,7 +135,8 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
   public void await(
       List<Cid> commits, int peers, Duration timeout, CompletableFuture<Boolean> result) {
     Wait wait = begin(peers, result);
-    CommitSearch search = new CommitSearch(store.blocks(), replica.rows().packs(), commits);
+    CommitSearch search =
+        new CommitSearch(replica.unpackedBlocks(), replica.rows().packs(), commits);
     runInSlices(
         wait,
         search,
