@@ -3,10 +3,13 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Update;
 import dev.pleach.replica.Replica;
 import java.time.Duration;
@@ -92,6 +95,44 @@ class PurgeRegressionTest {
           purgeAfter(ann, Update.set("text", "new"));
 
           assertThat(network.await(replica.awaitPeers(insert, 1, Duration.ofMinutes(1)))).isTrue();
+        });
+  }
+
+  @Test
+  void purge_supersededByRevokedPurge_staysInEffect() {
+    TestNetwork.run(
+        1,
+        network -> {
+          TestDevice ann = network.device("ann");
+          TestDevice bob = network.device("bob");
+          TestDevice cat = network.device("cat");
+          TestDevice dan = network.device("dan");
+          Database database = ann.pleach().createPrivateDatabase("ann");
+          database
+              .createCollection("notes")
+              .insertOne(Document.of("_id", "note", "pin", "first", "rank", 0));
+          for (TestDevice device : List.of(bob, cat, dan)) {
+            InviteTerms terms = InviteTerms.of(Role.ADMIN).withName(device.name());
+            device.pleach().join(database.members().invite(terms), device.name(), List.of("*"));
+          }
+          network.settle();
+          network.disconnectAll();
+          purgeAfter(cat, Update.set("pin", "second"));
+          network.meet(cat, bob);
+          purgeAfter(bob, Update.set("rank", 1));
+          network.meet(cat, bob);
+
+          database.members().revoke("bob");
+          network.heal();
+          network.settle();
+
+          for (TestDevice device : List.of(ann, cat, dan)) {
+            List<Block> history =
+                network.await(device.pleach().replica().history(notes(device).documentId("note")));
+            assertThat(history.get(0).isStub())
+                .as("the first commit on %s is a stub", device)
+                .isTrue();
+          }
         });
   }
 }

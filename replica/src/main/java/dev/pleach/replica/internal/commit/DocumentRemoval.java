@@ -20,6 +20,7 @@ import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.CorruptionTracker;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.OwnPurges;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.Tombstones;
@@ -100,8 +101,12 @@ public final class DocumentRemoval {
     }
     DocumentId target =
         local.purges().read(name).map(PurgeRecord::target).orElse(name.documentId());
-    for (PurgeIndex.Entry entry :
-        local.purges().entries(new PurgeIndex.Target(name.scope(), target))) {
+    PurgeIndex.Target purged = new PurgeIndex.Target(name.scope(), target);
+    List<PurgeIndex.Entry> entries = local.purges().entries(purged);
+    if (!entries.isEmpty() && !isRecord) {
+      rows.addAll(OwnPurges.deletions(purged));
+    }
+    for (PurgeIndex.Entry entry : entries) {
       boolean isDeleted = entry.state() == PurgeIndex.State.DELETED;
       if (cause == ChangeCause.ERASED && !isDeleted) {
         deletePurgeRecord(entry);

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * Presents the events of a document with the same numbers, but at another version: up to a time, or
- * with the skipped events taking effect. A later event is presented as skipped and empty. Not
- * thread-safe.
+ * Presents the events of a document with the same numbers, but at another version: up to a time or
+ * some heads, or with the skipped events taking effect. A later event is presented as skipped and
+ * empty. Not thread-safe.
  */
 final class EventVersion implements Events<Payload> {
   /** The estimated memory of the payloads that are merged in one step, in bytes. */
@@ -27,8 +27,8 @@ final class EventVersion implements Events<Payload> {
   private final long beforeSeconds;
   private final boolean ignoresSkips;
 
-  /** The events that are not older than {@link #beforeSeconds}. */
-  private final BitSet later = new BitSet();
+  /** The events that are not part of the version. */
+  private final BitSet later;
 
   /** The payloads of the current step. Reading a released payload again is expensive. */
   private final List<Payload> step = new ArrayList<>();
@@ -42,9 +42,30 @@ final class EventVersion implements Events<Payload> {
    * @param ignoresSkips whether the skipped events take effect
    */
   EventVersion(Events<Payload> all, long beforeSeconds, boolean ignoresSkips) {
+    this(all, beforeSeconds, ignoresSkips, new BitSet());
+  }
+
+  private EventVersion(
+      Events<Payload> all, long beforeSeconds, boolean ignoresSkips, BitSet later) {
+    this.later = later;
     this.all = all;
     this.beforeSeconds = beforeSeconds;
     this.ignoresSkips = ignoresSkips;
+  }
+
+  /**
+   * Returns the version that consists of some heads and their ancestors. Unknown heads are ignored.
+   */
+  static EventVersion at(Events<Payload> all, List<Cid> heads) {
+    BitSet later = new BitSet();
+    later.set(0, all.size());
+    heads.forEach(head -> all.find(head).ifPresent(later::clear));
+    for (int event = all.size() - 1; event >= 0; event--) {
+      for (int i = 0; !later.get(event) && i < all.parentCount(event); i++) {
+        later.clear(all.parent(event, i));
+      }
+    }
+    return new EventVersion(all, Long.MAX_VALUE, false, later);
   }
 
   /** Merges the version. */
@@ -75,7 +96,7 @@ final class EventVersion implements Events<Payload> {
     return later.get(event) ? Payload.EMPTY : payload;
   }
 
-  /** Returns the events that the merged version excludes because of their time. */
+  /** Returns the events that the merged version excludes. */
   BitSet laterEvents() {
     return later;
   }

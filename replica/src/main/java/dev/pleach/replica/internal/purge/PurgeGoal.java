@@ -13,6 +13,12 @@ sealed interface PurgeGoal {
   record Expired(long beforeSeconds, boolean includesSmallValues) implements PurgeGoal {}
 
   /**
+   * Repeats this device's last purge of a document: blanks the values that were already dead at the
+   * heads of that purge.
+   */
+  record Repetition() implements PurgeGoal {}
+
+  /**
    * Blanks nothing new, but replaces records that contain a value that a concurrent record has
    * blanked.
    */

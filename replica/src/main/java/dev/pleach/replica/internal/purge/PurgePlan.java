@@ -129,10 +129,19 @@ final class PurgePlan {
       dead.retain(new EventVersion(events, Long.MAX_VALUE, true).merge(rootType));
     }
     if (goal instanceof PurgeGoal.Expired expired) {
-      EventVersion version = new EventVersion(events, expired.beforeSeconds(), false);
-      dead.retain(version.merge(rootType));
-      laterEvents = version.laterEvents();
+      retainEarlier(new EventVersion(events, expired.beforeSeconds(), false), rootType);
+    } else if (goal instanceof PurgeGoal.Repetition) {
+      retainEarlier(EventVersion.at(events, local.ownPurges().heads(target())), rootType);
     }
+  }
+
+  private void retainEarlier(EventVersion version, ContainerType rootType) {
+    dead.retain(version.merge(rootType));
+    laterEvents = version.laterEvents();
+  }
+
+  PurgeIndex.Target target() {
+    return new PurgeIndex.Target(name.scope(), name.documentId());
   }
 
   private void examine(Events<Payload> events, int event, BlockOpener opener, PurgeGoal goal) {
@@ -150,7 +159,8 @@ final class PurgePlan {
         stored.isStub() ? opener.recordsOf(stored, StubKey.of(stored)) : List.of();
     boolean isProvisional =
         stored.isStub() && records.stream().noneMatch(PurgeIndex.Listing::isApplied);
-    if (isProvisional && goal instanceof PurgeGoal.Consolidation) {
+    if (isProvisional
+        && (goal instanceof PurgeGoal.Consolidation || goal instanceof PurgeGoal.Repetition)) {
       return;
     }
     hasProvisional |= isProvisional;
@@ -212,8 +222,7 @@ final class PurgePlan {
       candidates.clear();
       return;
     }
-    for (PurgeIndex.Entry entry :
-        local.purges().entries(new PurgeIndex.Target(name.scope(), name.documentId()))) {
+    for (PurgeIndex.Entry entry : local.purges().entries(target())) {
       local
           .purges()
           .record(entry)

@@ -115,6 +115,9 @@ public final class PurgeService {
     applier.enqueueUnfinished(new byte[0]);
     catalog.resume();
     retentions.resume();
+    if (!local.ownPurges().due().isEmpty()) {
+      scheduleConsolidation();
+    }
   }
 
   public void close() {
@@ -176,7 +179,7 @@ public final class PurgeService {
     } else {
       fetcher.stop(target);
     }
-    if (reason.isPresent() && applier.isOutdated(target)) {
+    if ((reason.isPresent() && applier.isOutdated(target)) || local.ownPurges().isDue(target)) {
       scheduleConsolidation();
     }
   }
@@ -189,23 +192,28 @@ public final class PurgeService {
             this::consolidate);
   }
 
+  /** Writes the records that this device owes after concurrent purges and after revocations. */
   private void consolidate() {
+    purgeInBackground(
+        applier.unfinished().keySet().stream().filter(applier::isOutdated).toList(),
+        new PurgeGoal.Consolidation());
+    purgeInBackground(local.ownPurges().due(), new PurgeGoal.Repetition());
+  }
+
+  private void purgeInBackground(List<Target> targets, PurgeGoal goal) {
     Map<ScopeId, List<DocumentName>> byScope = new TreeMap<>();
-    applier.unfinished().keySet().stream()
-        .filter(applier::isOutdated)
+    targets.stream()
         .flatMap(target -> local.name(target.document()).stream())
         .forEach(name -> byScope.computeIfAbsent(name.scope(), any -> new ArrayList<>()).add(name));
     byScope.forEach(
         (scope, names) -> {
           var unused =
-              writeAndApply(names, new PurgeGoal.Consolidation())
+              writeAndApply(names, goal)
                   .whenComplete(
                       (outcome, failure) -> {
                         if (failure != null) {
                           LOG.debug(
-                              "the concurrent purges in scope {} are not consolidated here",
-                              scope,
-                              failure);
+                              "no purge records are written for scope {} now", scope, failure);
                           if (Throwables.getCausalChain(failure).stream()
                               .anyMatch(StoreException.class::isInstance)) {
                             scheduleConsolidation();

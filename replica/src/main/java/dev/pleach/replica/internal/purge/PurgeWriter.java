@@ -5,10 +5,13 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
+import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.IndexRow;
 import dev.pleach.replica.PurgeResult;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.CachedDocument;
 import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.commit.LocalAuthor;
@@ -19,6 +22,8 @@ import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.OwnPurges;
+import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -73,6 +78,14 @@ final class PurgeWriter {
     final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     final Map<DocumentId, String> skipped = new HashMap<>();
     final Set<ScopeId> checkedScopes = new HashSet<>();
+
+    /**
+     * The rows of {@link OwnPurges} to write before the next records, and those to write after
+     * them.
+     */
+    final List<IndexRow> rowsBefore = new ArrayList<>();
+
+    final List<IndexRow> rowsAfter = new ArrayList<>();
     @Nullable PurgePlan plan;
     int purged;
     boolean hasRecentCommits;
@@ -169,8 +182,30 @@ final class PurgeWriter {
       }
       hasTime = !executor.isTimeUp();
     }
+    writeRows(request.rowsBefore);
     if (!edits.isEmpty()) {
       commits.commitNow(edits, List.of());
+    }
+    writeRows(request.rowsAfter);
+  }
+
+  private void writeRows(List<IndexRow> rows) {
+    if (!rows.isEmpty()) {
+      local.store().commit(new Batch(List.of(), List.of(), rows, List.of()));
+      rows.clear();
+    }
+  }
+
+  /** Only a private database has revocations, after which a purge may have to be repeated. */
+  private void trackOwnPurge(Request request, PurgePlan plan, boolean hasRecord) {
+    PurgeIndex.Target target = plan.target();
+    if (request.goal instanceof PurgeGoal.Everything
+        && histories.access(target.scope()) != ScopeAccess.PUBLIC
+        && (hasRecord || !local.purges().entries(target).isEmpty())) {
+      request.rowsBefore.add(OwnPurges.put(target, plan.heads()));
+    } else if (request.goal instanceof PurgeGoal.Repetition
+        && !local.purges().isUnfinished(target)) {
+      request.rowsAfter.add(OwnPurges.markDue(target, false));
     }
   }
 
@@ -253,6 +288,7 @@ final class PurgeWriter {
     } else {
       request.purged += request.skipped.containsKey(id) ? 0 : 1;
       request.hasRecentCommits |= plan.hasRecentCommits();
+      trackOwnPurge(request, plan, draft.isPresent());
     }
     return draft;
   }

@@ -7,6 +7,7 @@ import dev.pleach.replica.internal.commit.PurgeCommit;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.OwnPurges;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeIndex.Entry;
 import dev.pleach.replica.internal.store.PurgeIndex.State;
@@ -86,6 +87,9 @@ final class RecordAuthorizer implements BackgroundJob {
     }
     commit.removal().put(entry.withState(State.REVOKED).row());
     commit.removal().put(PurgeIndex.markUnfinished(new Target(scope, entry.target()), true));
+    if (!local.ownPurges().heads(new Target(scope, entry.target())).isEmpty()) {
+      commit.removal().put(OwnPurges.markDue(new Target(scope, entry.target()), true));
+    }
     // Remote storages are read again, because their originals were ignored so far.
     commit.removal().updateRemovals(scope, Tombstones.Removals::withDiscard);
     local.name(entry.target()).ifPresent(commit::reevaluate);

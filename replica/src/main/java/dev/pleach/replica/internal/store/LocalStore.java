@@ -38,6 +38,10 @@ public final class LocalStore {
     return store.mayHaveStubs();
   }
 
+  public OwnPurges ownPurges() {
+    return new OwnPurges(store.indexes());
+  }
+
   public PurgeIndex purges() {
     return purges;
   }

@@ -60,6 +60,9 @@ public final class StoreSchema {
     /** The documents whose purge records are not completely applied. */
     public static final String UNFINISHED_PURGES = "purge-due";
 
+    /** The latest purge that this device has requested for each document of a private database. */
+    public static final String OWN_PURGES = "purge-own";
+
     /** The documents that would show a purged value. */
     public static final String MISSING_VALUES = "purge-missed";
 

@@ -1,0 +1,95 @@
+package dev.pleach.replica.internal.store;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.block.Frontier;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.IndexStore;
+import dev.pleach.replica.internal.store.PurgeIndex.Target;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Stores the heads at which this device last purged each document of a private database. Another
+ * admin's record may supersede the record of such a purge, and that admin may then be revoked. The
+ * originals return in that case, so this device must repeat its purge. Must be used only on the
+ * engine thread. Sizes are in bytes:
+ *
+ * <ul>
+ *   <li>Table {@code purge-own}: 00 scope(32) document(32) → the digests of the heads (32 each)
+ *   <li>Table {@code purge-own}: 01 scope(32) document(32) → empty, while the purge must be
+ *       repeated
+ * </ul>
+ */
+public final class OwnPurges {
+  private static final String TABLE = StoreSchema.Tables.OWN_PURGES;
+  private static final byte HEADS = 0;
+  private static final byte DUE = 1;
+  private static final int DIGEST_BYTES = 32;
+
+  private final IndexStore index;
+
+  public OwnPurges(IndexStore index) {
+    this.index = index;
+  }
+
+  private static byte[] key(byte kind, Target target) {
+    byte[] key = target.key();
+    return ByteBuffer.allocate(1 + key.length).put(kind).put(key).array();
+  }
+
+  /**
+   * Returns the row that records a purge. Heads that do not fit into a row are omitted, so a
+   * repetition purges less.
+   */
+  public static IndexRow put(Target target, Frontier heads) {
+    byte[] digests = heads.digests();
+    return IndexRow.put(
+        TABLE,
+        key(HEADS, target),
+        Arrays.copyOf(digests, Math.min(digests.length, IndexRow.VALUE_BYTES_MAX)));
+  }
+
+  /** Returns the row that sets or clears the mark of a purge that must be repeated. */
+  public static IndexRow markDue(Target target, boolean isDue) {
+    return new IndexRow(
+        TABLE, key(DUE, target), isDue ? Optional.of(new byte[0]) : Optional.empty());
+  }
+
+  /** Returns the deletions for a document that leaves the store. */
+  public static List<IndexRow> deletions(Target target) {
+    return List.of(IndexRow.delete(TABLE, key(HEADS, target)), markDue(target, false));
+  }
+
+  /**
+   * Returns the heads of the last purge, or an empty list if this device has not purged the
+   * document.
+   */
+  public List<Cid> heads(Target target) {
+    byte[] digests = index.get(TABLE, key(HEADS, target)).orElse(new byte[0]);
+    List<Cid> heads = new ArrayList<>();
+    for (int at = 0; at < digests.length; at += DIGEST_BYTES) {
+      heads.add(Cid.ofBlock(Digest.of(Arrays.copyOfRange(digests, at, at + DIGEST_BYTES))));
+    }
+    return heads;
+  }
+
+  public boolean isDue(Target target) {
+    return index.get(TABLE, key(DUE, target)).isPresent();
+  }
+
+  /** Returns the documents whose purge must be repeated. */
+  public List<Target> due() {
+    List<Target> found = new ArrayList<>();
+    byte[] prefix = {DUE};
+    index.scan(
+        TABLE,
+        prefix,
+        prefix,
+        (key, value) -> found.add(Target.ofKey(Arrays.copyOfRange(key, 1, key.length))));
+    return found;
+  }
+}
