@@ -19,7 +19,6 @@ import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.PackIndex;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
-import dev.pleach.replica.internal.store.StubStore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -77,8 +76,8 @@ public final class StoreCheck {
   }
 
   private StoreCheck(Store store, LongConsumer progress) {
-    this.store = new StubStore(store);
-    this.rows = new DocumentRows(store.indexes());
+    this.store = store;
+    this.rows = new DocumentRows(store);
     this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.changeLog = new ChangeLog(store.indexes());
     this.progress = progress;
@@ -191,7 +190,7 @@ public final class StoreCheck {
     boolean isListed =
         rows.isUnpacked(block.document(), block.tip())
             || rows.packs().indexOf(block.document()).contains(block.cid());
-    if (isListed == signatureBlocks.contains(block.cid())) {
+    if (isListed == signatureBlocks.contains(block.document(), block.cid())) {
       addFinding("block " + block.cid() + " is in no index");
     }
     checkSignature(new SignedBlock(block, stored.signature()));
@@ -244,8 +243,7 @@ public final class StoreCheck {
 
   private void read(DocumentId document, Cid cid, Map<Cid, SignedBlock> blocksByCid) {
     try {
-      rows.packs()
-          .find(store.blocks(), document, cid)
+      rows.block(document, cid)
           .ifPresentOrElse(
               signed -> blocksByCid.put(cid, signed),
               () -> addFinding("document " + document + " lacks block " + cid));
@@ -278,7 +276,7 @@ public final class StoreCheck {
       boolean isAuthenticated =
           signed.signature().isPresent()
               || block.author().equals(authenticated.get(block.cid()))
-              || !signatureBlocks.finder(store.blocks()::get).findChain(block).isEmpty();
+              || !signatureBlocks.finder(rows.unpacked()::get).findChain(block).isEmpty();
       if (!isAuthenticated) {
         addFinding("block " + block.cid() + " is covered by no signature");
       }

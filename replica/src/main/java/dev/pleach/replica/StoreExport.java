@@ -14,7 +14,6 @@ import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
 import dev.pleach.replica.internal.scope.StoredDocument;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
-import dev.pleach.replica.internal.store.StubStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -42,8 +41,8 @@ public final class StoreExport {
   private final Predicate<ScopeId> scopes;
 
   private StoreExport(Store store, Predicate<ScopeId> scopes) {
-    this.store = new StubStore(store);
-    this.rows = new DocumentRows(store.indexes());
+    this.store = store;
+    this.rows = new DocumentRows(store);
     this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.chunks = new ChunkTable(store);
     this.scopes = scopes;

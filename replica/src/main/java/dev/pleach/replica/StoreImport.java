@@ -28,12 +28,12 @@ import dev.pleach.replica.internal.ingest.OrphanBuffer;
 import dev.pleach.replica.internal.ingest.RejectionCache;
 import dev.pleach.replica.internal.ingest.UnsignedBlockBuffer;
 import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
+import dev.pleach.replica.internal.store.BlockKey;
 import dev.pleach.replica.internal.store.BlockReader;
 import dev.pleach.replica.internal.store.CorruptionTracker;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
-import dev.pleach.replica.internal.store.StubStore;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.io.IOException;
 import java.io.InputStream;
@@ -72,13 +72,13 @@ public final class StoreImport {
   /** The member logs of the private databases in the archive. */
   private final Map<DocumentId, ScopeAccess> logs = new HashMap<>();
 
-  private final List<Rejection> rejected = new ArrayList<>();
+  private final List<Map.Entry<DocumentId, Rejection>> rejected = new ArrayList<>();
 
   /**
    * The blocks that are stored only to authenticate earlier blocks, because the archive also lacks
    * some of their ancestors.
    */
-  private final Set<Cid> signatureOnlyBlocks = new HashSet<>();
+  private final Set<BlockKey> signatureOnlyBlocks = new HashSet<>();
 
   /** The archive's blocks of the documents that have a corrupt pack in the local store. */
   private final Map<DocumentId, List<SignedBlock>> unreadable = new TreeMap<>();
@@ -86,10 +86,10 @@ public final class StoreImport {
   private long added;
   private long skipped;
 
-  private StoreImport(Store port, PeerId self, TransferProgress progress) {
+  private StoreImport(Store store, PeerId self, TransferProgress progress) {
     ReplicaOptions options = ReplicaOptions.defaults();
-    this.store = new StubStore(port);
-    this.rows = new DocumentRows(store.indexes());
+    this.store = store;
+    this.rows = new DocumentRows(store);
     this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.progress = progress;
     this.sender = self;
@@ -242,13 +242,13 @@ public final class StoreImport {
   private void commit(WriteBatch writeBatch) {
     writeBatch.addSignatureBlocks();
     signatureOnlyBlocks.addAll(writeBatch.addedSignatureBlocks());
-    rejected.removeIf(writeBatch::storesAsSignatureBlock);
+    rejected.removeIf(one -> writeBatch.storesAsSignatureBlock(one.getKey(), one.getValue()));
     if (!rejected.isEmpty()) {
-      throw new MalformedException(rejected.get(0).reason());
+      throw new MalformedException(rejected.get(0).getValue().reason());
     }
     for (WriteBatch.DocumentWrite write : writeBatch.documentWrites().values()) {
       added += write.added().size();
-      write.blocks().forEach(block -> signatureOnlyBlocks.remove(block.cid()));
+      write.blocks().forEach(block -> signatureOnlyBlocks.remove(BlockKey.of(block)));
     }
     if (!writeBatch.isEmpty()
         && store.commit(writeBatch.toBatch()) instanceof CommitResult.HeadsMoved conflict) {
@@ -293,11 +293,11 @@ public final class StoreImport {
     ScopeAccess access = logs.getOrDefault(name.documentId(), ScopeAccess.PUBLIC);
     BlockValidator.Report report =
         validator.validate(writeBatch, name, access, passed, authentic, sender);
-    rejected.addAll(report.rejected());
+    report.rejected().forEach(one -> rejected.add(Map.entry(name.documentId(), one)));
     skipped += report.duplicates();
     blocks.stream()
-        .map(b -> b.block().cid())
-        .filter(signatureBlocks::contains)
+        .map(signed -> BlockKey.of(signed.block()))
+        .filter(key -> signatureBlocks.contains(key.document(), key.cid()))
         .forEach(signatureOnlyBlocks::add);
   }
 }

@@ -10,7 +10,6 @@ import dev.pleach.replica.internal.commit.WriteBatch;
 import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
-import dev.pleach.replica.internal.store.StubStore;
 
 /**
  * Writes trusted blocks to a store without validating them, such as the generated histories of a
@@ -32,9 +31,9 @@ public final class StoreLoader {
 
   /** Creates a loader with no pending blocks. */
   public StoreLoader(Store store) {
-    this.store = new StubStore(store);
+    this.store = store;
     ExcludedBlockMigration.migrate(store);
-    this.rows = new DocumentRows(store.indexes());
+    this.rows = new DocumentRows(store);
     this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.writeBatch = newWriteBatch();
   }

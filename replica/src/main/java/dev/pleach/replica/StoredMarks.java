@@ -7,7 +7,8 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.IndexRow;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.StoreSchema;
-import dev.pleach.replica.internal.store.StubStore;
+import dev.pleach.replica.internal.store.UnpackedBlocks;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -27,7 +28,7 @@ public final class StoredMarks {
    */
   public static Optional<Cid> kept(String index, byte[] key) {
     return index.equals(DocumentRows.SIGNATURE_BLOCKS)
-        ? Optional.of(Cid.ofBlock(Digest.of(key)))
+        ? Optional.of(Cid.ofBlock(Digest.of(Arrays.copyOf(key, 32))))
         : Optional.empty();
   }
 
@@ -36,12 +37,12 @@ public final class StoredMarks {
    */
   public static Optional<Cid> stubCid(IndexRow row) {
     return row.index().equals(StoreSchema.Tables.STUBS)
-        ? Optional.of(Cid.ofBlock(Digest.of(row.key())))
+        ? Optional.of(UnpackedBlocks.readKey(row.key()).cid())
         : Optional.empty();
   }
 
   /** Returns the stub that an index row stores, or empty for any other row. */
   public static Optional<SignedBlock> stub(IndexRow row) {
-    return stubCid(row).flatMap(cid -> row.value().map(value -> StubStore.decode(cid, value)));
+    return stubCid(row).flatMap(cid -> row.value().map(value -> UnpackedBlocks.decode(cid, value)));
   }
 }

@@ -23,6 +23,7 @@ import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.StoreSchema;
+import dev.pleach.replica.internal.store.UnpackedBlocks;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests purges with invalid input, corrupt data and failing writes. */
 class PurgeGuardsTest {
   private static final DocumentName NAME = Histories.NAME;
+  private static final DocumentName OTHER = Histories.name("other");
   private static final DocumentId ID = NAME.documentId();
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final PurgeMask ALL_OPS =
@@ -249,23 +251,93 @@ class PurgeGuardsTest {
     assertThat(records(device)).isEqualTo(before);
   }
 
-  @Test
-  void stub_claimsCidOfAnotherDocument_isRefused() {
-    Block original = writeHistory(device).get(0).block();
-    DocumentName other = Histories.name("other");
+  /** Returns a listed stub of the document {@link #OTHER} that claims a CID. */
+  private SignedBlock falseStub(Cid claimed, SignedBlock back, List<Block> parents) {
     Block stub =
         Block.append(
-                Histories.author(7),
-                other.documentId(),
-                Optional.empty(),
-                List.of(),
+                back.block().author(),
+                OTHER.documentId(),
+                Optional.of(back.block()),
+                parents,
                 Block.TYPE_STUB,
                 0,
-                original.cid().digest().bytes())
+                claimed.digest().bytes())
             .resolveStub();
-    sign(other, row(stub, ALL_OPS, Payload.EMPTY)).sendTo(device);
-    assertThat(device.receive(other, List.of(SignedBlock.sign(stub, Histories.key(7)))).isRefused())
-        .isTrue();
+    sign(OTHER, row(stub, ALL_OPS, Payload.EMPTY)).sendTo(device);
+    return SignedBlock.sign(stub, Histories.key(7));
+  }
+
+  private static SignedBlock firstOfOther(int author) {
+    return SignedBlock.sign(
+        Block.append(
+            Histories.author(author),
+            OTHER.documentId(),
+            Optional.empty(),
+            List.of(),
+            Block.TYPE_PURGE,
+            0,
+            new byte[0]),
+        Histories.key(author));
+  }
+
+  /** A stub that lacks a parent is both an orphan and the signature block of its {@code back}. */
+  @ParameterizedTest
+  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  void stub_claimsCidOfAnotherDocument_doesNotAffectThatDocument(
+      boolean arrivesFirst, boolean lacksParent) {
+    List<SignedBlock> history = writeHistory(source);
+    if (!arrivesFirst) {
+      device.receive(NAME, history);
+    }
+    Cid claimed = history.get(1).block().cid();
+    SignedBlock first = firstOfOther(7);
+    SignedBlock stub =
+        falseStub(claimed, first, List.of(lacksParent ? firstOfOther(8).block() : first.block()));
+    assertThat(
+            device
+                .receive(OTHER, List.of(new SignedBlock(first.block(), Optional.empty()), stub))
+                .added())
+        .isEqualTo(lacksParent ? 1 : 2);
+    LocalStore local = device.replica.engine.localStore();
+    assertThat(local.blocks().get(OTHER.documentId(), claimed)).contains(stub);
+    assertThat(local.signatureBlocks().contains(OTHER.documentId(), claimed))
+        .isEqualTo(lacksParent);
+
+    assertThat(device.receive(NAME, history).added()).isEqualTo(arrivesFirst ? 3 : 0);
+    assertThat(StoreCheck.run(device.store, blocks -> {}).findings()).isEmpty();
+    device.await(
+        device.replica.erasures().erase(OTHER.scope(), StandaloneReplica.SCOPE, List.of(OTHER)));
+    assertThat(local.blocks().get(OTHER.documentId(), claimed)).isEmpty();
+    device.crash();
+    assertThat(read(device)).isEqualTo(read(source));
+    assertThat(StoreCheck.run(device.store, blocks -> {}).findings()).isEmpty();
+  }
+
+  @Test
+  void bufferedStub_linksToBlockOfAnotherDocument_doesNotAuthenticateThatBlock() {
+    Block unsigned =
+        Block.append(
+            Histories.author(7), ID, Optional.empty(), List.of(), Block.TYPE_PURGE, 0, new byte[0]);
+    Block stub =
+        Block.of(
+                new BlockFields(
+                    unsigned.author(),
+                    Optional.of(unsigned.cid()),
+                    List.of(),
+                    OTHER.documentId(),
+                    1,
+                    2,
+                    0,
+                    new byte[32],
+                    List.of(),
+                    2,
+                    Block.TYPE_STUB))
+            .resolveStub();
+    sign(OTHER, row(stub, ALL_OPS, Payload.EMPTY)).sendTo(device);
+    assertThat(device.receive(OTHER, List.of(SignedBlock.sign(stub, Histories.key(7)))).missing())
+        .containsExactly(unsigned.cid());
+    device.receive(NAME, List.of(new SignedBlock(unsigned, Optional.empty())));
+    assertThat(device.storedBlocks(ID)).isEmpty();
   }
 
   @Test
@@ -286,8 +358,9 @@ class PurgeGuardsTest {
             Block.TYPE_STUB);
     Block stub = Block.of(wrongHeight).resolveStub();
     sign(NAME, row(stub, ALL_OPS, Payload.EMPTY)).sendTo(device);
+    device.receive(NAME, history.subList(1, 3));
     assertThat(device.receive(NAME, List.of(SignedBlock.sign(stub, Histories.key(7)))).rejections())
-        .hasSize(1);
+        .hasSize(3);
     device.receive(NAME, history);
     assertThat(read(device)).isEqualTo(read(source));
   }
@@ -315,7 +388,7 @@ class PurgeGuardsTest {
                 .engine
                 .localStore()
                 .signatureBlocks()
-                .contains(history.get(2).block().cid()))
+                .contains(ID, history.get(2).block().cid()))
         .isTrue();
     device.receive(NAME, history);
     assertPurgedLikeSource(device);
@@ -327,7 +400,7 @@ class PurgeGuardsTest {
     device.receive(source, "doc");
     purge(source);
     records(source).get(0).sendTo(device);
-    byte[] key = first.digest().bytes();
+    byte[] key = UnpackedBlocks.key(ID, first);
     byte[] row = device.store.indexes().get(StoreSchema.Tables.STUBS, key).orElseThrow();
     row[row.length - 1]++;
     device.store.commit(
@@ -367,7 +440,7 @@ class PurgeGuardsTest {
             List.of(
                 IndexRow.put(
                     StoreSchema.Tables.STUBS,
-                    history.get(0).block().cid().digest().bytes(),
+                    UnpackedBlocks.key(ID, history.get(0).block().cid()),
                     new byte[1])),
             List.of()));
     detectCorruption(source);

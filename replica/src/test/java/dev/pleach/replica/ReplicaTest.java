@@ -258,7 +258,7 @@ class ReplicaTest {
     join();
     await(replica.edit(List.of(incrementEdit(Histories.NAME), incrementEdit(otherDocument()))));
     DocumentId document = Histories.NAME.documentId();
-    DocumentRows rows = new DocumentRows(store.indexes());
+    DocumentRows rows = new DocumentRows(store);
     DocumentRows.Entry entry = rows.entry(document).orElseThrow();
     IndexRow member = DocumentRows.putScopeDocument(Histories.NAME.scope(), document);
 

@@ -56,7 +56,9 @@ final class BlockRecorder {
 
   private void record(SimulatedDisk disk, Batch batch) {
     Set<Cid> stubsOfDisk = stubs.computeIfAbsent(disk, any -> new HashSet<>());
-    batch.dropped().stream()
+    batch.indexRows().stream()
+        .filter(row -> row.value().isEmpty())
+        .flatMap(row -> StoredMarks.stubCid(row).stream())
         .filter(cid -> !disk.blocks().containsKey(cid))
         .forEach(stubsOfDisk::remove);
     batch.blocks().forEach(one -> hasRestoredOriginal |= stubsOfDisk.remove(one.block().cid()));

@@ -240,7 +240,9 @@ public final class ArchiveImporter implements AutoCloseable {
     DocumentId document = name.documentId();
     return !local.tombstones().isErased(name.scope(), document)
         && !local.corruption().isCorrupt(document)
-        && !local.signatureBlocks().contains(cid) // also incomplete on the exporting replica
+        && !local
+            .signatureBlocks()
+            .contains(document, cid) // also incomplete on the exporting replica
         && !local.blocks().contains(document, cid);
   }
 

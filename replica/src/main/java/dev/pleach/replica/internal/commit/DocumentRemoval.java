@@ -18,7 +18,6 @@ import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.CorruptionTracker;
-import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.OwnPurges;
 import dev.pleach.replica.internal.store.PurgeIndex;
@@ -213,15 +212,16 @@ public final class DocumentRemoval {
   private Batch buildBatch() {
     long commitNumber = CommitSequence.read(store.indexes()).next().current();
     List<HeadMove> moves = new ArrayList<>();
-    List<Cid> deletedBlocks = new ArrayList<>();
+    List<Batch> parts = new ArrayList<>();
     removed.forEach(
         (id, name) -> {
           heads.put(id, store.heads().heads(id));
           moves.add(new HeadMove(id, heads.get(id), Frontier.EMPTY));
-          local
-              .rows()
-              .unpackedBlocks(id)
-              .forEach(position -> deletedBlocks.add(position.tip().cid()));
+          List<Cid> unpacked =
+              local.rows().unpackedBlocks(id).stream()
+                  .map(position -> position.tip().cid())
+                  .toList();
+          parts.add(local.rows().unpacked().delete(id, unpacked));
           rows.addAll(ChangeLog.deleteDocumentRows(local.rows(), id));
           rows.addAll(local.rows().deleteForked(id));
           if (cause == ChangeCause.ERASED) {
@@ -232,30 +232,31 @@ public final class DocumentRemoval {
             states.add(CorruptionTracker.deleteMark(id));
           }
         });
-    deleteSignatureBlocks(deletedBlocks);
+    deleteSignatureBlocks(parts);
     removals.forEach((scope, counters) -> states.add(Tombstones.record(scope, counters)));
     List<DocumentId> replacementIds =
         replacements.keySet().stream().map(DocumentName::documentId).toList();
     rows.addAll(new ChangeLog(store.indexes()).listAgain(replacementIds));
     rows.add(CommitSequence.read(store.indexes()).next().row());
-    Batch own = new Batch(List.of(), moves, rows, states, deletedBlocks);
-    return Batch.of(
-        List.of(own, derived.forVisibilityChange(removed.values(), replacements.keySet())));
+    parts.add(new Batch(List.of(), moves, rows, states));
+    parts.add(derived.forVisibilityChange(removed.values(), replacements.keySet()));
+    return Batch.of(parts);
   }
 
-  private void deleteSignatureBlocks(List<Cid> deletedBlocks) {
+  private void deleteSignatureBlocks(List<Batch> parts) {
     if (local.signatureBlocks().mayExist() && !removed.isEmpty()) {
       local
           .rows()
           .forEachSignatureBlock(
               (document, cid) -> {
                 if (removed.containsKey(document)) {
-                  deletedBlocks.add(cid);
-                  store
-                      .blocks()
-                      .get(cid)
+                  parts.add(local.rows().unpacked().delete(document, List.of(cid)));
+                  local
+                      .rows()
+                      .unpacked()
+                      .get(document, cid)
                       .ifPresent(
-                          signed -> rows.addAll(DocumentRows.deleteSignatureBlock(signed.block())));
+                          signed -> rows.addAll(local.rows().deleteSignatureBlock(signed.block())));
                 }
               });
     }

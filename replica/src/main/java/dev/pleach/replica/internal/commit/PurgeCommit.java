@@ -134,7 +134,9 @@ public final class PurgeCommit {
       List<Batch> parts =
           new ArrayList<>(
               List.of(new Batch(List.of(), List.of(), rows, List.of()), removalCommit.toBatch()));
-      replacements.values().forEach(replacement -> parts.add(replacement.toBatch()));
+      replacements
+          .values()
+          .forEach(replacement -> parts.add(replacement.toBatch(local.rows().unpacked())));
       return Batch.of(parts);
     }
 

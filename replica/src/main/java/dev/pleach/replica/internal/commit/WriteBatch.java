@@ -17,6 +17,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Conviction;
+import dev.pleach.replica.internal.store.BlockKey;
 import dev.pleach.replica.internal.store.BlockReader;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.CommitSequence;
@@ -157,11 +158,11 @@ public final class WriteBatch {
   private final BlockReader stored;
 
   /** The blocks to write, including the blocks that are stored only to authenticate others. */
-  private final Map<Cid, SignedBlock> blocks = new LinkedHashMap<>();
+  private final Map<BlockKey, SignedBlock> blocks = new LinkedHashMap<>();
 
   private final Map<DocumentId, DocumentWrite> documentWrites = new LinkedHashMap<>();
   private final Map<DocumentId, Optional<DocumentRows.Entry>> entries = new HashMap<>();
-  private final Set<Cid> addedSignatureBlocks = new HashSet<>();
+  private final Set<BlockKey> addedSignatureBlocks = new HashSet<>();
   private final Set<Conviction> forks = new LinkedHashSet<>();
   private SignatureChainFinder bufferedSignatures =
       new SignatureChainFinder(block -> Stream.empty());
@@ -170,7 +171,7 @@ public final class WriteBatch {
    * The blocks whose lookup in the store failed because of corruption, so that their presence is
    * unknown.
    */
-  private final Set<Cid> failedLookups = new HashSet<>();
+  private final Set<BlockKey> failedLookups = new HashSet<>();
 
   private final List<IndexRow> indexRows = new ArrayList<>();
   private final List<StateRecord> states = new ArrayList<>();
@@ -205,8 +206,10 @@ public final class WriteBatch {
 
   /** Returns true if a block is in this write batch, or is stored and readable. */
   public boolean contains(DocumentId document, Cid cid) {
-    return blocks.containsKey(cid)
-        || (entry(document).isPresent() && stored.contains(document, cid, failedLookups::add));
+    BlockKey key = new BlockKey(document, cid);
+    return blocks.containsKey(key)
+        || (entry(document).isPresent()
+            && stored.contains(document, cid, failed -> failedLookups.add(key)));
   }
 
   /** Returns the stored record of a document, as it was before this write batch. */
@@ -217,18 +220,19 @@ public final class WriteBatch {
   /** Returns true if a block is treated as missing because its stored copy is unreadable. */
   public boolean isUnreadable(Block block) {
     boolean isFound =
-        failedLookups.contains(block.cid())
+        failedLookups.contains(BlockKey.of(block))
             && rows.blocksAt(block.document(), block.author(), block.seq()).contains(block.cid());
     if (isFound) {
       corruption.reportSuspect(
           block.document(), new CorruptDataException("block " + block.cid() + " is corrupt"));
     }
-    return isFound || corruption.isUnreadable(block.cid());
+    return isFound || corruption.isUnreadable(block.document(), block.cid());
   }
 
   /** Returns true if a block is stored but unreadable. Such a block was validated earlier. */
-  private boolean isCorrupt(Cid cid) {
-    return corruption.isUnreadable(cid) || failedLookups.contains(cid);
+  private boolean isCorrupt(DocumentId document, Cid cid) {
+    return corruption.isUnreadable(document, cid)
+        || failedLookups.contains(new BlockKey(document, cid));
   }
 
   public Optional<Block> block(DocumentId document, Cid cid) {
@@ -237,14 +241,14 @@ public final class WriteBatch {
 
   /** Returns a block with its signature, from this write batch or from the store. */
   private Optional<SignedBlock> signed(DocumentId document, Cid cid) {
-    SignedBlock added = blocks.get(cid);
+    SignedBlock added = blocks.get(new BlockKey(document, cid));
     return added != null ? Optional.of(added) : stored.get(document, cid);
   }
 
   /** Returns a signature block. Signature blocks have their own records and are never packed. */
-  private Optional<SignedBlock> findSignatureBlock(Cid cid) {
-    SignedBlock added = blocks.get(cid);
-    return added != null ? Optional.of(added) : store.blocks().get(cid);
+  private Optional<SignedBlock> findSignatureBlock(DocumentId document, Cid cid) {
+    SignedBlock added = blocks.get(new BlockKey(document, cid));
+    return added != null ? Optional.of(added) : rows.unpacked().get(document, cid);
   }
 
   /**
@@ -258,11 +262,13 @@ public final class WriteBatch {
     DocumentWrite write =
         documentWrites.computeIfAbsent(block.document(), id -> newDocumentWrite(id, name));
     for (Cid link : block.links()) {
-      if (!write.heads.contains(link) && !contains(block.document(), link) && !isCorrupt(link)) {
+      if (!write.heads.contains(link)
+          && !contains(block.document(), link)
+          && !isCorrupt(block.document(), link)) {
         throw new IllegalStateException(block + " depends on " + link + ", which is missing");
       }
     }
-    if (blocks.putIfAbsent(block.cid(), signed) != null) {
+    if (blocks.putIfAbsent(BlockKey.of(block), signed) != null) {
       throw new IllegalStateException("added twice: " + block.cid());
     }
     block.links().forEach(write.heads::remove);
@@ -278,8 +284,8 @@ public final class WriteBatch {
     block.back().ifPresent(back -> deleteTip(block, back));
     indexRows.add(DocumentRows.putTip(block.document(), block.tip(), write.ordinal));
     indexRows.addAll(PurgeIndex.rowsFor(name, block));
-    if (signatureBlocks.contains(block.cid())) {
-      indexRows.addAll(DocumentRows.deleteSignatureBlock(block));
+    if (signatureBlocks.contains(block.document(), block.cid())) {
+      indexRows.addAll(rows.deleteSignatureBlock(block));
     }
   }
 
@@ -340,7 +346,7 @@ public final class WriteBatch {
   }
 
   /** Returns the blocks that this batch writes only to authenticate other blocks. */
-  public Set<Cid> addedSignatureBlocks() {
+  public Set<BlockKey> addedSignatureBlocks() {
     return addedSignatureBlocks;
   }
 
@@ -349,16 +355,17 @@ public final class WriteBatch {
    * stored as a signature block. A peer that forwards such a block, which its author has signed, is
    * not at fault.
    */
-  public boolean storesAsSignatureBlock(Rejection rejection) {
+  public boolean storesAsSignatureBlock(DocumentId document, Rejection rejection) {
     if (rejection instanceof Rejection.BrokenStructure broken) {
-      return storesAsSignatureBlock(broken.cid());
+      return storesAsSignatureBlock(document, broken.cid());
     }
     return rejection instanceof Rejection.RejectedAncestor inherited
-        && storesAsSignatureBlock(inherited.cid());
+        && storesAsSignatureBlock(document, inherited.cid());
   }
 
-  private boolean storesAsSignatureBlock(Cid cid) {
-    return addedSignatureBlocks.contains(cid) || signatureBlocks.contains(cid);
+  private boolean storesAsSignatureBlock(DocumentId document, Cid cid) {
+    return addedSignatureBlocks.contains(new BlockKey(document, cid))
+        || signatureBlocks.contains(document, cid);
   }
 
   /**
@@ -367,7 +374,7 @@ public final class WriteBatch {
    * buffered. The omitted blocks will be received again.
    */
   public WriteBatch withoutUnauthenticated() {
-    Map<Cid, SignedBlock> unauthenticated = findUnauthenticated();
+    Map<BlockKey, SignedBlock> unauthenticated = findUnauthenticated();
     if (unauthenticated.isEmpty()) {
       return this;
     }
@@ -376,16 +383,16 @@ public final class WriteBatch {
         bufferedSignatures.and(SignatureChainFinder.among(unauthenticated.values())));
     for (DocumentWrite write : documentWrites.values()) {
       write.added.stream()
-          .filter(signed -> !unauthenticated.containsKey(signed.block().cid()))
+          .filter(signed -> !unauthenticated.containsKey(BlockKey.of(signed.block())))
           .forEach(signed -> rest.add(write.name, signed));
     }
     return rest;
   }
 
-  private Map<Cid, SignedBlock> findUnauthenticated() {
+  private Map<BlockKey, SignedBlock> findUnauthenticated() {
     SignatureChainFinder otherSignatures =
         bufferedSignatures.and(signatureBlocks.finder(this::findSignatureBlock));
-    Map<Cid, SignedBlock> unauthenticated = new HashMap<>();
+    Map<BlockKey, SignedBlock> unauthenticated = new HashMap<>();
     for (DocumentWrite write : documentWrites.values()) {
       Set<Cid> authenticated = new HashSet<>();
       for (int i = write.added.size() - 1; i >= 0; i--) {
@@ -398,12 +405,14 @@ public final class WriteBatch {
         if (isAuthenticated) {
           block.back().ifPresent(authenticated::add);
         } else {
-          unauthenticated.put(block.cid(), signed);
+          unauthenticated.put(BlockKey.of(block), signed);
         }
       }
       for (SignedBlock signed : write.added) {
-        if (signed.block().links().stream().anyMatch(unauthenticated::containsKey)) {
-          unauthenticated.put(signed.block().cid(), signed);
+        Block block = signed.block();
+        if (block.links().stream()
+            .anyMatch(link -> unauthenticated.containsKey(new BlockKey(block.document(), link)))) {
+          unauthenticated.put(BlockKey.of(block), signed);
         }
       }
     }
@@ -428,9 +437,10 @@ public final class WriteBatch {
 
   private void addSignatureBlock(SignedBlock signatureBlock) {
     Block block = signatureBlock.block();
-    if (!signatureBlocks.contains(block.cid()) && !contains(block.document(), block.cid())) {
-      blocks.put(block.cid(), signatureBlock);
-      addedSignatureBlocks.add(block.cid());
+    if (!signatureBlocks.contains(block.document(), block.cid())
+        && !contains(block.document(), block.cid())) {
+      blocks.put(BlockKey.of(block), signatureBlock);
+      addedSignatureBlocks.add(BlockKey.of(block));
       signatureBlocks.enableLookups();
       indexRows.addAll(DocumentRows.putSignatureBlock(block));
     }
@@ -484,6 +494,7 @@ public final class WriteBatch {
     if (!documentWrites.isEmpty()) {
       all.add(sequence.row());
     }
-    return new Batch(List.copyOf(blocks.values()), moves, all, states);
+    return Batch.of(
+        List.of(rows.unpacked().put(blocks.values()), new Batch(List.of(), moves, all, states)));
   }
 }

@@ -323,7 +323,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
   private List<ArrivalOrderReader.OrderedBlock> blocks(ScopeId scope, long after, long last) {
     List<ArrivalOrderReader.OrderedBlock> found =
         new ArrayList<>(
-            new ArrivalOrderReader(local.store().blocks(), local.rows())
+            new ArrivalOrderReader(local.rows())
                 .next(
                     erasureListId(scope),
                     after == 0 ? 0 : after + 1,

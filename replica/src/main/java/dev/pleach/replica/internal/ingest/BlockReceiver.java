@@ -308,7 +308,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
     List<Cid> repaired = local.corruption().repair(document, passed, authentic);
     List<SignedBlock> candidates = new ArrayList<>(passed);
     repaired.forEach(
-        cid -> orphans.takeWaitingFor(cid).forEach(one -> candidates.add(one.block())));
+        cid -> orphans.takeWaitingFor(document, cid).forEach(one -> candidates.add(one.block())));
     candidates
         .subList(passed.size(), candidates.size())
         .forEach(one -> authentic.add(one.block().cid()));
@@ -333,7 +333,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
     floodDetector.recordEvictions(from, orphans.evictionCount(from));
     List<Rejection> rejected = new ArrayList<>(validated.malformed());
     validated.report().rejected().stream()
-        .filter(one -> !batch.storesAsSignatureBlock(one))
+        .filter(one -> !batch.storesAsSignatureBlock(validated.delivery().document(), one))
         .forEach(rejected::add);
     if (!rejected.isEmpty()) {
       events.report(
@@ -355,7 +355,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
    * Returns the stored or buffered block with a CID. Such a block has already been authenticated.
    */
   private Optional<SignedBlock> findVerified(WriteBatch batch, DocumentId document, Cid cid) {
-    Optional<SignedBlock> waiting = orphans.find(cid);
+    Optional<SignedBlock> waiting = orphans.find(document, cid);
     return waiting.isPresent()
             || batch.entry(document).isEmpty()
             || !local.blocks().contains(document, cid)

@@ -118,7 +118,7 @@ public final class BlockValidator {
 
     void validateBlock(SignedBlock signed, boolean authentic) {
       Cid cid = signed.block().cid();
-      boolean isKnown = batch.contains(document, cid) || orphans.contains(cid);
+      boolean isKnown = batch.contains(document, cid) || orphans.contains(document, cid);
       if (isKnown || batch.isUnreadable(signed.block())) {
         report.duplicates++;
         return;
@@ -134,7 +134,9 @@ public final class BlockValidator {
         acceptWithDescendants(signed);
       } else {
         orphans.add(signed, sender, missing);
-        missing.stream().filter(link -> !orphans.contains(link)).forEach(report.missing::add);
+        missing.stream()
+            .filter(link -> !orphans.contains(document, link))
+            .forEach(report.missing::add);
       }
     }
 
@@ -184,7 +186,7 @@ public final class BlockValidator {
     }
 
     private List<OrphanBuffer.Entry> takeOrphans(Cid cid) {
-      List<OrphanBuffer.Entry> waited = orphans.takeWaitingFor(cid);
+      List<OrphanBuffer.Entry> waited = orphans.takeWaitingFor(document, cid);
       waited.stream()
           .filter(entry -> !entry.sender().equals(sender))
           .forEach(entry -> fromOtherPeers.add(entry.cid()));
@@ -222,8 +224,8 @@ public final class BlockValidator {
      * Records a rejection. The sender is notified only of its own blocks, not of descendants that
      * other peers sent.
      */
-    private void recordRejection(Block block, Rejection rejection) {
-      if (!block.isStub()) { // The original of an invalid stub may be valid.
+    private void recordRejection(Block block, Rejection rejection, boolean dependsOnStub) {
+      if (!dependsOnStub) {
         rejectionCache.add(block.cid(), rejection);
       }
       if (!fromOtherPeers.contains(block.cid())) {
@@ -231,18 +233,29 @@ public final class BlockValidator {
       }
     }
 
-    /** Rejects a block. A permanent rejection also applies to the block's buffered descendants. */
+    /**
+     * Rejects a block. A permanent rejection also applies to the block's buffered descendants. The
+     * rejection of a stub or of its descendant is not cached, because the stub's original may be
+     * valid.
+     */
     private void reject(Block block, Rejection rejection) {
-      recordRejection(block, rejection);
+      recordRejection(block, rejection, block.isStub());
       if (!rejection.isLasting()) {
         return;
       }
+      Set<Cid> dependingOnStub = new HashSet<>(block.isStub() ? Set.of(block.cid()) : Set.of());
       ArrayDeque<Cid> rejectedQueue = new ArrayDeque<>(List.of(block.cid()));
       while (!rejectedQueue.isEmpty()) {
         Cid ancestor = rejectedQueue.remove();
         for (OrphanBuffer.Entry entry : takeOrphans(ancestor)) {
+          Block child = entry.block().block();
+          if (child.isStub() || dependingOnStub.contains(ancestor)) {
+            dependingOnStub.add(child.cid());
+          }
           recordRejection(
-              entry.block().block(), new Rejection.RejectedAncestor(entry.cid(), ancestor));
+              child,
+              new Rejection.RejectedAncestor(child.cid(), ancestor),
+              dependingOnStub.contains(child.cid()));
           rejectedQueue.add(entry.cid());
         }
       }

@@ -8,7 +8,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.store.SignatureChainFinder;
 import java.util.Collection;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 
 /**
  * Finds the buffered authentic blocks that authenticate other blocks. Must be used only on the
@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  */
 public final class BufferedSignatures {
   private final UnsignedBlockBuffer unsignedBlocks;
-  private final Predicate<Cid> isStoredDescendant;
+  private final BiPredicate<DocumentId, Cid> isStoredDescendant;
   private final SignatureChainFinder orphanDescendants;
 
   /**
@@ -26,10 +26,13 @@ public final class BufferedSignatures {
    *     implies that the block was authenticated
    */
   public BufferedSignatures(
-      OrphanBuffer orphans, UnsignedBlockBuffer unsignedBlocks, Predicate<Cid> isStoredDescendant) {
+      OrphanBuffer orphans,
+      UnsignedBlockBuffer unsignedBlocks,
+      BiPredicate<DocumentId, Cid> isStoredDescendant) {
     this.isStoredDescendant = isStoredDescendant;
     this.orphanDescendants =
-        new SignatureChainFinder(block -> orphans.waitingFor(block.cid()).stream());
+        new SignatureChainFinder(
+            block -> orphans.waitingFor(block.document(), block.cid()).stream());
     this.unsignedBlocks = unsignedBlocks;
   }
 
@@ -38,7 +41,8 @@ public final class BufferedSignatures {
    * or is stored as a signed descendant block.
    */
   public boolean isAuthenticated(Block block) {
-    return isStoredDescendant.test(block.cid()) || orphanDescendants.hasSuccessor(block);
+    return isStoredDescendant.test(block.document(), block.cid())
+        || orphanDescendants.hasSuccessor(block);
   }
 
   /**

@@ -1,9 +1,11 @@
 package dev.pleach.replica.internal.ingest;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.ReplicaOptions;
+import dev.pleach.replica.internal.store.BlockKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -33,6 +35,10 @@ public final class OrphanBuffer {
       return block.block().cid();
     }
 
+    BlockKey key() {
+      return BlockKey.of(block.block());
+    }
+
     int bytes() {
       return block.block().length();
     }
@@ -46,9 +52,9 @@ public final class OrphanBuffer {
   private final long peerBytesMax;
   private final int peerBlocksMax;
 
-  private final Map<Cid, Entry> entries = new HashMap<>();
-  private final Map<Cid, Set<Cid>> childrenByParent = new HashMap<>();
-  private final Map<PeerId, LinkedHashMap<Cid, Entry>> bySender = new HashMap<>();
+  private final Map<BlockKey, Entry> entries = new HashMap<>();
+  private final Map<BlockKey, Set<BlockKey>> childrenByParent = new HashMap<>();
+  private final Map<PeerId, LinkedHashMap<BlockKey, Entry>> bySender = new HashMap<>();
   private final Map<PeerId, Long> bytesBySender = new HashMap<>();
   private final Map<PeerId, Integer> evictionCounts = new HashMap<>();
   private long bytes;
@@ -59,13 +65,13 @@ public final class OrphanBuffer {
     peerBlocksMax = options.pendingPeerBlocksMax();
   }
 
-  boolean contains(Cid cid) {
-    return entries.containsKey(cid);
+  boolean contains(DocumentId document, Cid cid) {
+    return entries.containsKey(new BlockKey(document, cid));
   }
 
   /** Returns the buffered block with a CID, if there is one. */
-  Optional<SignedBlock> find(Cid cid) {
-    return Optional.ofNullable(entries.get(cid)).map(Entry::block);
+  Optional<SignedBlock> find(DocumentId document, Cid cid) {
+    return Optional.ofNullable(entries.get(new BlockKey(document, cid))).map(Entry::block);
   }
 
   public int blocks() {
@@ -89,27 +95,25 @@ public final class OrphanBuffer {
   /** Buffers a block until one of its missing parents arrives. */
   void add(SignedBlock block, PeerId sender, List<Cid> missing) {
     Entry entry = new Entry(block, sender);
-    if (entries.putIfAbsent(entry.cid(), entry) != null) {
+    if (entries.putIfAbsent(entry.key(), entry) != null) {
       return;
     }
-    bySender.computeIfAbsent(sender, key -> new LinkedHashMap<>()).put(entry.cid(), entry);
+    bySender.computeIfAbsent(sender, key -> new LinkedHashMap<>()).put(entry.key(), entry);
     adjustBytes(entry, entry.bytes());
     missing.forEach(
         cid ->
-            childrenByParent.computeIfAbsent(cid, key -> new LinkedHashSet<>()).add(entry.cid()));
+            childrenByParent
+                .computeIfAbsent(
+                    new BlockKey(block.block().document(), cid), key -> new LinkedHashSet<>())
+                .add(entry.key()));
     evictIfOverLimit(sender);
-  }
-
-  /** Returns true if buffered blocks wait for the given block. */
-  boolean isAwaited(Cid cid) {
-    return childrenByParent.containsKey(cid);
   }
 
   /**
    * Returns the blocks that wait for the given block. Some of them may also wait for other blocks.
    */
-  List<SignedBlock> waitingFor(Cid cid) {
-    return childrenByParent.getOrDefault(cid, Set.of()).stream()
+  List<SignedBlock> waitingFor(DocumentId document, Cid cid) {
+    return childrenByParent.getOrDefault(new BlockKey(document, cid), Set.of()).stream()
         .flatMap(child -> Optional.ofNullable(entries.get(child)).stream())
         .map(Entry::block)
         .toList();
@@ -119,11 +123,11 @@ public final class OrphanBuffer {
    * Removes and returns the blocks that waited for the given block. Some of them may still lack
    * other blocks.
    */
-  List<Entry> takeWaitingFor(Cid cid) {
-    Set<Cid> children = childrenByParent.remove(cid);
+  List<Entry> takeWaitingFor(DocumentId document, Cid cid) {
+    Set<BlockKey> children = childrenByParent.remove(new BlockKey(document, cid));
     List<Entry> taken = new ArrayList<>();
     if (children != null) {
-      for (Cid child : children) {
+      for (BlockKey child : children) {
         Entry entry = entries.get(child);
         if (entry != null) {
           remove(entry);
@@ -151,7 +155,7 @@ public final class OrphanBuffer {
   /** Drops all buffered blocks of a peer. */
   void removePeer(PeerId sender) {
     evictionCounts.remove(sender);
-    Map<Cid, Entry> ofSender = bySender.get(sender);
+    Map<BlockKey, Entry> ofSender = bySender.get(sender);
     if (ofSender != null) {
       List.copyOf(ofSender.values()).forEach(this::remove);
     }
@@ -167,14 +171,14 @@ public final class OrphanBuffer {
   }
 
   private boolean isOverLimit(PeerId sender) {
-    Map<Cid, Entry> ofSender = bySender.get(sender);
+    Map<BlockKey, Entry> ofSender = bySender.get(sender);
     return ofSender != null
         && (bytesBySender.getOrDefault(sender, 0L) > peerBytesMax
             || ofSender.size() > peerBlocksMax);
   }
 
   private void evictOldest(PeerId sender) {
-    Map<Cid, Entry> ofSender = bySender.get(sender);
+    Map<BlockKey, Entry> ofSender = bySender.get(sender);
     if (ofSender == null) {
       throw new IllegalStateException(
           "bytes of " + sender + " are counted, but none of its blocks are buffered");
@@ -184,16 +188,17 @@ public final class OrphanBuffer {
   }
 
   private void remove(Entry entry) {
-    entries.remove(entry.cid());
-    Map<Cid, Entry> ofSender = bySender.get(entry.sender());
-    if (ofSender != null && ofSender.remove(entry.cid()) != null && ofSender.isEmpty()) {
+    entries.remove(entry.key());
+    Map<BlockKey, Entry> ofSender = bySender.get(entry.sender());
+    if (ofSender != null && ofSender.remove(entry.key()) != null && ofSender.isEmpty()) {
       bySender.remove(entry.sender());
     }
     adjustBytes(entry, -entry.bytes());
     for (Cid link : entry.block().block().links()) {
-      Set<Cid> children = childrenByParent.get(link);
-      if (children != null && children.remove(entry.cid()) && children.isEmpty()) {
-        childrenByParent.remove(link);
+      BlockKey parent = new BlockKey(entry.key().document(), link);
+      Set<BlockKey> children = childrenByParent.get(parent);
+      if (children != null && children.remove(entry.key()) && children.isEmpty()) {
+        childrenByParent.remove(parent);
       }
     }
   }

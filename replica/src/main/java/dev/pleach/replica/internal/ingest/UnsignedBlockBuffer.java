@@ -88,13 +88,6 @@ public final class UnsignedBlockBuffer {
     return released;
   }
 
-  /** Returns true if a block of a peer is buffered. */
-  boolean contains(PeerId peer, Cid cid) {
-    PeerBuffer peerBuffer = byPeer.get(peer);
-    return peerBuffer != null
-        && peerBuffer.documents.values().stream().anyMatch(all -> all.contains(cid));
-  }
-
   /** Returns the buffered authentic blocks of a peer whose {@code back} is the given block. */
   List<SignedBlock> authenticSuccessors(PeerId peer, DocumentId document, Cid back) {
     return Optional.ofNullable(byPeer.get(peer))

@@ -46,10 +46,6 @@ public final class UnsignedDocumentBuffer {
     return bytes;
   }
 
-  boolean contains(Cid cid) {
-    return waiting.containsKey(cid);
-  }
-
   boolean isEmpty() {
     return waiting.isEmpty();
   }

@@ -66,7 +66,7 @@ public final class ExcludedBlockMigration {
 
   private ExcludedBlockMigration(Store store) {
     this.store = store;
-    this.rows = new DocumentRows(store.indexes());
+    this.rows = new DocumentRows(store);
   }
 
   /** Adds the excluded blocks back to their documents, if there are any. */

@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal.pack;
 
-import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
@@ -135,16 +134,20 @@ final class Packer {
     // a corrupt pack have the ordinal 0, and therefore no position among the other blocks.
     unpacked =
         rows.unpackedBlocks(document).stream().filter(placed -> placed.ordinal() > 0).toList();
-    if (unpacked.size() >= BLOCKS_MIN || areLargeEnough()) {
+    if (unpacked.size() >= BLOCKS_MIN || areLargeEnough(document)) {
       enqueueStep(() -> readRun(document, new ArrayList<>(), 0));
     }
   }
 
   /** Returns true if the few unpacked blocks are large enough to justify a pack. */
-  private boolean areLargeEnough() {
+  private boolean areLargeEnough(DocumentId document) {
     long bytes = 0;
     for (int i = 0; unpacked.size() > 1 && i < unpacked.size() && bytes < BYTES_MIN; i++) {
-      bytes += store.blocks().get(unpacked.get(i).tip().cid()).map(PackRules::packedSize).orElse(0);
+      bytes +=
+          rows.unpacked()
+              .get(document, unpacked.get(i).tip().cid())
+              .map(PackRules::packedSize)
+              .orElse(0);
     }
     return bytes >= BYTES_MIN;
   }
@@ -154,11 +157,11 @@ final class Packer {
     int bytes = bytesBefore;
     int minimumCount =
         blocks.size() + BLOCKS_MIN; // also on close, when everything runs in one task
-    Optional<SignedBlock> next = nextBlock(blocks.size(), bytes);
+    Optional<SignedBlock> next = nextBlock(document, blocks.size(), bytes);
     while (next.isPresent() && (blocks.size() < minimumCount || !executor.isTimeUp())) {
       blocks.add(next.get());
       bytes += PackRules.packedSize(next.get());
-      next = nextBlock(blocks.size(), bytes);
+      next = nextBlock(document, blocks.size(), bytes);
     }
     int bytesRead = bytes;
     if (next.isPresent()) {
@@ -173,12 +176,11 @@ final class Packer {
    * Returns the block that follows the given number of oldest blocks, if it fits into the same
    * pack.
    */
-  private Optional<SignedBlock> nextBlock(int count, int bytes) {
+  private Optional<SignedBlock> nextBlock(DocumentId document, int count, int bytes) {
     return count < Math.min(unpacked.size(), PackRules.BLOCKS_MAX)
             && unpacked.get(count).ordinal() == unpacked.get(0).ordinal() + count
-        ? store
-            .blocks()
-            .get(unpacked.get(count).tip().cid())
+        ? rows.unpacked()
+            .get(document, unpacked.get(count).tip().cid())
             .filter(signed -> bytes + PackRules.packedSize(signed) <= PackRules.BYTES_MAX)
         : Optional.empty();
   }
@@ -258,14 +260,14 @@ final class Packer {
     List<IndexRow> changes = new ArrayList<>();
     built.preceding().forEach(row -> changes.addAll(PackStore.delete(document, row)));
     changes.addAll(PackStore.put(document, built.pack()));
-    List<Cid> dropped = new ArrayList<>();
+
     for (SignedBlock signed : built.run().blocks()) {
       changes.add(DocumentRows.deleteSeq(document, signed.block().tip()));
-      dropped.add(signed.block().cid());
     }
+    Batch packed = new Batch(List.of(), List.of(), changes, List.of(StoreFormat.record()));
     try {
       store.commit(
-          new Batch(List.of(), List.of(), changes, List.of(StoreFormat.record()), dropped));
+          Batch.of(List.of(packed, rows.unpacked().deleteRead(document, built.run().blocks()))));
     } catch (RuntimeException e) {
       rows.packs().invalidate(document); // a database server may have committed before it failed
       throw e;

@@ -2,9 +2,12 @@ package dev.pleach.replica.internal.peers;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.port.BlockStore;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
+import dev.pleach.replica.internal.store.BlockKey;
+import dev.pleach.replica.internal.store.PackIndex;
 import dev.pleach.replica.internal.store.PackStore;
+import dev.pleach.replica.internal.store.UnpackedBlocks;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -15,17 +18,22 @@ import java.util.Set;
 /**
  * Finds the documents that contain given commits, one step at a time. A block has its own record
  * for at least some seconds. Later it may be in a pack, in which case the documents that have packs
- * are searched. Must be used only on the engine thread.
+ * are searched. A stub can claim any CID, so stubs count only for a commit whose original is not
+ * stored, and then all documents with such a stub count. Must be used only on the engine thread.
  */
 final class CommitSearch implements BackgroundJob {
-  private final BlockStore blocks;
+  private static final int STUBS_PER_STEP = 1_024;
+
+  private final UnpackedBlocks blocks;
   private final PackStore packs;
   private final Iterator<Cid> commits;
-  private final Set<Cid> packed = new HashSet<>();
+  private final Set<Cid> withoutOriginal = new HashSet<>();
+  private final List<BlockKey> stubs = new ArrayList<>();
   private final Set<DocumentId> found = new LinkedHashSet<>();
-  private Optional<DocumentId> last = Optional.empty();
+  private Optional<DocumentId> lastPacked = Optional.empty();
+  private Optional<BlockKey> lastStub = Optional.empty();
 
-  CommitSearch(BlockStore blocks, PackStore packs, List<Cid> commits) {
+  CommitSearch(UnpackedBlocks blocks, PackStore packs, List<Cid> commits) {
     this.blocks = blocks;
     this.packs = packs;
     this.commits = commits.iterator();
@@ -36,15 +44,41 @@ final class CommitSearch implements BackgroundJob {
     if (commits.hasNext()) {
       Cid commit = commits.next();
       blocks
-          .get(commit)
-          .ifPresentOrElse(
-              signed -> found.add(signed.block().document()), () -> packed.add(commit));
+          .documentOfOriginal(commit)
+          .ifPresentOrElse(found::add, () -> withoutOriginal.add(commit));
       return true;
     }
-    last = packed.isEmpty() ? Optional.empty() : packs.documentAfter(last);
-    last.filter(document -> packed.removeIf(packs.indexOf(document)::contains))
-        .ifPresent(found::add);
-    return last.isPresent();
+    return !withoutOriginal.isEmpty()
+        && ((lastStub.isEmpty() && searchNextPacks()) || searchNextStubs());
+  }
+
+  private boolean searchNextPacks() {
+    lastPacked = packs.documentAfter(lastPacked);
+    lastPacked.ifPresent(this::searchPacks);
+    return lastPacked.isPresent();
+  }
+
+  private void searchPacks(DocumentId document) {
+    PackIndex index = packs.indexOf(document);
+    for (Cid commit : withoutOriginal.stream().filter(index::contains).toList()) {
+      if (index.findReadable(commit).filter(signed -> signed.block().isStub()).isPresent()) {
+        stubs.add(new BlockKey(document, commit));
+      } else {
+        withoutOriginal.remove(commit);
+        found.add(document);
+      }
+    }
+  }
+
+  private boolean searchNextStubs() {
+    List<BlockKey> page = blocks.stubsAfter(lastStub, STUBS_PER_STEP);
+    for (BlockKey stub : page) {
+      lastStub = Optional.of(stub);
+      if (withoutOriginal.contains(stub.cid())) {
+        stubs.add(stub);
+      }
+    }
+    return page.size() == STUBS_PER_STEP;
   }
 
   /**
@@ -52,6 +86,14 @@ final class CommitSearch implements BackgroundJob {
    * here.
    */
   Optional<Set<DocumentId>> documents() {
-    return packed.isEmpty() ? Optional.of(found) : Optional.empty();
+    Set<DocumentId> all = new LinkedHashSet<>(found);
+    Set<Cid> missing = new HashSet<>(withoutOriginal);
+    for (BlockKey stub : stubs) {
+      if (withoutOriginal.contains(stub.cid())) {
+        all.add(stub.document());
+        missing.remove(stub.cid());
+      }
+    }
+    return missing.isEmpty() ? Optional.of(all) : Optional.empty();
   }
 }

@@ -136,7 +136,7 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
       List<Cid> commits, int peers, Duration timeout, CompletableFuture<Boolean> result) {
     Wait wait = begin(peers, result);
     CommitSearch search =
-        new CommitSearch(replica.unpackedBlocks(), replica.rows().packs(), commits);
+        new CommitSearch(replica.rows().unpacked(), replica.rows().packs(), commits);
     runInSlices(
         wait,
         search,

@@ -105,7 +105,7 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
   /** Returns true if the history has another page. */
   private boolean requestOriginals(Target target, Fetch fetch) {
     List<ArrivalOrderReader.OrderedBlock> page =
-        new ArrivalOrderReader(local.store().blocks(), local.rows())
+        new ArrivalOrderReader(local.rows())
             .next(
                 target.document(),
                 fetch.nextOrdinal,

@@ -12,8 +12,10 @@ import dev.pleach.port.WallClock;
 import dev.pleach.replica.PurgeProblem;
 import dev.pleach.replica.PurgeProblem.Kind;
 import dev.pleach.replica.PurgeResult;
+import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Retention;
+import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.commit.LocalAuthor;
@@ -42,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * Connects the components that write, apply and report purges. Must be used only on the engine
  * thread.
  */
-public final class PurgeService {
+public final class PurgeService implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(PurgeService.class);
 
   /**
@@ -52,6 +54,7 @@ public final class PurgeService {
   private static final Duration CONSOLIDATION_DELAY = Duration.ofSeconds(5);
 
   private final EngineExecutor executor;
+  private final JobRunner jobs;
   private final Entropy entropy;
   private final LocalStore local;
   private final Scopes scopes;
@@ -84,6 +87,7 @@ public final class PurgeService {
       LocalCommitQueue commits,
       PeerLinks links) {
     this.executor = executor;
+    this.jobs = jobs;
     this.entropy = ports.entropy();
     this.local = local;
     this.scopes = scopes;
@@ -102,7 +106,7 @@ public final class PurgeService {
 
   /** Returns the components that must receive the engine's events. */
   public List<ReplicaEvents.Listener> listeners() {
-    return List.of(applier, fetcher, missingValues, retentions, catalog);
+    return List.of(this, applier, fetcher, missingValues, retentions, catalog);
   }
 
   public PurgeApplier applier() {
@@ -139,6 +143,26 @@ public final class PurgeService {
   /** Returns the job that checks the records of a scope after rights have changed. */
   public BackgroundJob reauthorize(ScopeId scope) {
     return new RecordAuthorizer(local, scopes, committer, applier, scope);
+  }
+
+  /**
+   * Checks the records of a private scope, because rights may have changed since the scope was
+   * left.
+   */
+  @Override
+  public void scopeJoined(ScopeId scope) {
+    if (scopes.find(scope).flatMap(ScopeMembership::closedDatabase).isPresent()
+        && !local.purges().page(scope.bytes(), scope.bytes(), 1).isEmpty()) {
+      var unused =
+          jobs.runNow(JobRunner.Policy.CONTINUOUS, reauthorize(scope))
+              .whenComplete(
+                  (done, failure) -> {
+                    if (failure != null && !(failure instanceof ReplicaClosedException)) {
+                      LOG.error(
+                          "the purge records of scope {} could not be checked", scope, failure);
+                    }
+                  });
+    }
   }
 
   public CompletionStage<PurgeResult> purge(List<DocumentName> names) {

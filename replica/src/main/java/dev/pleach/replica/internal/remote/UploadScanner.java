@@ -65,7 +65,7 @@ final class UploadScanner {
     this.scope = scope;
     this.syncState = syncState;
     this.rows = rows;
-    this.arrivals = new ArrivalOrderReader(store.blocks(), rows);
+    this.arrivals = new ArrivalOrderReader(rows);
     this.changeLog = new ChangeLog(store.indexes());
     this.authors = authors;
     this.documents.addAll(documents);

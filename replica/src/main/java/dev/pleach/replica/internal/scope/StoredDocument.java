@@ -96,7 +96,7 @@ public final class StoredDocument implements DocumentView {
 
   @Override
   public boolean known(Cid cid) {
-    return block(cid).isPresent() && !signedDescendants.contains(cid);
+    return block(cid).isPresent() && !signedDescendants.contains(id, cid);
   }
 
   @Override
@@ -110,7 +110,7 @@ public final class StoredDocument implements DocumentView {
       return List.of();
     }
     Optional<SignedBlock> end = block(cid).filter(signed -> signed.signature().isEmpty());
-    if (end.isEmpty() || signedDescendants.contains(cid)) {
+    if (end.isEmpty() || signedDescendants.contains(id, cid)) {
       return List.of();
     }
     Block block = end.get().block();
@@ -120,7 +120,7 @@ public final class StoredDocument implements DocumentView {
             .anyMatch(next -> next.block().back().equals(Optional.of(cid)));
     return hasSuccessor
         ? List.of()
-        : signedDescendants.finder(this::block).findChain(block).stream()
+        : signedDescendants.finder((document, next) -> block(next)).findChain(block).stream()
             .map(one -> one.block().cid())
             .toList();
   }
@@ -131,10 +131,7 @@ public final class StoredDocument implements DocumentView {
       return lastBlock;
     }
     try {
-      lastBlock =
-          rows.packs()
-              .find(store.blocks(), id, cid)
-              .filter(signed -> signed.block().document().equals(id));
+      lastBlock = rows.block(id, cid);
       return lastBlock;
     } catch (CorruptDataException e) {
       throw onCorruption.apply(e);

@@ -6,7 +6,6 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.sync.ReplicaView;
 import dev.pleach.dag.sync.ScopeView;
-import dev.pleach.port.BlockStore;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
@@ -129,11 +128,6 @@ public final class StoredReplica implements ReplicaView {
         : joined.values().stream()
             .map(scope -> ScopeSummaryStore.record(scope.id(), now, scope.savedSummary()))
             .toList();
-  }
-
-  /** Returns the unpacked blocks, including the stubs. */
-  public BlockStore unpackedBlocks() {
-    return store.blocks();
   }
 
   public DocumentRows rows() {

@@ -3,7 +3,6 @@ package dev.pleach.replica.internal.store;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.port.BlockStore;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.internal.store.DocumentRows.BlockPosition;
 import java.util.ArrayList;
@@ -14,11 +13,11 @@ import java.util.List;
  * position in that order is its <i>ordinal</i>. Must be used only on the engine thread.
  */
 public final class ArrivalOrderReader {
-  private final BlockStore records;
+
   private final DocumentRows rows;
 
-  public ArrivalOrderReader(BlockStore records, DocumentRows rows) {
-    this.records = records;
+  public ArrivalOrderReader(DocumentRows rows) {
+
     this.rows = rows;
   }
 
@@ -86,8 +85,8 @@ public final class ArrivalOrderReader {
   }
 
   private SignedBlock block(DocumentId document, BlockPosition position) {
-    return records
-        .get(position.tip().cid())
+    return rows.unpacked()
+        .get(document, position.tip().cid())
         .orElseThrow(
             () ->
                 new CorruptDataException(

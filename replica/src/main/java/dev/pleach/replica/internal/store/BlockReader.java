@@ -54,7 +54,7 @@ public final class BlockReader {
    * Returns a stored block of a document, even if the block is stored only to authenticate others.
    */
   public Optional<SignedBlock> get(DocumentId document, Cid cid) {
-    return rows.packs().find(store.blocks(), document, cid);
+    return rows.block(document, cid);
   }
 
   /**
@@ -75,15 +75,15 @@ public final class BlockReader {
    *     whether it has the block
    */
   public boolean contains(DocumentId document, Cid cid, Consumer<Cid> onFailedLookup) {
-    return isStored(document, cid, onFailedLookup) && !signatureBlocks.contains(cid);
+    return isStored(document, cid, onFailedLookup) && !signatureBlocks.contains(document, cid);
   }
 
   private boolean isStored(DocumentId document, Cid cid, Consumer<Cid> onFailedLookup) {
     try {
-      if (corruption.isUnreadable(cid)) {
+      if (corruption.isUnreadable(document, cid)) {
         return false;
       }
-      if (store.blocks().contains(cid)) {
+      if (rows.unpacked().contains(document, cid)) {
         return true;
       }
     } catch (CorruptDataException e) {
@@ -152,7 +152,7 @@ public final class BlockReader {
       return false;
     }
     packs.forEach(signed -> pages.add(signed.block()));
-    unpacked.forEach(position -> pages.add(block(position.tip().cid())));
+    unpacked.forEach(position -> pages.add(block(document, position.tip().cid())));
     return true;
   }
 
@@ -207,7 +207,10 @@ public final class BlockReader {
     PackIndex packIndex = rows.packs().indexOf(document);
     packIndex.forEach(signed -> read.put(signed.block().cid(), signed.block()));
     return Walk.missing(
-        blocks(heads, read), List.of(), Block.TOPOLOGICAL, block -> blocks(block.links(), read));
+        blocks(document, heads, read),
+        List.of(),
+        Block.TOPOLOGICAL,
+        block -> blocks(document, block.links(), read));
   }
 
   /**
@@ -215,21 +218,21 @@ public final class BlockReader {
    * have no packs.
    */
   private Optional<Block> findIfOnlyBlock(DocumentId document, Cid head) {
-    return store
-        .blocks()
-        .get(head)
+    return rows.unpacked()
+        .get(document, head)
         .map(SignedBlock::block)
-        .filter(one -> one.links().isEmpty() && one.document().equals(document));
+        .filter(one -> one.links().isEmpty());
   }
 
-  private List<Block> blocks(Collection<Cid> cids, Map<Cid, Block> read) {
-    return cids.stream().map(cid -> read.computeIfAbsent(cid, this::block)).toList();
+  private List<Block> blocks(DocumentId document, Collection<Cid> cids, Map<Cid, Block> read) {
+    return cids.stream()
+        .map(cid -> read.computeIfAbsent(cid, any -> block(document, cid)))
+        .toList();
   }
 
-  private Block block(Cid cid) {
-    return store
-        .blocks()
-        .get(cid)
+  private Block block(DocumentId document, Cid cid) {
+    return rows.unpacked()
+        .get(document, cid)
         .map(SignedBlock::block)
         .orElseThrow(() -> new CorruptDataException("block " + cid + " is missing; run verify"));
   }

@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal.store;
 
-import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
@@ -174,18 +173,11 @@ public final class BlockReplacement {
     return after;
   }
 
-  public Batch toBatch() {
+  public Batch toBatch(UnpackedBlocks stored) {
     List<IndexRow> rows = new ArrayList<>(deletedRows);
     addedPacks.forEach(pack -> rows.addAll(PackStore.put(document, pack.row())));
-    List<Cid> dropped = new ArrayList<>();
-    for (SignedBlock signed : unpacked) {
-      if (signed.block().isStub()) {
-        dropped.add(signed.block().cid());
-      } else {
-        rows.add(StubStore.deletion(signed.block().cid()));
-      }
-    }
-    return new Batch(unpacked, List.of(), rows, List.of(StoreFormat.stubRecord()), dropped);
+    Batch packs = new Batch(List.of(), List.of(), rows, List.of(stored.enableStubs()));
+    return Batch.of(List.of(packs, stored.replace(document, unpacked)));
   }
 
   /** Updates the caches of the packs after the batch has become durable. */

@@ -36,11 +36,9 @@ public final class ChangeLog {
   private static final byte PHASE_CHANGES = 1;
 
   private final IndexStore index;
-  private final DocumentRows rows;
 
   public ChangeLog(IndexStore index) {
     this.index = index;
-    this.rows = new DocumentRows(index);
   }
 
   private record Cursor(byte phase, long sequence, byte[] document) {
@@ -93,7 +91,7 @@ public final class ChangeLog {
     CommitSequence sequence = CommitSequence.read(index).next();
     List<IndexRow> changes = new ArrayList<>();
     for (DocumentId document : documents) {
-      rows.entry(document)
+      DocumentRows.entry(index, document)
           .ifPresent(e -> changes.addAll(recordChange(document, e, sequence.current())));
     }
     if (!changes.isEmpty()) {
@@ -172,7 +170,8 @@ public final class ChangeLog {
 
   private List<DocumentId> readAll(ScopeId scope, byte[] after, int max) {
     List<DocumentId> found = new ArrayList<>();
-    rows.forEachOfScope(
+    DocumentRows.forEachOfScope(
+        index,
         scope,
         after.length == 0 ? after : Arrays.copyOf(after, after.length + 1),
         (document, value) -> {

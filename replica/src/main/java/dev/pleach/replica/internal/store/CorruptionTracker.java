@@ -3,7 +3,6 @@ package dev.pleach.replica.internal.store;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.sync.UnreadableDocumentException;
 import dev.pleach.port.Batch;
@@ -16,7 +15,6 @@ import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.DamagedDocument;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,7 +67,7 @@ public final class CorruptionTracker {
   private final ChangeLog changeLog;
   private final Map<DocumentId, String> suspects = new LinkedHashMap<>();
   private final TreeMap<DocumentId, Mark> marks = new TreeMap<>();
-  private final Map<Cid, DocumentId> unreadable = new HashMap<>();
+
   private final Set<Long> idPrefixes = new HashSet<>();
   private final ReplicaEvents events;
 
@@ -212,7 +210,7 @@ public final class CorruptionTracker {
       if (entry.isPresent()) {
         Set<Cid> bad = new TreeSet<>();
         for (DocumentRows.BlockPosition position : rows.unpackedBlocks(document)) {
-          if (!isReadable(position.tip().cid())) {
+          if (!isReadable(document, position.tip().cid())) {
             bad.add(position.tip().cid());
           }
         }
@@ -230,7 +228,6 @@ public final class CorruptionTracker {
         any -> {
           marks.put(document, any);
           idPrefixes.add(document.prefix64());
-          any.blocks().forEach(cid -> unreadable.put(cid, document));
         });
     return found;
   }
@@ -241,20 +238,19 @@ public final class CorruptionTracker {
     PackIndex packIndex = rows.packs().indexOf(document);
     packIndex.forEach(signed -> linked.addAll(signed.block().links()));
     for (DocumentRows.BlockPosition position : rows.unpackedBlocks(document)) {
-      if (isReadable(position.tip().cid())) {
-        store
-            .blocks()
-            .get(position.tip().cid())
+      if (isReadable(document, position.tip().cid())) {
+        rows.unpacked()
+            .get(document, position.tip().cid())
             .ifPresent(own -> linked.addAll(own.block().links()));
       }
     }
-    linked.removeIf(cid -> packIndex.findReadable(cid).isPresent() || isReadable(cid));
+    linked.removeIf(cid -> packIndex.findReadable(cid).isPresent() || isReadable(document, cid));
     return linked;
   }
 
-  private boolean isReadable(Cid cid) {
+  private boolean isReadable(DocumentId document, Cid cid) {
     try {
-      return store.blocks().get(cid).isPresent();
+      return rows.unpacked().get(document, cid).isPresent();
     } catch (CorruptDataException e) {
       return false;
     }
@@ -280,8 +276,9 @@ public final class CorruptionTracker {
     return mark != null && mark.hasUnreadablePack();
   }
 
-  public boolean isUnreadable(Cid cid) {
-    return unreadable.containsKey(cid);
+  public boolean isUnreadable(DocumentId document, Cid cid) {
+    Mark mark = marks.get(document);
+    return mark != null && mark.blocks().contains(cid);
   }
 
   /** Returns true if the id of a corrupt document in any scope starts with these 8 bytes. */
@@ -324,7 +321,9 @@ public final class CorruptionTracker {
     for (int i = received.size() - 1; i >= 0; i--) { // Descendants before ancestors.
       SignedBlock signed = received.get(i);
       Cid cid = signed.block().cid();
-      if (authentic.contains(cid) && missing.remove(cid)) {
+      if (signed.block().document().equals(document)
+          && authentic.contains(cid)
+          && missing.remove(cid)) {
         restored.put(cid, signed);
         if (mark.hasUnreadablePack()) {
           signed.block().links().stream()
@@ -344,22 +343,20 @@ public final class CorruptionTracker {
     if (mark.hasUnreadablePack()) {
       changed.addAll(rowsForUnpackedBlocks(document, restored.values(), isRepaired));
     }
-    // A stub replaces a corrupt original, and a restored original may have to be purged again.
-    List<Cid> stubs =
-        restored.values().stream()
-            .map(SignedBlock::block)
-            .filter(Block::isStub)
-            .map(Block::cid)
-            .toList();
-    if (stubs.size() < restored.size()) {
+    // A restored original may have to be purged again.
+    if (restored.values().stream().anyMatch(signed -> !signed.block().isStub())) {
       changed.addAll(
           PurgeIndex.rowsToReapply(store, new PurgeIndex.Target(mark.scope(), document)));
     }
-    store.commit(new Batch(List.copyOf(restored.values()), List.of(), changed, records, stubs));
-    unreadable.keySet().removeAll(mark.blocks());
+    store.commit(
+        Batch.of(
+            List.of(
+                rows.unpacked().replace(document, restored.values()),
+                new Batch(List.of(), List.of(), changed, records))));
+
     mark.blocks().clear();
     mark.blocks().addAll(missing);
-    missing.forEach(cid -> unreadable.put(cid, document));
+
     if (isRepaired) {
       rows.packs().invalidate(document);
       finishRepair(document, mark);
@@ -368,7 +365,8 @@ public final class CorruptionTracker {
   }
 
   private boolean isStored(DocumentId document, Cid cid) {
-    return rows.packs().indexOf(document).findReadable(cid).isPresent() || isReadable(cid);
+    return rows.packs().indexOf(document).findReadable(cid).isPresent()
+        || isReadable(document, cid);
   }
 
   /**
@@ -397,9 +395,8 @@ public final class CorruptionTracker {
   /** Clears the in-memory mark of a document that was removed or repaired. */
   public void clearMark(DocumentId document) {
     suspects.remove(document);
-    Mark mark = marks.remove(document);
-    if (mark != null) {
-      unreadable.keySet().removeAll(mark.blocks());
+    if (marks.remove(document) != null) {
+
       idPrefixes.clear();
       marks.keySet().forEach(other -> idPrefixes.add(other.prefix64()));
     }

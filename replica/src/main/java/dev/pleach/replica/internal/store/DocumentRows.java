@@ -7,12 +7,15 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
+import dev.pleach.port.Store;
 import dev.pleach.replica.Conviction;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +43,9 @@ import java.util.function.Consumer;
  *   <li>{@code convicted}: d(32) author(32) → empty, one row per author who has forked its chain
  * </ul>
  *
+ * <p>The keys of a stub in {@code out} and {@code outback} end with an additional d(32), because a
+ * stub can claim the digest of a block in another document.
+ *
  * <p>The <i>ordinal</i> of a block is its position in the order in which this store received the
  * document's blocks. The blocks up to any ordinal are therefore an earlier state of the stored
  * document. Ordinals are never sent to peers.
@@ -58,10 +64,23 @@ public final class DocumentRows {
 
   private final IndexStore index;
   private final PackStore packs;
+  private final UnpackedBlocks unpacked;
 
-  public DocumentRows(IndexStore index) {
-    this.index = index;
+  public DocumentRows(Store store) {
+    this.index = store.indexes();
     this.packs = new PackStore(index);
+    this.unpacked = new UnpackedBlocks(store);
+  }
+
+  /** Returns the blocks that are in no pack. */
+  public UnpackedBlocks unpacked() {
+    return unpacked;
+  }
+
+  /** Returns a block of a document, whether the block is unpacked or packed. */
+  public Optional<SignedBlock> block(DocumentId document, Cid cid) {
+    Optional<SignedBlock> found = unpacked.get(document, cid);
+    return found.isPresent() ? found : packs.indexOf(document).get(cid);
   }
 
   /** Returns the packs, which contain the blocks that have no rows of their own. */
@@ -83,6 +102,10 @@ public final class DocumentRows {
   public record BlockPosition(Tip tip, long ordinal) {}
 
   public Optional<Entry> entry(DocumentId document) {
+    return entry(index, document);
+  }
+
+  static Optional<Entry> entry(IndexStore index, DocumentId document) {
     return index.get(DOC, document.bytes()).map(DocumentRows::readEntry);
   }
 
@@ -124,6 +147,11 @@ public final class DocumentRows {
 
   /** Visits the documents of a scope in id order, starting at {@code from}. */
   public void forEachOfScope(ScopeId scope, byte[] from, BiPredicate<DocumentId, byte[]> visitor) {
+    forEachOfScope(index, scope, from, visitor);
+  }
+
+  static void forEachOfScope(
+      IndexStore index, ScopeId scope, byte[] from, BiPredicate<DocumentId, byte[]> visitor) {
     index.scan(
         SCOPE,
         scope.bytes(),
@@ -185,33 +213,57 @@ public final class DocumentRows {
   }
 
   public static List<IndexRow> putSignatureBlock(Block block) {
+    return signatureRows(block, block.isStub(), true);
+  }
+
+  /**
+   * Returns the deletions of the rows that mark a block, its stub or its original as a signature
+   * block.
+   */
+  public List<IndexRow> deleteSignatureBlock(Block block) {
     List<IndexRow> rows = new ArrayList<>();
-    rows.add(
-        IndexRow.put(SIGNATURE_BLOCKS, block.cid().digest().bytes(), block.document().bytes()));
-    block
-        .back()
-        .ifPresent(
-            back -> rows.add(IndexRow.put(SIGNATURE_BLOCKS_BY_BACK, backKey(block, back), EMPTY)));
+    if (isSignatureOriginal(block.document(), block.cid())) {
+      rows.addAll(signatureRows(block, false, false));
+    }
+    if (isSignatureStub(block.document(), block.cid())) {
+      rows.addAll(signatureRows(block, true, false));
+    }
     return rows;
   }
 
-  public static List<IndexRow> deleteSignatureBlock(Block block) {
+  private static List<IndexRow> signatureRows(Block block, boolean isStub, boolean isPut) {
+    byte[] document = block.document().bytes();
+    byte[] key = concat(block.cid().digest().bytes(), isStub ? document : EMPTY);
     List<IndexRow> rows = new ArrayList<>();
-    rows.add(IndexRow.delete(SIGNATURE_BLOCKS, block.cid().digest().bytes()));
+    rows.add(new IndexRow(SIGNATURE_BLOCKS, key, isPut ? Optional.of(document) : Optional.empty()));
     block
         .back()
+        .map(back -> concat(back.digest().bytes(), key))
         .ifPresent(
-            back -> rows.add(IndexRow.delete(SIGNATURE_BLOCKS_BY_BACK, backKey(block, back))));
+            backKey ->
+                rows.add(
+                    new IndexRow(
+                        SIGNATURE_BLOCKS_BY_BACK,
+                        backKey,
+                        isPut ? Optional.of(EMPTY) : Optional.empty())));
     return rows;
   }
 
-  private static byte[] backKey(Block block, Cid back) {
-    return concat(back.digest().bytes(), block.cid().digest().bytes());
+  /** Returns true if a block of a document is stored only as a signature block. */
+  boolean isSignatureBlock(DocumentId document, Cid cid) {
+    return isSignatureOriginal(document, cid) || isSignatureStub(document, cid);
   }
 
-  /** Returns true if a block is stored only as a signature block. */
-  boolean isSignatureBlock(Cid cid) {
-    return index.get(SIGNATURE_BLOCKS, cid.digest().bytes()).isPresent();
+  private boolean isSignatureOriginal(DocumentId document, Cid cid) {
+    return index
+        .get(SIGNATURE_BLOCKS, cid.digest().bytes())
+        .filter(owner -> Arrays.equals(owner, document.bytes()))
+        .isPresent();
+  }
+
+  private boolean isSignatureStub(DocumentId document, Cid cid) {
+    return unpacked.mayHaveStubs()
+        && index.get(SIGNATURE_BLOCKS, concat(cid.digest().bytes(), document.bytes())).isPresent();
   }
 
   /** Visits all signature blocks, each with its document. */
@@ -221,7 +273,7 @@ public final class DocumentRows {
         EMPTY,
         EMPTY,
         (key, value) -> {
-          visitor.accept(DocumentId.of(value), Cid.ofBlock(Digest.of(key)));
+          visitor.accept(DocumentId.of(value), Cid.ofBlock(Digest.of(slice(key, 0, ID_BYTES))));
           return true;
         });
   }
@@ -289,7 +341,7 @@ public final class DocumentRows {
     return IndexRow.delete(TIP, blockKey(tip, document));
   }
 
-  /** Returns the signature blocks whose {@code back} is the given block. */
+  /** Returns the signature blocks of all documents whose {@code back} is the given CID. */
   List<Cid> signatureBlocksAfter(Cid back) {
     List<Cid> found = new ArrayList<>();
     byte[] prefix = back.digest().bytes();

@@ -14,7 +14,7 @@ import java.util.Optional;
  * corruption marks. Must be used only on the engine thread.
  */
 public final class LocalStore {
-  private final StubStore store;
+  private final Store store;
   private final DocumentRows rows;
   private final StoredSignatureBlocks signatureBlocks;
   private final CorruptionTracker corruption;
@@ -23,9 +23,9 @@ public final class LocalStore {
   private final PurgeIndex purges;
 
   /** Opens the documents of a store. Corruption and repairs are reported to {@code events}. */
-  public LocalStore(Store port, ReplicaEvents events) {
-    this.store = new StubStore(port);
-    this.rows = new DocumentRows(store.indexes());
+  public LocalStore(Store store, ReplicaEvents events) {
+    this.store = store;
+    this.rows = new DocumentRows(store);
     this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.corruption = new CorruptionTracker(store, rows, events);
     this.tombstones = new Tombstones(store);
@@ -35,7 +35,7 @@ public final class LocalStore {
 
   /** Returns false if the store has never contained a stub. */
   public boolean mayHaveStubs() {
-    return store.mayHaveStubs();
+    return rows.unpacked().mayHaveStubs();
   }
 
   public OwnPurges ownPurges() {
@@ -46,7 +46,6 @@ public final class LocalStore {
     return purges;
   }
 
-  /** Returns the store, which also accepts and returns stubs. */
   public Store store() {
     return store;
   }

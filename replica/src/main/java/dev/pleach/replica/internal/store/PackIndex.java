@@ -205,7 +205,7 @@ public final class PackIndex {
   }
 
   /** Returns a block if it is in a readable pack. */
-  Optional<SignedBlock> findReadable(Cid cid) {
+  public Optional<SignedBlock> findReadable(Cid cid) {
     long digestPrefix = cid.digest().prefix64();
     for (PackSummary summary : summaries) {
       if (Arrays.binarySearch(summary.digestPrefixes, digestPrefix) >= 0) {

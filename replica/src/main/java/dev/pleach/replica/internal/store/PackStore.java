@@ -2,12 +2,10 @@ package dev.pleach.replica.internal.store;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.BlockColumns;
-import dev.pleach.port.BlockStore;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
@@ -87,18 +85,6 @@ public final class PackStore {
     public Row(long firstOrdinal, byte[] columns) {
       this(firstOrdinal, columns, 1 + (columns.length - 1) / IndexRow.VALUE_BYTES_MAX);
     }
-  }
-
-  /** Returns a block of a document, from the block's own record or from a pack. */
-  public Optional<SignedBlock> find(BlockStore records, DocumentId document, Cid cid) {
-    // The stub of another document may claim the CID of a packed block.
-    Optional<SignedBlock> unpacked = records.get(cid);
-    if (unpacked
-        .filter(one -> one.block().isStub() && !one.block().document().equals(document))
-        .isPresent()) {
-      return indexOf(document).get(cid).or(() -> unpacked);
-    }
-    return unpacked.isPresent() ? unpacked : indexOf(document).get(cid);
   }
 
   /**

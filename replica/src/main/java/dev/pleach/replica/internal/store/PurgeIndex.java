@@ -226,8 +226,7 @@ public final class PurgeIndex {
 
   private Block blockOf(Entry entry) {
     try {
-      return rows.packs()
-          .find(store.blocks(), entry.id(), entry.block())
+      return rows.block(entry.id(), entry.block())
           .orElseThrow(() -> new CorruptDataException("the block is missing"))
           .block();
     } catch (CorruptDataException e) {
@@ -247,7 +246,7 @@ public final class PurgeIndex {
     try {
       return rows.allBlocks(name.documentId()).stream()
           .filter(tip -> tip.seq() == 1)
-          .flatMap(tip -> rows.packs().find(store.blocks(), name.documentId(), tip.cid()).stream())
+          .flatMap(tip -> rows.block(name.documentId(), tip.cid()).stream())
           .flatMap(signed -> PurgeRecord.of(name, signed.block()).stream())
           .findFirst();
     } catch (CorruptDataException e) {
@@ -285,7 +284,7 @@ public final class PurgeIndex {
         continue;
       }
       if (block.isStub()
-          && (isInOtherDocument(block)
+          && (!block.document().equals(name.documentId())
               || listing(entries, block, StubKey.of(block)).stream()
                   .noneMatch(one -> isFromAdmin.test(one.record().block())))) {
         return Optional.empty();
@@ -293,19 +292,6 @@ public final class PurgeIndex {
       admitted.add(signed);
     }
     return Optional.of(admitted);
-  }
-
-  /** A stub can claim any CID, and must not take the place of a block in another document. */
-  private boolean isInOtherDocument(Block stub) {
-    try {
-      return store
-          .blocks()
-          .get(stub.cid())
-          .filter(stored -> !stored.block().document().equals(stub.document()))
-          .isPresent();
-    } catch (CorruptDataException e) {
-      return false; // The stub may repair the block.
-    }
   }
 
   /** A stored record and its entry. */

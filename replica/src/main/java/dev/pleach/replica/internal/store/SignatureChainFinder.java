@@ -104,6 +104,7 @@ public final class SignatureChainFinder {
     return successors
         .apply(block)
         .filter(next -> next.block().back().equals(Optional.of(block.cid())))
+        .filter(next -> next.block().document().equals(block.document()))
         .filter(next -> next.block().author().equals(block.author()))
         .iterator();
   }

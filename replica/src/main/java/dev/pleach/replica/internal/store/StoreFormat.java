@@ -23,12 +23,8 @@ public final class StoreFormat {
   }
 
   /** Returns the record to include in every batch that stores a stub. */
-  public static StateRecord stubRecord() {
+  static StateRecord stubRecord() {
     return StateRecord.put(WITH_STUBS, new byte[] {5});
-  }
-
-  static boolean isStubRecord(StateRecord record) {
-    return record.name().equals(WITH_STUBS);
   }
 
   /** Returns true if a store may contain stubs. */

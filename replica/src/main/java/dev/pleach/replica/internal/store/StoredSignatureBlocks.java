@@ -1,9 +1,10 @@
 package dev.pleach.replica.internal.store;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.SignedBlock;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -27,8 +28,8 @@ public final class StoredSignatureBlocks {
   }
 
   /** Returns true if a block is stored only as a signature block. */
-  public boolean contains(Cid cid) {
-    return mayExist && rows.isSignatureBlock(cid);
+  public boolean contains(DocumentId document, Cid cid) {
+    return mayExist && rows.isSignatureBlock(document, cid);
   }
 
   /** Enables the lookups, because signature blocks are about to be written. */
@@ -37,12 +38,12 @@ public final class StoredSignatureBlocks {
   }
 
   /** Returns a finder that searches the stored signature blocks. */
-  public SignatureChainFinder finder(Function<Cid, Optional<SignedBlock>> blocks) {
+  public SignatureChainFinder finder(BiFunction<DocumentId, Cid, Optional<SignedBlock>> blocks) {
     return new SignatureChainFinder(
         block ->
             mayExist
                 ? rows.signatureBlocksAfter(block.cid()).stream()
-                    .flatMap(cid -> blocks.apply(cid).stream())
+                    .flatMap(cid -> blocks.apply(block.document(), cid).stream())
                 : Stream.empty());
   }
 }

@@ -44,7 +44,7 @@ class OrphanBufferTest {
   }
 
   private static boolean isBuffered(OrphanBuffer orphans, SignedBlock signed) {
-    return orphans.contains(signed.block().cid());
+    return orphans.contains(signed.block().document(), signed.block().cid());
   }
 
   @Test
@@ -120,7 +120,7 @@ class OrphanBufferTest {
     for (int i = 0; i < side.options.pendingPeerBlocksMax(); i++) {
       side.deliver(orphan());
     }
-    assertThat(side.orphans.contains(orphan.block().cid())).isFalse();
+    assertThat(side.orphans.contains(orphan.block().document(), orphan.block().cid())).isFalse();
     assertThat(side.deliver(orphan).missing()).isNotEmpty();
   }
 }

@@ -119,7 +119,7 @@ public final class ReceiverFixture {
 
   public static Set<Cid> acceptedCids(Store store) {
     Set<Cid> cids = new TreeSet<>();
-    new DocumentRows(store.indexes()).allBlocks(DOC).forEach(tip -> cids.add(tip.cid()));
+    new DocumentRows(store).allBlocks(DOC).forEach(tip -> cids.add(tip.cid()));
     return cids;
   }
 

@@ -39,7 +39,7 @@ class ExcludedBlockMigrationTest {
     store.commit(new Batch(List.of(), List.of(), rows, List.of(proof)));
 
     ExcludedBlockMigration.migrate(store);
-    DocumentRows remaining = new DocumentRows(store.indexes());
+    DocumentRows remaining = new DocumentRows(store);
     assertThat(remaining.entry(document)).isEmpty();
     assertThat(remaining.isInScope(scope, document)).isFalse();
     assertThat(store.states().get(proof.name())).isEmpty();

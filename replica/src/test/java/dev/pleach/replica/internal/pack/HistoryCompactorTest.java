@@ -207,7 +207,7 @@ class HistoryCompactorTest {
   }
 
   private static StoredDocument view(Store store) {
-    DocumentRows rows = new DocumentRows(store.indexes());
+    DocumentRows rows = new DocumentRows(store);
     DocumentRows.Entry entry = rows.entry(DOC).orElseThrow();
     return new StoredDocument(store, rows, new StoredSignatureBlocks(rows), DOC, entry);
   }
@@ -288,8 +288,7 @@ class HistoryCompactorTest {
       alice.replace(100_000, 2);
       scheduler.advance(LONG_IDLE);
     }
-    List<PackStore.Row> packs =
-        new DocumentRows(alice.store.indexes()).packs().rows(DOC, 0, Long.MAX_VALUE);
+    List<PackStore.Row> packs = new DocumentRows(alice.store).packs().rows(DOC, 0, Long.MAX_VALUE);
     assertThat(packs)
         .extracting(pack -> BlockColumns.read(DOC, pack.columns()).size())
         .hasSizeLessThan(6)

@@ -74,10 +74,14 @@ public final class DiskChecker {
       }
     }
     written.stream().map(SignedBlock::block).sorted(Block.TOPOLOGICAL).forEach(this::trackBlock);
+    Set<Cid> deleted = new HashSet<>(batch.dropped());
+    batch.indexRows().stream()
+        .filter(row -> row.value().isEmpty())
+        .forEach(row -> StoredMarks.stubCid(row).ifPresent(deleted::add));
     Set<DocumentId> touched = new HashSet<>();
     batch.headMoves().stream()
         .filter(move -> move.next().isEmpty())
-        .forEach(move -> removeDocument(move.document(), Set.copyOf(batch.dropped())));
+        .forEach(move -> removeDocument(move.document(), deleted));
     batch.headMoves().forEach(move -> touched.add(move.document()));
     touched.forEach(this::checkHeads);
   }
