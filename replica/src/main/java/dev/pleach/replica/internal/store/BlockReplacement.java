@@ -72,6 +72,8 @@ public final class BlockReplacement {
     }
     replacement.closeRun();
     List<DocumentRows.BlockPosition> positions = local.rows().unpackedBlocks(document);
+    // A height is never less than the sequence number, so these blocks need not be read.
+    positions.removeIf(position -> position.tip().seq() > heights.highest());
     for (DocumentRows.BlockPosition position : positions) {
       if (position.ordinal() >= Math.max(1, from) && replacement.hasCapacity(position.ordinal())) {
         replacement.visitUnpacked(local.blocks().require(document, position.tip().cid()));
