@@ -129,12 +129,13 @@ public final class PurgeMask {
   }
 
   /**
-   * Reads a mask from untrusted bytes, and advances the buffer, which must wrap a whole array.
+   * Reads a mask from untrusted bytes, and advances the buffer, which must have an array.
    *
    * @throws MalformedException if the bytes do not begin with a mask
    */
   public static PurgeMask read(ByteBuffer buffer) {
-    Column in = new Column(buffer.array(), buffer.position(), buffer.limit());
+    int offset = buffer.arrayOffset();
+    Column in = new Column(buffer.array(), offset + buffer.position(), offset + buffer.limit());
     long[] bounds = new long[in.count(in.remaining())];
     for (int i = 0; i < bounds.length; i++) {
       bounds[i] = (i == 0 ? 0 : bounds[i - 1]) + in.number(NONCE + 1);

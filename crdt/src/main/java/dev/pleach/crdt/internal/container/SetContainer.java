@@ -65,8 +65,10 @@ final class SetContainer extends Container {
 
   private byte[] keyOf(long op, Value member) {
     Optional<NameTokens> tokens = causality.purges().nameTokens();
-    boolean needsToken = tokens.isPresent() && !causality.purges().isToken(op, member);
-    return DagCbor.encode(needsToken ? tokens.get().tokenOf(member) : member);
+    return DagCbor.encode(
+        tokens.isEmpty() || causality.purges().isToken(op, member)
+            ? member
+            : tokens.orElseThrow().tokenOf(member));
   }
 
   /** Returns the member, or null if the member is a token in all its live adds. */

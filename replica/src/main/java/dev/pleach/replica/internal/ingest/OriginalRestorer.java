@@ -61,7 +61,9 @@ final class OriginalRestorer {
           .isPresent()) {
         originals.put(
             block.cid(),
-            signed.isVerified() ? signed : new SignedBlock(block, stored.get().signature()));
+            signed.isVerified()
+                ? signed
+                : new SignedBlock(block, stored.orElseThrow().signature()));
         lowest = Math.min(lowest, block.height());
         highest = Math.max(highest, block.height());
       }

@@ -20,7 +20,6 @@ import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.PurgeRecord.StubKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashSet;
@@ -269,9 +268,8 @@ final class PurgePlan {
     long bytes = 0;
     while (hasMoreRows() && rows.size() < PurgeRecord.ROWS_MAX) {
       int event = candidates.nextSetBit(nextEvent);
-      byte[] digest =
-          Arrays.copyOfRange(
-              digests.array(), digests.position(), digests.position() + DIGEST_BYTES);
+      byte[] digest = new byte[DIGEST_BYTES];
+      digests.duplicate().get(digest);
       Optional<PurgeRecord.Row> row = rowOf(event, Cid.ofBlock(Digest.of(digest)), opener);
       bytes += row.map(PurgeRecord.Row::bytes).orElse(0);
       if (bytes > bytesMax && !rows.isEmpty()) {

@@ -550,7 +550,6 @@ public final class StorageWorker implements ReplicaEvents.Listener {
 
   private ScopeSync createScopeSync(ScopeMembership membership) {
     ScopeId scope = membership.scopeId();
-    Tombstones tombstones = local.tombstones();
     ScopeFolder folder = folder(scope, membership.secret());
     LocalLogPublisher log =
         new LocalLogPublisher(
