@@ -58,6 +58,33 @@ class PurgeRegressionTest {
   }
 
   @Test
+  void missingValue_withCrashBeforeTheDelayedCheck_isReportedUntilOverwritten() {
+    TestNetwork.run(
+        1,
+        network -> {
+          TestDevice ann = network.device("ann");
+          TestDevice bob = network.device("bob");
+          Database database = ann.pleach().createDatabase();
+          database.createCollection("notes").insertOne(Document.of("_id", "note", "text", "old"));
+          bob.pleach().join(database.invite(), "bob", List.of("*"));
+          network.settle();
+          network.disconnectAll();
+          purgeAfter(ann, Update.set("text", "new"));
+          notes(bob).updateOne(NOTE, Update.editText("text", 0, 0, "very "));
+          network.meet(ann, bob);
+
+          ann.crash();
+          ann.restart();
+          assertThat(ann.waitingFor()).contains("1 document(s) lack a purged value");
+
+          notes(ann).updateOne(NOTE, Update.set("text", "newer"));
+          ann.crash();
+          ann.restart();
+          assertThat(ann.waitingFor()).doesNotContain("1 document(s) lack a purged value");
+        });
+  }
+
+  @Test
   void purgedDocument_syncedThroughFolder_reachesNewDevice() {
     TestNetwork.run(
         1,

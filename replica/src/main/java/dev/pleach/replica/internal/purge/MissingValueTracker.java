@@ -4,27 +4,36 @@ import dev.pleach.crdt.ContainerType;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
+import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.Changes;
+import dev.pleach.replica.Position;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex.Target;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -37,11 +46,16 @@ import org.slf4j.LoggerFactory;
  * thread.
  *
  * <p>Table {@code purge-missed}, with sizes in bytes: scope(32) document(32) → empty.
+ *
+ * <p>The checks are delayed, so the process may end before a check. The state record {@code
+ * purges-checked/<scope>} therefore contains the commit sequence number (8 bytes) up to which a
+ * scope has been checked. The later changes are read from the change log at the next start or join.
  */
 final class MissingValueTracker implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(MissingValueTracker.class);
   private static final String TABLE = StoreSchema.Tables.MISSING_VALUES;
   private static final Duration CHECK_DELAY = Duration.ofSeconds(5);
+  private static final int PAGE_SIZE = 256;
 
   private final EngineExecutor executor;
   private final LocalStore local;
@@ -51,6 +65,16 @@ final class MissingValueTracker implements ReplicaEvents.Listener {
   private final JobRunner.Handle delayedStart;
   private final Set<Target> listed = new LinkedHashSet<>();
   private final Set<Target> toCheck = new LinkedHashSet<>();
+  private final Set<ScopeId> joined = new LinkedHashSet<>();
+
+  /** The scopes whose change log is being read, each with the position of the next page. */
+  private final Map<ScopeId, Position> scans = new LinkedHashMap<>();
+
+  /** The results that are not stored yet. The value is true if the document lacks a value. */
+  private final Map<Target, Boolean> unsaved = new HashMap<>();
+
+  /** The scopes that have had a check since their state record was written. */
+  private final Set<ScopeId> checkedScopes = new LinkedHashSet<>();
 
   MissingValueTracker(
       EngineExecutor executor,
@@ -81,10 +105,58 @@ final class MissingValueTracker implements ReplicaEvents.Listener {
 
   /** Completes with the documents, after the outstanding checks. */
   CompletionStage<List<Target>> documents() {
-    if (!toCheck.isEmpty()) {
+    if (hasWork()) {
       checks.start();
     }
     return checks.whenIdle().thenApply(idle -> List.copyOf(listed));
+  }
+
+  private boolean hasWork() {
+    return !toCheck.isEmpty() || !scans.isEmpty();
+  }
+
+  @Override
+  public void scopeJoined(ScopeId scope) {
+    joined.add(scope);
+    if (hasPurges(scope) && checkedUpTo(scope) != commitSequence()) {
+      scans.put(scope, ChangeLog.positionAfter(checkedUpTo(scope)));
+      delayedStart.startAfter(CHECK_DELAY);
+    }
+  }
+
+  /** Returns the records that let the next start skip the changes that have needed no check. */
+  List<StateRecord> shutdownRecords() {
+    return hasWork() || !unsaved.isEmpty() ? List.of() : progressRecords(joined);
+  }
+
+  private List<StateRecord> progressRecords(Set<ScopeId> scopes) {
+    long sequence = commitSequence();
+    byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(sequence).array();
+    return scopes.stream()
+        .filter(scope -> hasPurges(scope) && checkedUpTo(scope) != sequence)
+        .map(scope -> StateRecord.put(recordName(scope), value))
+        .toList();
+  }
+
+  private boolean hasPurges(ScopeId scope) {
+    return !local.purges().page(scope.bytes(), scope.bytes(), 1).isEmpty();
+  }
+
+  private long commitSequence() {
+    return CommitSequence.read(local.store().indexes()).current();
+  }
+
+  private long checkedUpTo(ScopeId scope) {
+    return local
+        .store()
+        .states()
+        .get(recordName(scope))
+        .map(value -> ByteBuffer.wrap(value).getLong())
+        .orElse(0L);
+  }
+
+  private static String recordName(ScopeId scope) {
+    return StoreSchema.Records.CHECKED_PURGES + scope.hex();
   }
 
   @Override
@@ -100,16 +172,38 @@ final class MissingValueTracker implements ReplicaEvents.Listener {
     for (DocumentId document :
         mayLackValue || !listed.isEmpty() ? change.documents() : List.<DocumentId>of()) {
       Target target = new Target(change.scope(), document);
-      if (listed.contains(target)
-          || (mayLackValue && local.mayHaveStubs() && !local.purges().entries(target).isEmpty())) {
+      if (listed.contains(target) || (mayLackValue && isPurged(target))) {
         toCheck.add(target);
         delayedStart.startAfter(CHECK_DELAY);
       }
     }
   }
 
+  private boolean isPurged(Target target) {
+    return local.mayHaveStubs() && !local.purges().entries(target).isEmpty();
+  }
+
+  private void scanNextPage() {
+    ScopeId scope = scans.keySet().iterator().next();
+    Changes page =
+        new ChangeLog(local.store().indexes())
+            .changes(scope, Objects.requireNonNull(scans.get(scope)), PAGE_SIZE);
+    page.documents().stream()
+        .map(document -> new Target(scope, document))
+        .filter(target -> listed.contains(target) || isPurged(target))
+        .forEach(toCheck::add);
+    if (page.documents().isEmpty()) {
+      scans.remove(scope);
+    } else {
+      scans.put(scope, page.next());
+      checkedScopes.add(scope);
+    }
+  }
+
   private boolean checkNext() {
-    Map<Target, Boolean> changed = new HashMap<>();
+    if (toCheck.isEmpty() && !scans.isEmpty()) {
+      scanNextPage();
+    }
     boolean hasTime = true;
     for (Iterator<Target> next = toCheck.iterator();
         next.hasNext() && hasTime;
@@ -118,11 +212,17 @@ final class MissingValueTracker implements ReplicaEvents.Listener {
       next.remove();
       boolean lacksValue = lacksValue(target);
       if (lacksValue ? listed.add(target) : listed.remove(target)) {
-        changed.put(target, lacksValue);
+        unsaved.put(target, lacksValue);
       }
+      checkedScopes.add(target.scope());
     }
+    save();
+    return hasWork();
+  }
+
+  private void save() {
     List<IndexRow> rows = new ArrayList<>();
-    changed.forEach(
+    unsaved.forEach(
         (target, lacksValue) ->
             rows.add(
                 new IndexRow(
@@ -130,13 +230,17 @@ final class MissingValueTracker implements ReplicaEvents.Listener {
                     target.key(),
                     lacksValue ? Optional.of(new byte[0]) : Optional.empty())));
     try {
-      if (!rows.isEmpty()) {
-        local.store().commit(new Batch(List.of(), List.of(), rows, List.of()));
+      List<StateRecord> progress = hasWork() ? List.of() : progressRecords(checkedScopes);
+      if (!rows.isEmpty() || !progress.isEmpty()) {
+        local.store().commit(new Batch(List.of(), List.of(), rows, progress));
+      }
+      unsaved.clear();
+      if (!hasWork()) {
+        checkedScopes.clear();
       }
     } catch (StoreException e) {
       LOG.debug("the list of documents that lack a purged value is not stored", e);
     }
-    return !toCheck.isEmpty();
   }
 
   private boolean lacksValue(Target target) {

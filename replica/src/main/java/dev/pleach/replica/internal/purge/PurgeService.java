@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -116,6 +117,7 @@ public final class PurgeService implements ReplicaEvents.Listener {
   /** Resumes the work that was unfinished when the process ended. */
   public void resume() {
     missingValues.resume();
+    scopes.all().keySet().forEach(missingValues::scopeJoined);
     applier.enqueueUnfinished(new byte[0]);
     catalog.resume();
     retentions.resume();
@@ -132,7 +134,9 @@ public final class PurgeService implements ReplicaEvents.Listener {
 
   /** Returns the records to write at a clean shutdown, when no document changes any more. */
   public List<StateRecord> shutdownRecords() {
-    return catalog.shutdownRecords();
+    return Stream.concat(
+            catalog.shutdownRecords().stream(), missingValues.shutdownRecords().stream())
+        .toList();
   }
 
   /** Returns the number of purge records among the documents of a scope. */

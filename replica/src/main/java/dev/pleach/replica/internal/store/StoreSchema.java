@@ -161,6 +161,9 @@ public final class StoreSchema {
     /** The commit up to which all purge records are known to be indexed. */
     public static final String INDEXED_PURGES = "purges-indexed";
 
+    /** The commit up to which each scope has been checked for missing purged values. */
+    public static final String CHECKED_PURGES = "purges-checked/";
+
     /** The retention period of each scope, and the progress of its purges. */
     public static final String RETENTION = "retention/";
 
