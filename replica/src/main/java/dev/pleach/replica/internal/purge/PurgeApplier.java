@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.purge;
 
 import dev.pleach.crdt.Payload;
 import dev.pleach.crdt.PurgeMask;
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
@@ -94,6 +95,12 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
    */
   private final Set<Target> outdated = new HashSet<>();
 
+  /**
+   * A head that each pending record waits for, so that the record is not decoded again for every
+   * arriving block.
+   */
+  private final Map<DocumentId, Cid> missingHeads = new HashMap<>();
+
   /** The ordinal at which the replacement continues, for a record that needs several steps. */
   private final Map<DocumentId, Long> cursors = new HashMap<>();
 
@@ -156,6 +163,12 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
 
   Map<Target, Kind> unfinished() {
     return Collections.unmodifiableMap(unfinished);
+  }
+
+  /** Examines a target again after rights have changed. */
+  void enqueueReauthorized(Target target) {
+    missingHeads.clear();
+    enqueue(target);
   }
 
   boolean isOutdated(Target target) {
@@ -331,6 +344,12 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
     }
 
     private boolean apply(Entry entry) {
+      Cid awaited = missingHeads.remove(entry.id());
+      if (awaited != null && entry.state() == State.PENDING && isMissing(awaited)) {
+        missingHeads.put(entry.id(), awaited);
+        entries.add(entry);
+        return true;
+      }
       PurgeRecord record = local.purges().record(entry).orElseThrow();
       Block block = record.block();
       if (!access.canValidate(block, block.author().key())) {
@@ -341,6 +360,10 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
       } else if (!access.erasureFilter(() -> List.of(block)).test(block)) {
         setState(entry, State.REVOKED);
       } else if (!hasHeads(record)) {
+        record.heads().stream()
+            .filter(this::isMissing)
+            .findFirst()
+            .ifPresent(head -> missingHeads.put(entry.id(), head));
         setState(entry, State.PENDING);
       } else {
         return !hasReplaced && replaceBlocks(entry, record);
@@ -357,6 +380,12 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
           && !gate.contains(document)
           && !local.corruption().isCorrupt(document)
           && record.heads().stream().allMatch(head -> local.blocks().contains(document, head));
+    }
+
+    private boolean isMissing(Cid head) {
+      return name.isEmpty()
+          || (!local.corruption().isCorrupt(target.document())
+              && !local.blocks().contains(target.document(), head));
     }
 
     private boolean replaceBlocks(Entry entry, PurgeRecord record) {

@@ -201,7 +201,7 @@ final class PurgePlan {
     }
     // An encrypted block may be compressed, and then takes less space than its payload.
     int length = payload.bytes().length;
-    long saved =
+    int saved =
         (stored.isStub() ? length : Math.min(length, stored.payload().length))
             - payload.blank(name.documentId(), mask).bytes().length
             - mask.toBytes().length

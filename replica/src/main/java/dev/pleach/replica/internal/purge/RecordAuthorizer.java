@@ -67,7 +67,7 @@ final class RecordAuthorizer implements BackgroundJob {
     } finally {
       local.tombstones().clearPending();
     }
-    affected.forEach(applier::enqueue);
+    affected.forEach(applier::enqueueReauthorized);
     from = PurgeIndex.keyAfter(page.get(page.size() - 1));
     return page.size() == PAGE_SIZE;
   }
