@@ -18,8 +18,9 @@ public interface Quota {
 
   /**
    * Returns true if the quota has space for blocks that a purge needs before the purge can free
-   * space. These are the blocks of a document whose purge record has arrived before them. An
-   * implementation should admit them although the quota is full, or else the space is never freed.
+   * space. These are the blocks of a document whose purge record has arrived before them, and the
+   * missing parts of the transactions that such a document waits for. An implementation should
+   * admit them although the quota is full, or else the space is never freed.
    *
    * @param bytesToBeFreed the total {@link Block#length} of the stored blocks that the purge will
    *     replace with stubs

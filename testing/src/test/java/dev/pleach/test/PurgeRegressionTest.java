@@ -9,11 +9,14 @@ import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Update;
 import dev.pleach.replica.Replica;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -105,6 +108,39 @@ class PurgeRegressionTest {
 
           assertThat(notes(bob).findById("note"))
               .contains(Document.of("_id", "note", "text", "new"));
+        });
+  }
+
+  @Test
+  void purge_ofDocumentInTransaction_reachesFullHost() {
+    TestNetwork.run(
+        1,
+        network -> {
+          TestDevice ann = network.device("ann");
+          HostTerms terms =
+              new HostTerms(
+                  (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)), 4_000, 1);
+          TestDevice host = network.device("host").onStart(pleach -> pleach.hostFor(terms));
+          Database database = ann.pleach().createDatabase();
+          database
+              .createCollection("notes")
+              .insertOne(Document.of("_id", "note", "pin", "first pin"));
+          database.hostAt(host.address().text(), "ann");
+          network.settle();
+          assertThat(host.diskContains("first pin")).isTrue();
+
+          network.disconnectAll();
+          database.runInTransaction(
+              tx -> {
+                tx.collection("notes").updateOne(NOTE, Update.set("pin", "second pin"));
+                tx.collection("notes")
+                    .insertOne(Document.of("_id", "large", "text", "x".repeat(5_000)));
+              });
+          notes(ann).purgeHistory(Filter.all());
+          network.heal();
+          network.settle();
+
+          assertThat(host.diskContains("first pin")).isFalse();
         });
   }
 

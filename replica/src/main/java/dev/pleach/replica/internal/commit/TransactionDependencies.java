@@ -51,6 +51,20 @@ final class TransactionDependencies {
     return waiting.containsKey(document);
   }
 
+  /** Returns the documents that wait for a document, directly or through other documents. */
+  Set<DocumentId> waitingFor(DocumentId document) {
+    Set<DocumentId> found = new LinkedHashSet<>();
+    Deque<DocumentId> next = new ArrayDeque<>(List.of(document));
+    while (!next.isEmpty()) {
+      for (DocumentId referrer : referencedBy.getOrDefault(next.remove(), Set.of())) {
+        if (found.add(referrer)) {
+          next.add(referrer);
+        }
+      }
+    }
+    return found;
+  }
+
   Set<DocumentId> referencedDocuments() {
     return referencedBy.keySet();
   }

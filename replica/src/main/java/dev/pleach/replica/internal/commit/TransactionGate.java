@@ -122,6 +122,11 @@ public final class TransactionGate {
     return waiting().keySet().stream().sorted().toList();
   }
 
+  /** Returns the documents that wait for a document, directly or through other documents. */
+  public Set<DocumentId> waitingFor(DocumentId document) {
+    return isEmpty() ? Set.of() : dependencies.waitingFor(document);
+  }
+
   /** Returns a waiting document at its visible heads, or empty if the document is not waiting. */
   public Optional<CachedDocument> visibleVersion(DocumentId document) {
     return Optional.ofNullable(waiting().get(document))

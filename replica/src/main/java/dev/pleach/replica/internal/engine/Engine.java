@@ -181,7 +181,7 @@ public final class Engine {
     // Peers.
     orphans = new OrphanBuffer(options);
     receiver = newBlockReceiver(options);
-    quotas = new QuotaEnforcer(local, scopes, receiver);
+    quotas = new QuotaEnforcer(local, scopes, gate, receiver);
     replicators = new Replicators(ports, options, events, this::isLinked);
     chunks = new ChunkTable(store);
     fetches = new ChunkFetcher(executor, chunks);

@@ -12,6 +12,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Quota;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.peers.PeerLink;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
@@ -36,7 +37,7 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
 
   private final LocalStore local;
   private final Scopes scopes;
-
+  private final TransactionGate gate;
   private final PeerLink.BlockSink receiver;
   private Optional<Function<ScopeMembership, Optional<Quota>>> quotas = Optional.empty();
 
@@ -48,10 +49,11 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
 
   private List<PurgeIndex.Entry> measuredRecords = List.of();
 
-  public QuotaEnforcer(LocalStore local, Scopes scopes, PeerLink.BlockSink receiver) {
+  public QuotaEnforcer(
+      LocalStore local, Scopes scopes, TransactionGate gate, PeerLink.BlockSink receiver) {
     this.local = local;
     this.scopes = scopes;
-
+    this.gate = gate;
     this.receiver = receiver;
   }
 
@@ -91,10 +93,26 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
     try {
       long bytesToBeFreed =
           bytesToBeFreed(new PurgeIndex.Target(delivery.scope(), delivery.document()));
+      if (bytesToBeFreed == 0) {
+        bytesToBeFreed = bytesToBeFreedAfterTransactions(delivery);
+      }
       return bytesToBeFreed > 0 && quota.admitsBeforePurge(blocks, bytesToBeFreed);
     } catch (CorruptDataException e) {
       return false;
     }
+  }
+
+  /**
+   * A purge waits while its document waits for a transaction, so the purge also needs the other
+   * parts of the transaction. Returns the size that one such purge will free, or 0.
+   */
+  private long bytesToBeFreedAfterTransactions(Delivery delivery) {
+    return gate.waitingFor(delivery.document()).stream()
+        .flatMap(document -> local.name(document).stream())
+        .mapToLong(name -> bytesToBeFreed(new PurgeIndex.Target(name.scope(), name.documentId())))
+        .filter(bytes -> bytes > 0)
+        .findFirst()
+        .orElse(0);
   }
 
   /** Returns the size of the originals that the pending purge records of a document list. */
