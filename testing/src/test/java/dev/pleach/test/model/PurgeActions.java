@@ -6,6 +6,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Update;
+import dev.pleach.replica.Replica;
 import dev.pleach.replica.Retention;
 import dev.pleach.simulator.SeededRandom;
 import java.time.Duration;
@@ -155,7 +156,14 @@ final class PurgeActions {
   private static void setRetention(Run run, Peer peer, String name, Optional<Retention> retention) {
     if (peer.find(name).isPresent()) {
       ScopeId scope = peer.database().scope(name).scopeId();
-      run.ask(peer, replica -> replica.purges().setRetention(scope, retention));
+      boolean isJoined = run.ask(peer, Replica::scopes).contains(scope);
+      run.check(
+          isJoined,
+          Invariant.CONVERGENCE,
+          () -> peer + " has " + name + ", but has not joined its scope");
+      if (isJoined) {
+        run.ask(peer, replica -> replica.purges().setRetention(scope, retention));
+      }
     }
   }
 

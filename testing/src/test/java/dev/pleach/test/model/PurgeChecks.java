@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -102,12 +103,16 @@ final class PurgeChecks {
     Set<PeerId> others =
         compared.stream().map(one -> one.device.peerId()).collect(Collectors.toSet());
     ReplicaStatus status = run.ask(peer, Replica::status);
+    Supplier<String> reasons = () -> peer + " " + peer.device.waitingFor();
+    run.check(status.damaged().isEmpty(), Invariant.PURGES_FINISH, reasons);
+    // A purge must wait for a transaction, and an incomplete transaction is a failure of its own.
+    boolean hasIncompleteTransaction =
+        compared.stream()
+            .anyMatch(one -> !run.ask(one, Replica::documentsAwaitingTransactions).isEmpty());
     run.check(
-        status.damaged().isEmpty()
-            && status.peers().stream()
-                .allMatch(one -> one.isInSync() || !others.contains(one.peer())),
-        Invariant.PURGES_FINISH,
-        () -> peer + " " + peer.device.waitingFor());
+        status.peers().stream().allMatch(one -> one.isInSync() || !others.contains(one.peer())),
+        hasIncompleteTransaction ? Invariant.CONVERGENCE : Invariant.PURGES_FINISH,
+        reasons);
   }
 
   /**
