@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
-import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,9 +58,11 @@ class ConcurrentPurgeTest {
       return node.pleach().replica();
     }
 
+    /** A new peer is reported as in sync until the peer has named its scopes. */
     long peersInSync() {
+      ScopeId jobs = database().scope("jobs").scopeId();
       return replica().status().toCompletableFuture().join().peers().stream()
-          .filter(PeerStatus::isInSync)
+          .filter(peer -> peer.isInSync() && peer.shared().contains(jobs))
           .count();
     }
   }
