@@ -525,6 +525,8 @@
           <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
+            <!-- The names of local variables would add a tenth to the size of the jars. -->
+            <debuglevel>source,lines</debuglevel>
             <showWarnings>true</showWarnings>
           </configuration>
           <executions>

@@ -29,7 +29,8 @@ import java.util.concurrent.CompletionStage;
  * time, the live heap and the size of the blocks after each step, and then restarts the device.
  *
  * <pre>
- * java -Xmx64m -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.LongHistoryFigures SAVES CHARACTERS [private]
+ * java -Xmx64m -cp benchmarks/target/benchmarks.jar \
+ *     dev.pleach.benchmark.scenario.LongHistoryFigures SAVES CHARACTERS [private]
  * </pre>
  *
  * <p>Each save writes a new random text with the given number of characters, and a number.
