@@ -26,6 +26,7 @@ import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.replica.internal.store.UnpackedBlocks;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -569,5 +570,29 @@ class PurgeGuardsTest {
     assertPurgedLikeSource(device);
     source.crash();
     assertPurgedLikeSource(source);
+  }
+
+  @Test
+  @Tag("long")
+  void purge_longHistoryThatIsNotPackedYet_packsTheHistoryFirst() {
+    int commits = PurgeRecord.ROWS_MAX + 100;
+    source.await(
+        source.replica.editMany(
+            IntStream.range(0, commits)
+                .mapToObj(i -> SubscribedReplica.titleEdit("doc", "title " + i))
+                .toList()));
+    assertThat(purge(source).purged()).isOne();
+    assertThat(stubCount(source)).isEqualTo(commits - 1);
+
+    List<byte[]> unpackedStubs = new ArrayList<>();
+    source
+        .store
+        .indexes()
+        .scan(
+            StoreSchema.Tables.STUBS,
+            new byte[0],
+            new byte[0],
+            (key, value) -> unpackedStubs.add(key));
+    assertThat(unpackedStubs).isEmpty();
   }
 }

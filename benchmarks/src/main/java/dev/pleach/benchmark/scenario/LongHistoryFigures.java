@@ -16,6 +16,7 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.Replica;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -40,6 +41,7 @@ public final class LongHistoryFigures {
   private static final Filter NOTE = Filter.eq("_id", "note");
   private static final int BYTES_IN_FLIGHT = 500_000;
   private static final int SAVES_IN_FLIGHT = 500;
+  private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(30);
 
   private final InMemNetwork network = InMemNetwork.create();
   private final Path folder;
@@ -140,7 +142,7 @@ public final class LongHistoryFigures {
   private void sync(Device other) throws InterruptedException {
     other.pleach().replica().addReplicator(address()).toCompletableFuture().join();
     ScopeId scope = phone.pleach().database(database).scope(NOTES).scopeId();
-    Device.await(200, () -> digest(other, scope).equals(digest(phone, scope)));
+    Device.await(200, SYNC_TIMEOUT, () -> digest(other, scope).equals(digest(phone, scope)));
     List<?> problems = other.pleach().replica().purges().problems().toCompletableFuture().join();
     if (!problems.isEmpty()
         || !notes(other).findById("note").equals(notes(phone).findById("note"))) {

@@ -126,10 +126,16 @@ public final class Device implements AutoCloseable {
 
   /** Waits until the condition is true, polling at the given interval. */
   public static void await(int pollMillis, BooleanSupplier condition) throws InterruptedException {
+    await(pollMillis, TIMEOUT, condition);
+  }
+
+  /** Waits until the condition is true, and throws if that takes longer than the timeout. */
+  public static void await(int pollMillis, Duration timeout, BooleanSupplier condition)
+      throws InterruptedException {
     long startNanos = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
-        throw new IllegalStateException("the expected data did not arrive within " + TIMEOUT);
+      if (System.nanoTime() - startNanos > timeout.toNanos()) {
+        throw new IllegalStateException("the expected data did not arrive within " + timeout);
       }
       Thread.sleep(pollMillis);
     }

@@ -212,8 +212,8 @@ public final class Engine {
 
   private PurgeService newPurgeService(WallClock clocks) {
     return new PurgeService(
-        ports, executor, jobs, clocks, local, scopes, documents, gate, author, committer, commits,
-        links);
+        ports, executor, jobs, clocks, local, scopes, documents, gate, compactor, author, committer,
+        commits, links);
   }
 
   private DocumentCache newDocumentCache(ReplicaOptions options, WallClock clocks) {

@@ -172,6 +172,18 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
     return isPacking;
   }
 
+  /**
+   * Performs one packing step now, so that a caller can have a document packed without the usual
+   * delay. Documents that were queued earlier are packed first.
+   *
+   * @return false once the document is packed, or packing the document has failed
+   */
+  public boolean packNow(DocumentId document) {
+    queue.add(document);
+    packNext();
+    return queue.contains(document);
+  }
+
   /** Performs the next packing step. Returns false if nothing is left to do. */
   private boolean packNext() {
     Optional<DocumentId> next = queue.stream().findFirst();

@@ -16,6 +16,7 @@ import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.PurgeCommit;
 import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.pack.HistoryCompactor;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -75,6 +76,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
   private final Scopes scopes;
   private final Committer committer;
   private final TransactionGate gate;
+  private final HistoryCompactor compactor;
   private final BiConsumer<Target, Optional<Kind>> onExamined;
   private final JobRunner.Handle job;
   private final Set<Target> queue = new LinkedHashSet<>();
@@ -85,6 +87,12 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
    * originals.
    */
   private final Set<Target> repaired = new HashSet<>();
+
+  /**
+   * The queued targets with a long history, which are packed before any record is applied. Each
+   * record reads all unpacked blocks, but only the packs that contain its heights.
+   */
+  private final Set<Target> awaitingPacking = new LinkedHashSet<>();
 
   /** The examined targets that remain unfinished, each with the reason. */
   private final Map<Target, Kind> unfinished = new LinkedHashMap<>();
@@ -116,12 +124,14 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
       Scopes scopes,
       Committer committer,
       TransactionGate gate,
+      HistoryCompactor compactor,
       BiConsumer<Target, Optional<Kind>> onExamined) {
     this.executor = executor;
     this.local = local;
     this.scopes = scopes;
     this.committer = committer;
     this.gate = gate;
+    this.compactor = compactor;
     this.onExamined = onExamined;
     this.job = jobs.register(JobRunner.Policy.RETRYING, this::step);
   }
@@ -133,8 +143,16 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
 
   void enqueue(Target target) {
     Optional.ofNullable(delayed.remove(target)).ifPresent(Scheduler.Cancellation::cancel);
+    if (hasLongHistory(target)) {
+      awaitingPacking.add(target);
+    }
     queue.add(target);
     job.start();
+  }
+
+  private boolean hasLongHistory(Target target) {
+    return local.purges().entries(target).stream()
+        .anyMatch(entry -> entry.heights().highest() >= PurgeRecord.ROWS_MAX);
   }
 
   /** Only a new record restarts a running delay, so continuous edits cannot postpone a purge. */
@@ -142,8 +160,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
     if (!hasNewRecord && delayed.containsKey(target)) {
       return;
     }
-    if (local.purges().entries(target).stream()
-        .allMatch(entry -> entry.heights().highest() < PurgeRecord.ROWS_MAX)) {
+    if (!hasLongHistory(target)) {
       enqueue(target);
     } else {
       Optional.ofNullable(
@@ -229,6 +246,13 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
   private boolean step() {
     if (queue.isEmpty()) {
       return false;
+    }
+    if (!awaitingPacking.isEmpty()) {
+      Target first = awaitingPacking.iterator().next();
+      if (!compactor.packNow(first.document())) {
+        awaitingPacking.remove(first);
+      }
+      return true;
     }
     Map<Target, Optional<Kind>> examined = new LinkedHashMap<>();
     try {

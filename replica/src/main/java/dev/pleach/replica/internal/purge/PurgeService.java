@@ -21,6 +21,7 @@ import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.pack.HistoryCompactor;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
@@ -83,6 +84,7 @@ public final class PurgeService implements ReplicaEvents.Listener {
       Scopes scopes,
       DocumentCache documents,
       TransactionGate gate,
+      HistoryCompactor compactor,
       LocalAuthor author,
       Committer committer,
       LocalCommitQueue commits,
@@ -97,7 +99,9 @@ public final class PurgeService implements ReplicaEvents.Listener {
     HistoryReader histories = new HistoryReader(local, scopes);
     writer =
         new PurgeWriter(ports, executor, jobs, local, histories, documents, gate, author, commits);
-    applier = new PurgeApplier(executor, jobs, local, scopes, committer, gate, this::onExamined);
+    applier =
+        new PurgeApplier(
+            executor, jobs, local, scopes, committer, gate, compactor, this::onExamined);
     fetcher = new OriginalFetcher(executor, local, histories, links);
     missingValues = new MissingValueTracker(executor, jobs, local, histories, documents);
     retentions =
