@@ -25,6 +25,7 @@ import dev.pleach.port.WebOrigin;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -132,7 +133,8 @@ public final class Main implements Runnable {
             .versionHelp(true)
             .description("Print version information and exit.")
             .build();
-    for (CommandLine subcommand : command.getSubcommands().values()) {
+    // The map contains a command once for each alias.
+    for (CommandLine subcommand : new LinkedHashSet<>(command.getSubcommands().values())) {
       if (!subcommand.getCommandSpec().helpCommand()) {
         subcommand.getCommandSpec().addOption(help).addOption(version);
         addHelp(subcommand);

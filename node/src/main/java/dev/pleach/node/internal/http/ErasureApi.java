@@ -65,6 +65,8 @@ final class ErasureApi {
     return Map.of(
         "doc/erase",
         this::erase,
+        "doc/purge-history",
+        this::purgeHistory,
         "doc/forget-history",
         this::purgeHistory,
         "collection/retention",
@@ -139,28 +141,42 @@ final class ErasureApi {
   private void retention(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     requireKnownFields(
         in, List.of("database", "collection", "wait", "partial", "period", "smallValues"));
-    String period = in.has("period") ? AdminApi.requiredString(in, "period") : "";
+    JsonNode period = in.path("period");
     boolean includesSmallValues = isSet(in, "smallValues");
     Collection collection = databaseApi.collection(in);
-    if (!period.isEmpty() && !period.equals("off")) {
-      Duration duration =
-          MemberFormatter.duration(period)
-              .orElseThrow(
-                  () ->
-                      new Failures.BadInputException(
-                          "'"
-                              + period
-                              + "' is not a valid retention period: use 30m, 12h, 30d, 4w or off"));
-      collection.setRetention(new Retention(duration, includesSmallValues));
+    boolean isOff = period.asText().equalsIgnoreCase("off");
+    if (!period.isMissingNode() && !isOff) {
+      collection.setRetention(new Retention(parsePeriod(period), includesSmallValues));
     } else if (includesSmallValues) {
       throw new Failures.BadInputException("including small values needs a period, such as 30d");
-    } else if (period.equals("off")) {
+    } else if (isOff) {
       collection.removeRetention();
     }
     Optional<Retention> retention = collection.retention();
     ObjectNode answer = Json.node("periodSeconds", retention.map(one -> one.period().getSeconds()));
-    retention.ifPresent(one -> answer.put("smallValues", one.includesSmallValues()));
+    if (retention.isPresent()) {
+      answer.put("smallValues", retention.get().includesSmallValues());
+      missingRight(in).ifPresent(reason -> answer.put("inactive", reason));
+    }
     out.send(answer);
+  }
+
+  /**
+   * Parses a retention period. Minutes are written as "min", because a user who means months by
+   * "6m" would permanently lose the history after six minutes.
+   */
+  private static Duration parsePeriod(JsonNode period) {
+    String text = period.asText().toLowerCase(Locale.ROOT).strip();
+    Optional<Duration> duration =
+        text.endsWith("m")
+            ? Optional.empty()
+            : MemberFormatter.duration(text.replaceFirst("min$", "m"));
+    return duration.orElseThrow(
+        () ->
+            new Failures.BadInputException(
+                ("%s is not a valid retention period: use 30min, 12h, 30d, 4w or off; write"
+                        + " months and years as days")
+                    .formatted(period)));
   }
 
   private void eraseCollection(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
@@ -195,14 +211,23 @@ final class ErasureApi {
    */
   private void check(JsonNode in, String... extraFields) {
     requireKnownFields(in, Stream.concat(FIELDS.stream(), Stream.of(extraFields)).toList());
+    Optional<String> reason = missingRight(in);
+    if (reason.isPresent()) {
+      throw new NotAllowedException(reason.get());
+    }
+  }
+
+  /** Returns the reason why this device may not erase or purge, or empty if the device may. */
+  private Optional<String> missingRight(JsonNode in) {
     Database database = databaseApi.database(in);
     Optional<Role> role =
         database.isPrivate() ? database.members().self().flatMap(Member::role) : Optional.empty();
-    if (role.isPresent() && !role.get().mayInvite()) {
-      throw new NotAllowedException(
-          "erasing requires the admin role, and this device's role is '%s'; ask an admin"
-              .formatted(role.get().word()));
-    }
+    return role.filter(own -> !own.mayInvite())
+        .map(
+            own ->
+                ("erasing and purging require the admin role, and this device's role is '%s'; ask"
+                        + " an admin")
+                    .formatted(own.word()));
   }
 
   private static void requireKnownFields(JsonNode in, List<String> known) {

@@ -334,7 +334,7 @@ class BadInputTest {
     help.add("--help");
     CommandRun run = CommandRun.of(help.toArray(String[]::new));
     assertThat(run.exitCode()).as("%s: %s", help, run.messages()).isZero();
-    assertThat(run.output()).as("%s", help).contains("Usage:");
+    assertThat(run.output()).as("%s", help).contains("Usage:").doesNotContain("[-hh");
     command
         .getSubcommands()
         .forEach(

@@ -159,12 +159,14 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
         index = "1",
         arity = "0..1",
         paramLabel = "PERIOD",
-        description = "30m, 12h, 30d, 4w, or off to keep former values.")
+        description = "30min, 12h, 30d, 4w, or off to keep former values.")
     private @Nullable String period;
 
     @Option(
         names = "--small-values",
-        description = "Also purges values so small that purging makes the document larger.")
+        description =
+            "Also purges values so small that purging makes the document larger, such as"
+                + " typed characters. Repeat this option with each new period.")
     private boolean includesSmallValues;
 
     @Override

@@ -165,6 +165,31 @@ class DocCommandsTest {
   }
 
   @Test
+  void retention_periodThatCouldMeanMonths_isRejected() {
+    for (String period : List.of("6m", "6M", "6mo", "6")) {
+      assertThat(client("collection", "retention", plants, period).messages())
+          .contains(period, "30min");
+    }
+    assertThat(client("collection", "retention", plants).values())
+        .hasToString("[{\"periodSeconds\":null}]");
+    assertThat(client("collection", "retention", plants, "6MIN").values())
+        .containsExactly(Json.node("periodSeconds", 360, "smallValues", false));
+  }
+
+  @Test
+  void purgeOverHttp_eitherPath_countsTheMatchingDocuments() {
+    insertThree();
+    for (String path : List.of("doc/purge-history", "doc/forget-history")) {
+      List<String> answers = new ArrayList<>();
+      node.client().stream(
+          path,
+          Json.node("collection", plants, "filter", Json.node()),
+          answer -> answers.add(answer.toString()));
+      assertThat(answers).containsExactly("{\"forgottenCount\":3}");
+    }
+  }
+
+  @Test
   void eraseOverHttp_missingFilterOrInvalidSafeguard_erasesNothing() {
     insertThree();
     List<ObjectNode> calls =

@@ -128,6 +128,11 @@ class PrivateDatabaseCommandsTest {
           .until(() -> run(carol, "doc", "find", "todos").output().contains("hedge"));
       String message = "this device is a member and may read";
       await("carol's node reports her role").until(() -> text(log).contains(message));
+      assertThat(
+              runForValue(carol, "collection", "retention", "todos", "30d")
+                  .path("inactive")
+                  .asText())
+          .contains("admin role", "'read'");
       assertThat(runForError(carol, "doc", "insert", "todos", "{\"_id\": \"x\"}"))
           .contains("'read'");
       assertThat(runForError(carol, "database", "invite", "--role", "read")).isNotEmpty();
