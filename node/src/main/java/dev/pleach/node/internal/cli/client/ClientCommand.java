@@ -73,17 +73,22 @@ public final class ClientCommand extends CommandGroup {
           .orTimeout(SLOW_STATUS_SECONDS, TimeUnit.SECONDS)
           .exceptionally(ClientCommand::explainSlowStatus);
     }
-    client.stream(
-        "status",
-        Json.node("roots", hasRoots),
-        status -> {
-          answered.complete(null);
-          if (printsText) {
-            StatusFormatter.of(status, Instant.now(), ZoneId.systemDefault()).forEach(Json::print);
-          } else {
-            Json.print(status);
-          }
-        });
+    try {
+      client.stream(
+          "status",
+          Json.node("roots", hasRoots),
+          status -> {
+            answered.complete(null);
+            if (printsText) {
+              StatusFormatter.of(status, Instant.now(), ZoneId.systemDefault())
+                  .forEach(Json::print);
+            } else {
+              Json.print(status);
+            }
+          });
+    } finally {
+      answered.complete(null);
+    }
   }
 
   private static @Nullable Void explainSlowStatus(Throwable timeout) {
