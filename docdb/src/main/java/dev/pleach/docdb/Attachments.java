@@ -159,7 +159,7 @@ public final class Attachments {
    *     deleted regardless, and another call resumes the deletion in the remote storage
    */
   public void erase(Attachment attachment) {
-    executor.await(() -> chunkSets.erase(attachment.stored().chunkSet()));
+    executor.awaitWrite(() -> chunkSets.erase(attachment.stored().chunkSet()));
   }
 
   /**

@@ -742,7 +742,7 @@ public final class Collection {
 
   /** Deletes an index. Returns false if the index does not exist. */
   public boolean dropIndex(Index index) {
-    return await(() -> start(() -> local.indexes().drop(index)));
+    return executor.awaitWrite(() -> start(() -> local.indexes().drop(index)));
   }
 
   /** Returns the indexes of this collection, each with its build progress. */
@@ -763,7 +763,7 @@ public final class Collection {
    * document preserves the fields that the schema does not name.
    */
   public void setSchema(Document schema) {
-    await(() -> start(() -> local.schema().set(schema)));
+    executor.awaitWrite(() -> start(() -> local.schema().set(schema)));
   }
 
   /** Returns the schema of this collection, or an empty document if no schema is set. */
@@ -1104,7 +1104,7 @@ public final class Collection {
 
   <T> T write(Supplier<CompletionStage<T>> work) {
     access.requireWritable();
-    return await(work);
+    return executor.awaitWrite(work);
   }
 
   <T> T await(Supplier<CompletionStage<T>> work) {

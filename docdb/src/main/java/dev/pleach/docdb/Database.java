@@ -348,7 +348,7 @@ public final class Database {
    *     valid name
    */
   public void setSyncedCollections(List<String> patterns) {
-    executor.await(() -> database().setSyncPatterns(new CollectionPatterns(patterns)));
+    executor.awaitWrite(() -> database().setSyncPatterns(new CollectionPatterns(patterns)));
   }
 
   /**
@@ -410,7 +410,7 @@ public final class Database {
    *     nothing is written in that case
    */
   public Collection createCollection(String name) {
-    return executor.await(() -> createCollectionAsync(name));
+    return executor.awaitWrite(() -> createCollectionAsync(name));
   }
 
   /** Creates a collection without blocking. See {@link #createCollection}. */
@@ -630,7 +630,7 @@ public final class Database {
    *     if a replicator for the address already replicates all data
    */
   public void addReplicator(PeerAddress peer, List<String> collections) {
-    executor.await(() -> catalogue().replicate(peer, collections, Optional.empty()));
+    executor.awaitWrite(() -> catalogue().replicate(peer, collections, Optional.empty()));
   }
 
   /**
@@ -639,7 +639,7 @@ public final class Database {
    * calls without a direction leave the direction unchanged.
    */
   public void addReplicator(PeerAddress peer, List<String> collections, Direction direction) {
-    executor.await(() -> catalogue().replicate(peer, collections, Optional.of(direction)));
+    executor.awaitWrite(() -> catalogue().replicate(peer, collections, Optional.of(direction)));
   }
 
   /**
@@ -682,7 +682,7 @@ public final class Database {
    *     evicted or dropped
    */
   public void evictCollection(String name) {
-    executor.await(() -> catalogue().evict(name));
+    executor.awaitWrite(() -> catalogue().evict(name));
   }
 
   /**
@@ -703,7 +703,7 @@ public final class Database {
    * @throws UnknownCollectionException if the collection is unknown on this device
    */
   public void dropCollectionEverywhere(String name) {
-    executor.await(() -> catalogue().dropEverywhere(name));
+    executor.awaitWrite(() -> catalogue().dropEverywhere(name));
   }
 
   /**
@@ -716,7 +716,7 @@ public final class Database {
    *     already erased
    */
   public void eraseCollection(String name) {
-    executor.await(() -> catalogue().erase(CollectionName.require(name)));
+    executor.awaitWrite(() -> catalogue().erase(CollectionName.require(name)));
   }
 
   /**

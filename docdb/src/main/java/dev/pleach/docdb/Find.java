@@ -11,6 +11,7 @@ import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.watch.ResultWindow;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -84,8 +85,11 @@ public final class Find {
    * 0 means no limit.
    */
   public Find limit(long count) {
-    long newLimit = requireCount("limit", count) == 0 ? Long.MAX_VALUE : count;
-    return new Find(collection, access, filter, sort, skip, newLimit, projection);
+    return new Find(collection, access, filter, sort, skip, toLimit(count), projection);
+  }
+
+  static long toLimit(long count) {
+    return requireCount("limit", count) == 0 ? Long.MAX_VALUE : count;
   }
 
   /**
@@ -116,7 +120,7 @@ public final class Find {
     return new Find(collection, access, filter, sort, skip, limit, parts);
   }
 
-  private static long requireCount(String parameterName, long count) {
+  static long requireCount(String parameterName, long count) {
     if (count < 0) {
       throw new InvalidQueryException(parameterName + " must be at least 0, got " + count);
     }
@@ -140,7 +144,7 @@ public final class Find {
   }
 
   /** Runs a query in isolation from transactions. A read of one document is always consistent. */
-  private <T> T readConsistently(Supplier<T> query) {
+  <T> T readConsistently(Supplier<T> query) {
     return filter.requiredId().isPresent() ? query.get() : access.readConsistently(query);
   }
 
@@ -180,6 +184,15 @@ public final class Find {
    * @throws UnknownCollectionException if the collection was evicted or dropped
    */
   public Watch watch(ResultListener listener) {
+    return watch(document -> true, listener);
+  }
+
+  /**
+   * Watches the result of this query among the documents that a predicate accepts.
+   *
+   * @param isIncluded runs on the listener thread
+   */
+  Watch watch(Predicate<Document> isIncluded, ResultListener listener) {
     if (access.isTransactional()) {
       throw new IllegalStateException(
           "a watch outlives a transaction: get its collection from the database instead");
@@ -191,7 +204,7 @@ public final class Find {
             count ->
                 new Find(collection, access, filter, sort, 0, count, Projection.ALL)
                     .stream().toList(),
-            new ResultWindow(sort, skip, limit, projection),
+            new ResultWindow(isIncluded, sort, skip, limit, projection),
             listener);
   }
 
@@ -211,7 +224,11 @@ public final class Find {
         id.isPresent()
             ? access.read(id.get()).filter(filter::matches).stream()
             : access.find(filter, sort, documentsNeeded());
-    Stream<Document> rest = skip == 0 ? found : found.skip(skip);
+    return skipAndLimit(found, skip, limit);
+  }
+
+  static <T> Stream<T> skipAndLimit(Stream<T> found, long skip, long limit) {
+    Stream<T> rest = skip == 0 ? found : found.skip(skip);
     return limit == Long.MAX_VALUE
         ? rest
         : rest.limit(limit); // In a browser, streams count with an int.

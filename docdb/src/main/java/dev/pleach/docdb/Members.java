@@ -228,7 +228,8 @@ public final class Members {
     InviteSecret secret = newSecret();
     Set<ScopeId> allowedScopes = scopes(terms.collections());
     OptionalLong expires = expires(terms.expires());
-    await(
+    Invite created = createInvite(secret, false);
+    executor.awaitWrite(
         () ->
             members.write(
                 (entries, state) -> {
@@ -245,7 +246,7 @@ public final class Members {
                   all.add(invite);
                   return all;
                 }));
-    return createInvite(secret, false);
+    return created;
   }
 
   /** Returns the member log entries that give a restricted reader the names of its collections. */
@@ -267,12 +268,13 @@ public final class Members {
    */
   public Invite inviteOwnDevice(Optional<Duration> expires) {
     InviteSecret secret = newSecret();
-    await(
+    Invite created = createInvite(secret, true);
+    executor.awaitWrite(
         () ->
             members.write(
                 (entries, state) ->
                     List.of(entries.inviteOwnDevice(state, expires(expires), secret.bytes()))));
-    return createInvite(secret, true);
+    return created;
   }
 
   /**
@@ -287,7 +289,7 @@ public final class Members {
       return InviteSecret.of(known.get());
     }
     InviteSecret secret = newSecret();
-    await(
+    executor.awaitWrite(
         () ->
             members.write(
                 (entries, state) -> List.of(entries.inviteByArchive(state, secret.bytes()))));
@@ -360,7 +362,7 @@ public final class Members {
       await(
           () -> members.write((entries, state) -> labelEntries(entries, state, role, collections)));
     }
-    await(() -> members.decide(id, Optional.of(role), allowedScopes));
+    executor.awaitWrite(() -> members.decide(id, Optional.of(role), allowedScopes));
   }
 
   /**
@@ -378,10 +380,14 @@ public final class Members {
       return;
     }
     Cid id = findMemberId(member);
-    await(() -> members.decide(id, Optional.empty(), Set.of()));
-    if (await(members::state).member(id).orElseThrow().invites().contains(id)) {
-      revokeInvite(id); // Otherwise the old link would work again after a later grant.
-    }
+    executor.runWrite(
+        () -> {
+          await(() -> members.decide(id, Optional.empty(), Set.of()));
+          if (await(members::state).member(id).orElseThrow().invites().contains(id)) {
+            revokeInvite(id); // Otherwise the old link would work again after a later grant.
+          }
+          return id;
+        });
   }
 
   /**
@@ -397,12 +403,12 @@ public final class Members {
     if (member.devices().stream().anyMatch(one -> one.key().equals(key) && one.isOut())) {
       throw new IllegalArgumentException("device " + device + " was already removed");
     }
-    await(() -> members.removeDevice(key));
+    executor.awaitWrite(() -> members.removeDevice(key));
   }
 
   private void revokeInvite(Cid invite) {
     Set<ScopeId> scopes = Set.copyOf(scopes());
-    await(
+    executor.awaitWrite(
         () -> members.write((entries, state) -> List.of(entries.takeBack(state, invite, scopes))));
   }
 

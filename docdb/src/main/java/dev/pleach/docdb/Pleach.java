@@ -64,6 +64,11 @@ import java.util.function.Consumer;
  * called on a separate thread, the <em>listener thread</em>. All threads of the node are daemon
  * threads.
  *
+ * <p><b>Interrupts.</b> A blocking method that writes does not start on an interrupted thread, and
+ * throws {@link IllegalStateException}. Once started, such a method finishes, returns its result
+ * and keeps the interrupt status. A method that reads, waits for peers, builds an index, or writes
+ * or restores a backup stops at an interrupt with that exception, and can be repeated.
+ *
  * <p>Thread-safe. Blocking methods throw {@link IllegalStateException} if they are called on the
  * engine thread.
  */
@@ -296,8 +301,8 @@ public final class Pleach implements AutoCloseable {
    * @param owner the name of the owner, which is visible only to members with read access
    */
   public Database createPrivateDatabase(String owner) {
-    DatabaseId database = executor.await(() -> replica.createPrivateDatabase(owner)).database();
-    return joinDatabase(database);
+    return executor.runWrite(
+        () -> joinDatabase(executor.await(() -> replica.createPrivateDatabase(owner)).database()));
   }
 
   /**
@@ -317,8 +322,10 @@ public final class Pleach implements AutoCloseable {
    * database. See {@link #createPrivateDatabase}.
    */
   public Database createPrivateDatabaseWithKeyPerCollection(String owner) {
-    return joinDatabase(
-        executor.await(() -> replica.createPrivateDatabase(owner, true)).database());
+    return executor.runWrite(
+        () ->
+            joinDatabase(
+                executor.await(() -> replica.createPrivateDatabase(owner, true)).database()));
   }
 
   /**
@@ -340,7 +347,7 @@ public final class Pleach implements AutoCloseable {
    *     address
    */
   public Database joinDatabase(DatabaseId database) {
-    return executor.await(() -> joinDatabaseAsync(database));
+    return executor.awaitWrite(() -> joinDatabaseAsync(database));
   }
 
   /**
@@ -374,6 +381,10 @@ public final class Pleach implements AutoCloseable {
    * @param device the name of this device, as the members of a private database see it
    */
   public Database join(Invite invite, String device) {
+    return executor.runWrite(() -> joinAndConnect(invite, device));
+  }
+
+  private Database joinAndConnect(Invite invite, String device) {
     Database database = joinDatabase(invite.database());
     invite.secret().ifPresent(secret -> acceptInvite(invite.database(), secret, device));
     String self = "/p2p/" + replica().peerId();
@@ -394,6 +405,10 @@ public final class Pleach implements AutoCloseable {
    *     Database#setSyncedCollections}
    */
   public Database join(Invite invite, String device, List<String> patterns) {
+    return executor.runWrite(() -> joinPartly(invite, device, patterns));
+  }
+
+  private Database joinPartly(Invite invite, String device, List<String> patterns) {
     if (databases.contains(invite.database())) {
       Database existing = database(invite.database());
       existing.setSyncedCollections(patterns);
@@ -535,16 +550,18 @@ public final class Pleach implements AutoCloseable {
    * @throws UnknownDatabaseException if the database is unknown on this node
    */
   public void leaveDatabase(DatabaseId database) {
+    executor.awaitWrite(() -> startLeaving(database));
+  }
+
+  private CompletionStage<Void> startLeaving(DatabaseId database) {
     CompletionStage<JoinedDatabase> open = databases.remove(database);
     peerDiscovery.leave(database);
     host.ifPresent(one -> replica.scheduler().run(() -> one.onDatabaseLeft(database)));
-    executor.await(
-        () ->
-            open.thenCompose(this::leave)
-                .thenCompose(left -> replica.putState(MetadataRecords.databaseRemoval(database)))
-                .thenCompose(left -> replica.putState(UnloadCheckpoint.removal(database)))
-                .thenCompose(left -> replica.putState(DatabaseHost.removal(database)))
-                .thenCompose(left -> storeSyncPatterns(database, CollectionPatterns.ALL)));
+    return open.thenCompose(this::leave)
+        .thenCompose(left -> replica.putState(MetadataRecords.databaseRemoval(database)))
+        .thenCompose(left -> replica.putState(UnloadCheckpoint.removal(database)))
+        .thenCompose(left -> replica.putState(DatabaseHost.removal(database)))
+        .thenCompose(left -> storeSyncPatterns(database, CollectionPatterns.ALL));
   }
 
   private CompletionStage<Void> leave(JoinedDatabase joined) {

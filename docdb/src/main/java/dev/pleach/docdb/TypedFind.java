@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.docdb.internal.value.Counts;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -8,20 +9,33 @@ import java.util.stream.Stream;
 
 /**
  * A query over a {@link TypedCollection}, which works like a {@link Find} but returns objects.
- * Documents that cannot be converted to the class are omitted; {@link
- * TypedCollection#schemaViolations} lists them.
+ * Documents that cannot be converted to the class are omitted before {@link #skip}, {@link #limit}
+ * and {@link #count} apply; {@link TypedCollection#schemaViolations} lists them.
  *
  * <p>Immutable and thread-safe.
  *
  * @param <T> the class of the objects
  */
 public final class TypedFind<T> {
+  /** A stream with a larger skip and limit converts the documents one by one, to save memory. */
+  private static final long BUFFERED_MAX = 10_000;
+
+  /** The query without skip and limit. */
   private final Find find;
+
   private final Function<Document, Optional<T>> reader;
+  private final long skip;
+  private final long limit;
 
   TypedFind(Find find, Function<Document, Optional<T>> reader) {
+    this(find, reader, 0, Long.MAX_VALUE);
+  }
+
+  private TypedFind(Find find, Function<Document, Optional<T>> reader, long skip, long limit) {
     this.find = find;
     this.reader = reader;
+    this.skip = skip;
+    this.limit = limit;
   }
 
   /**
@@ -29,38 +43,46 @@ public final class TypedFind<T> {
    * order.
    */
   public TypedFind<T> sort(Sort order) {
-    return new TypedFind<>(find.sort(order), reader);
+    return new TypedFind<>(find.sort(order), reader, skip, limit);
   }
 
-  /** Returns a copy of this query that skips the given number of results. */
+  /** Returns a copy of this query that skips the given number of objects. */
   public TypedFind<T> skip(long count) {
-    return new TypedFind<>(find.skip(count), reader);
+    return new TypedFind<>(find, reader, Find.requireCount("skip", count), limit);
   }
 
   /**
-   * Returns a copy of this query that returns at most the given number of objects. Documents that
-   * cannot be converted count toward the limit.
+   * Returns a copy of this query that returns at most the given number of objects. As in MongoDB, 0
+   * means no limit.
    */
   public TypedFind<T> limit(long count) {
-    return new TypedFind<>(find.limit(count), reader);
+    return new TypedFind<>(find, reader, skip, Find.toLimit(count));
   }
 
   /** Runs the query and returns all resulting objects. */
   public List<T> toList() {
-    return find.toList().stream().flatMap(one -> reader.apply(one).stream()).toList();
+    long needed = Counts.saturatedAdd(skip, limit);
+    // A query with a limit sorts less and can use an index for its order. The limit doubles until
+    // enough of the documents can be converted.
+    for (long count = needed; ; count = Counts.saturatedAdd(count, count)) {
+      List<Document> found = find.limit(count).toList();
+      List<T> objects = convert(found.stream()).toList();
+      if (objects.size() >= needed || found.size() < count) {
+        return skipAndLimit(objects.stream()).toList();
+      }
+    }
   }
 
   /** Runs the query and returns the first object, or empty if there is none. */
   public Optional<T> first() {
-    Optional<Document> first = find.first();
-    return first.isEmpty()
-        ? Optional.empty()
-        : reader.apply(first.get()).or(() -> stream().findFirst());
+    return limit(1).toList().stream().findFirst();
   }
 
   /** Runs the query and returns the objects as a stream. */
   public Stream<T> stream() {
-    return find.stream().flatMap(document -> reader.apply(document).stream());
+    return Counts.saturatedAdd(skip, limit) <= BUFFERED_MAX
+        ? toList().stream()
+        : skipAndLimit(convert(find.stream()));
   }
 
   /**
@@ -69,17 +91,26 @@ public final class TypedFind<T> {
    * {@link Find#watch}.
    */
   public Watch watch(Consumer<List<T>> listener) {
-    return find.watch(
-        (documents, changes) ->
-            listener.accept(
-                documents.stream().flatMap(one -> reader.apply(one).stream()).toList()));
+    return find.skip(skip)
+        .limit(limit)
+        .watch(
+            document -> reader.apply(document).isPresent(),
+            (documents, changes) -> listener.accept(convert(documents.stream()).toList()));
   }
 
   /**
-   * Runs the query and returns the number of matching documents, including documents that cannot be
-   * converted to the class.
+   * Runs the query and returns the number of resulting objects. Each document is converted, so
+   * {@link Collection#countDocuments} is faster if unconvertible documents may be counted too.
    */
   public long count() {
-    return find.count();
+    return find.readConsistently(() -> skipAndLimit(convert(find.inAnyOrder())).count());
+  }
+
+  private Stream<T> convert(Stream<Document> documents) {
+    return documents.flatMap(document -> reader.apply(document).stream());
+  }
+
+  private Stream<T> skipAndLimit(Stream<T> objects) {
+    return Find.skipAndLimit(objects, skip, limit);
   }
 }

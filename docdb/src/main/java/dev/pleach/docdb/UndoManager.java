@@ -347,7 +347,7 @@ public final class UndoManager implements AutoCloseable {
       RevertibleStep next = prepare(step.get());
       List<UndoStep.Part> written;
       try {
-        written = next.parts().isEmpty() ? List.of() : commit(next);
+        written = next.parts().isEmpty() ? List.of() : executor.runWrite(() -> commit(next));
       } catch (PartialUndoException e) {
         written = List.of();
       } catch (InvalidDocumentException e) {

@@ -103,7 +103,7 @@ class LiveResultProperties {
       }
     }
     List<Document> found = readByQuery.stream().sorted(sort.order().comparator()).limit(6).toList();
-    ResultWindow window = new ResultWindow(sort, 1, 3, Projection.ALL);
+    ResultWindow window = new ResultWindow(any -> true, sort, 1, 3, Projection.ALL);
     window.fill(found, found.size() < 6, changes);
     if (!window.needsRefill()) {
       assertThat(window.result().stream().map(ResultWindow.Row::projected))

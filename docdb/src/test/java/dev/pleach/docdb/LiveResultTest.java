@@ -98,7 +98,7 @@ class LiveResultTest {
   @Test
   void window_documentsRemoved_needsRefillOnlyAfterSpareRowsAreUsed() {
     insert(100);
-    ResultWindow window = new ResultWindow(Sort.BY_ID, 0, 5, Projection.ALL);
+    ResultWindow window = new ResultWindow(any -> true, Sort.BY_ID, 0, 5, Projection.ALL);
     List<Document> found = defects.find().limit(window.capacity()).toList();
     window.fill(found, false, Map.of());
     for (int i = 0; i <= 32; i++) {

@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -259,6 +260,41 @@ class TypedCollectionTest {
         assertThat(event.kind()).isEqualTo(ChangeEvent.Kind.ADDED);
         assertThat(event.after()).hasValue(seen);
       }
+    }
+  }
+
+  record Job(int id, Priority priority) {}
+
+  @Test
+  void skipLimitAndCount_unmappableDocuments_applyToTheOthers() throws InterruptedException {
+    Collection documents = pair.aliceCollection();
+    TypedCollection<Job> jobs = new TypedCollection<>(documents, Job.class);
+    // The run of unmappable documents is longer than the reserve of a live query.
+    documents.insertMany(
+        IntStream.range(0, 100)
+            .mapToObj(
+                id -> Document.of("_id", id, "priority", id < 30 && id % 2 == 0 ? "LOW" : "URGENT"))
+            .toList());
+    List<Job> all =
+        IntStream.range(0, 15).mapToObj(i -> new Job(28 - 2 * i, Priority.LOW)).toList();
+    TypedFind<Job> newest = jobs.find().sort(Sort.descending("_id"));
+
+    assertThat(newest.first()).hasValue(all.get(0));
+    for (int skip : List.of(0, 1, 14, 15, 40)) {
+      for (int limit : List.of(0, 1, 5, 15, 20_000)) {
+        TypedFind<Job> page = newest.skip(skip).limit(limit);
+        List<Job> expected = all.stream().skip(skip).limit(limit == 0 ? 15 : limit).toList();
+        assertThat(page.toList()).isEqualTo(expected);
+        assertThat(page.stream().toList()).isEqualTo(expected);
+        assertThat(page.count()).isEqualTo(expected.size());
+      }
+    }
+
+    BlockingQueue<List<Job>> results = new LinkedBlockingQueue<>();
+    try (Watch watch = newest.skip(1).limit(2).watch(results::add)) {
+      assertThat(results.poll(30, TimeUnit.SECONDS)).isEqualTo(all.subList(1, 3));
+      documents.updateOne(Filter.eq("_id", 28), Update.set("priority", "URGENT"));
+      assertThat(results.poll(30, TimeUnit.SECONDS)).isEqualTo(all.subList(2, 4));
     }
   }
 

@@ -68,7 +68,7 @@ final class KeyFiles {
       return seed;
     } catch (IOException e) {
       throw new StoreException(
-          "key file " + file + " cannot be read or created: " + e.getMessage(), e);
+          "key file " + file + " cannot be read or created: " + describe(e), e);
     }
   }
 
@@ -103,8 +103,14 @@ final class KeyFiles {
       writeKey(role, file, true, seed);
       return read(role, file);
     } catch (IOException e) {
-      throw new StoreException("key file " + file + " cannot be recreated: " + e.getMessage(), e);
+      throw new StoreException("key file " + file + " cannot be recreated: " + describe(e), e);
     }
+  }
+
+  private static String describe(IOException e) {
+    return Thread.currentThread().isInterrupted()
+        ? "the thread was interrupted"
+        : String.valueOf(e.getMessage());
   }
 
   private void createDirectories() throws IOException {

@@ -71,7 +71,7 @@ public final class TransactionRunner {
         } finally {
           transaction.end();
         }
-        Optional<List<Cid>> commits = executor.await(() -> commitAfterQueries(transaction));
+        Optional<List<Cid>> commits = executor.awaitWrite(() -> commitAfterQueries(transaction));
         if (commits.isPresent()) {
           return commits.orElseThrow();
         }

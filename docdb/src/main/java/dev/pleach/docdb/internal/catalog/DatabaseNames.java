@@ -84,7 +84,7 @@ public final class DatabaseNames {
 
   private void put(StateRecord record) {
     try {
-      executor.await(() -> replica.putState(record));
+      executor.awaitWrite(() -> replica.putState(record));
     } finally {
       writes.incrementAndGet();
     }

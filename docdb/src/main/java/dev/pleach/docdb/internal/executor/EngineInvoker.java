@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs tasks on the engine thread, and lets callers wait for the results. Waiting on the engine
@@ -15,6 +16,13 @@ public final class EngineInvoker {
   private final Scheduler scheduler;
   private final TrackingScheduler tracker;
   private volatile boolean closed;
+
+  /** Has a value while the thread is inside {@link #runWrite}. */
+  private final ThreadLocal<@Nullable DeferredInterrupt> deferred = new ThreadLocal<>();
+
+  private static final class DeferredInterrupt {
+    boolean hasOccurred;
+  }
 
   /**
    * Creates an executor.
@@ -50,7 +58,8 @@ public final class EngineInvoker {
    * Starts asynchronous work, and blocks until the work has completed.
    *
    * @throws IllegalStateException if called on the engine thread, in which case the work is not
-   *     started, or if the scheduler does not run tasks
+   *     started, if the scheduler does not run tasks, or if the thread is interrupted outside of
+   *     {@link #runWrite}
    * @throws RuntimeException if the work fails with that exception
    */
   public <T> T await(Supplier<? extends CompletionStage<T>> work) {
@@ -68,16 +77,68 @@ public final class EngineInvoker {
     }
   }
 
+  /** Calls {@link #await} inside {@link #runWrite}. */
+  public <T> T awaitWrite(Supplier<? extends CompletionStage<T>> work) {
+    return runWrite(() -> await(work));
+  }
+
+  /**
+   * Runs a call that changes data, so that an interrupt cannot hide the outcome from the caller.
+   * Once the call has begun, {@link #await} ignores interrupts, and the interrupt status is set
+   * again when the call ends. The call must therefore not wait for peers. Calls may be nested.
+   *
+   * @throws IllegalStateException if the thread is already interrupted; the call is not run
+   */
+  public <T> T runWrite(Supplier<T> call) {
+    if (deferred.get() != null) {
+      return call.get();
+    }
+    requireNotInterrupted();
+    DeferredInterrupt interrupt = new DeferredInterrupt();
+    deferred.set(interrupt);
+    try {
+      return call.get();
+    } finally {
+      deferred.remove();
+      if (interrupt.hasOccurred) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /**
+   * Throws an {@link IllegalStateException} if the thread is interrupted, and keeps that status.
+   */
+  public static void requireNotInterrupted() {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new IllegalStateException(
+          "the thread is interrupted, so the call was not started", new InterruptedException());
+    }
+  }
+
   /**
    * Waits in short intervals, and submits an empty task after each. A scheduler that is merely idle
    * runs the empty task, so a long wait for the network is not mistaken for a stalled scheduler.
    */
   private void waitUntilDone(CompletableFuture<?> result) throws InterruptedException {
     StallDetector detector = new StallDetector(tracker);
-    while (!scheduler.await(result, StallDetector.CHECK_INTERVAL)) {
+    while (!waitForInterval(result)) {
       requireOpen(result);
       detector.check();
       scheduler.run(() -> {});
+    }
+  }
+
+  private boolean waitForInterval(CompletableFuture<?> result) throws InterruptedException {
+    try {
+      return scheduler.await(result, StallDetector.CHECK_INTERVAL);
+    } catch (InterruptedException e) {
+      DeferredInterrupt interrupt = deferred.get();
+      if (interrupt == null) {
+        throw e;
+      }
+      interrupt.hasOccurred = true;
+      return result.isDone();
     }
   }
 

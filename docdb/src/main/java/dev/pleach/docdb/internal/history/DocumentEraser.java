@@ -64,7 +64,7 @@ public final class DocumentEraser {
   public long erase(List<Value> ids) {
     List<DocumentName> names =
         ids.stream().map(DocumentIds::require).map(scope.idMapper()::originalName).toList();
-    return executor.await(
+    return executor.awaitWrite(
         () -> replica.erasures().erase(scope.erasureList(), scope.membership(), names));
   }
 
@@ -148,7 +148,7 @@ public final class DocumentEraser {
       ids.put(scope.idMapper().currentName(id).documentId(), id);
       names.add(scope.idMapper().originalName(id));
     }
-    PurgeResult result = executor.await(() -> replica.purges().purge(names));
+    PurgeResult result = executor.awaitWrite(() -> replica.purges().purge(names));
     Map<Value, String> skipped = new LinkedHashMap<>();
     result
         .skipped()
@@ -162,7 +162,7 @@ public final class DocumentEraser {
   }
 
   public void setRetention(Optional<Retention> retention) {
-    executor.await(() -> replica.purges().setRetention(scope.id(), retention));
+    executor.awaitWrite(() -> replica.purges().setRetention(scope.id(), retention));
   }
 
   public Optional<Retention> retention() {

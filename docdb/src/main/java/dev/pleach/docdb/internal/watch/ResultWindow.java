@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Caches the first documents that match a query, in sort order. The window contains the skipped
@@ -28,6 +29,7 @@ public final class ResultWindow {
    */
   public record Row(Value id, Document document, Document projected) {}
 
+  private final Predicate<Document> isIncluded;
   private final Comparator<Document> order;
   private final Projection projection;
   private final long skip;
@@ -45,7 +47,14 @@ public final class ResultWindow {
    */
   private Optional<Document> bound = Optional.empty();
 
-  public ResultWindow(Sort sort, long skip, long limit, Projection projection) {
+  /**
+   * Creates an empty window.
+   *
+   * @param isIncluded returns false for a matching document that the result must omit
+   */
+  public ResultWindow(
+      Predicate<Document> isIncluded, Sort sort, long skip, long limit, Projection projection) {
+    this.isIncluded = isIncluded;
     this.order = ApiBridge.order(sort).comparator();
     this.projection = projection;
     this.skip = skip;
@@ -110,9 +119,11 @@ public final class ResultWindow {
   }
 
   private void add(Document document) {
-    Row row = new Row(document.id().orElseThrow(), document, projection.apply(document));
-    byId.put(row.id(), row);
-    rows.add(row);
+    if (isIncluded.test(document)) {
+      Row row = new Row(document.id().orElseThrow(), document, projection.apply(document));
+      byId.put(row.id(), row);
+      rows.add(row);
+    }
   }
 
   /**

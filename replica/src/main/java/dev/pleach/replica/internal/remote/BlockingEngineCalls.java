@@ -1,7 +1,6 @@
 package dev.pleach.replica.internal.remote;
 
 import dev.pleach.port.Store;
-import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.store.DocumentRows;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +46,8 @@ public final class BlockingEngineCalls {
       return result.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new ReplicaClosedException();
+      throw new IllegalStateException(
+          "the thread was interrupted before the call was complete: repeat the call", e);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof RuntimeException cause
           ? cause
