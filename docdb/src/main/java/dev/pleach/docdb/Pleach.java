@@ -136,7 +136,7 @@ public final class Pleach implements AutoCloseable {
       databases =
           new DatabaseRegistry(replica, executor, collections, attachmentPrefetcher, options);
       peerDiscovery = new PeerDiscovery(replica);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       shutDown();
       throw e;
     }
@@ -159,7 +159,7 @@ public final class Pleach implements AutoCloseable {
     try {
       return executor.await(
           () -> replica.chunks().openSets(new AttachmentFinder(), options.roomBytesMax()));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       replica.close();
       throw e;
     }
@@ -205,7 +205,7 @@ public final class Pleach implements AutoCloseable {
       PleachOptions.Builder options = defaults.builder();
       configuration.accept(options);
       return open(options.build(), defaults::close);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       defaults.close();
       throw e;
     }
@@ -227,7 +227,7 @@ public final class Pleach implements AutoCloseable {
     try {
       pleach.databases.resume().forEach(pleach::findPeers);
       return pleach;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       pleach.close();
       throw e;
     }

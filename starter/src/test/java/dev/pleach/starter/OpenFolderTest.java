@@ -21,6 +21,7 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreInUseException;
+import dev.pleach.port.Ticker;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportException;
 import java.io.IOException;
@@ -94,6 +95,18 @@ class OpenFolderTest {
     assertThatThrownBy(() -> Pleach.open(devices, options -> options.listen("localhost:4001")))
         .hasMessageContaining("localhost:4001");
     Pleach.open(devices).close();
+  }
+
+  @Test
+  void open_failsWithError_releasesFolder() {
+    Ticker failing =
+        () -> {
+          throw new NoClassDefFoundError("missing");
+        };
+    assertThatThrownBy(
+            () -> Pleach.open(devices, options -> options.offline().clocks(failing, () -> 0)))
+        .hasStackTraceContaining("missing");
+    Pleach.open(devices, PleachOptions.Builder::offline).close();
   }
 
   @Test

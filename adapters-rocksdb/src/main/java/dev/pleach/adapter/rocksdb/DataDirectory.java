@@ -1,6 +1,8 @@
 package dev.pleach.adapter.rocksdb;
 
 import dev.pleach.port.StoreException;
+import dev.pleach.port.StoreInUseException;
+import dev.pleach.port.support.LockFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -77,5 +79,27 @@ final class DataDirectory {
     return new FileAttribute<?>[] {
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
     };
+  }
+
+  /**
+   * Reserves an existing directory for one store. RocksDB has its own lock, but reports the reason
+   * for a failed lock only as a localized system message.
+   *
+   * @throws StoreInUseException if another store holds the lock
+   */
+  static LockFile lock(Path directory) {
+    try {
+      return LockFile.tryAcquire(directory.resolve("store.lock"), ownerOnly(directory, "rw-------"))
+          .orElseThrow(
+              () ->
+                  new StoreInUseException(
+                      "data directory "
+                          + directory
+                          + " is in use by another process or store: stop that process or store, or"
+                          + " specify another directory"));
+    } catch (IOException e) {
+      throw new StoreException(
+          "data directory " + directory + " cannot be locked: " + e.getMessage(), e);
+    }
   }
 }

@@ -88,7 +88,7 @@ final class RocksEngine implements StoreTables.Records<Family> {
     Path files = DataDirectory.prepare(options.directory());
     loadLibrary();
     NativeResources lock = new NativeResources();
-    lock.add(DirectoryLock.acquire(options.directory()));
+    lock.add(DataDirectory.lock(options.directory()));
     try {
       new EncryptionMigration(options, files).runIfNeeded();
     } catch (RuntimeException | Error e) {

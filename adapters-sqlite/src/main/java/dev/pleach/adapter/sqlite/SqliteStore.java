@@ -10,6 +10,7 @@ import dev.pleach.port.StateStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.StoreInUseException;
+import dev.pleach.port.support.LockFile;
 import dev.pleach.port.support.StoreTables;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * file is complete without the log about a second after the last commit, after {@link #close}, and
  * after an orderly exit. Other processes may copy the file at those times. This process must use
  * {@link #copyTo} instead, because opening and closing the file a second time releases the
- * process's locks on the file. {@code FILE-lock} is empty and is never deleted.
+ * process's locks on the file. {@code FILE-lock} is a {@link LockFile}.
  *
  * <p>After a failed write, every commit throws until the store is reopened. The data is not
  * encrypted.
@@ -35,14 +36,14 @@ public final class SqliteStore implements Store {
   private static final Logger LOG = LoggerFactory.getLogger(SqliteStore.class);
 
   private final Path file;
-  private final StoreLock lock;
+  private final LockFile lock;
   private final SessionPool sessions;
   private final BatchWriter writer;
   private final Checkpointer checkpointer;
   private final StoreTables<Table> tables;
   private final BlockStore blocks;
 
-  private SqliteStore(Path file, StoreLock lock, SessionPool sessions, Checkpointer.Delays delays) {
+  private SqliteStore(Path file, LockFile lock, SessionPool sessions, Checkpointer.Delays delays) {
     this.file = file;
     this.lock = lock;
     this.sessions = sessions;
@@ -70,12 +71,15 @@ public final class SqliteStore implements Store {
     NativeLibraryLoader.load();
     try {
       Path real = FileOperations.prepareRealPath(file);
-      StoreLock lock = StoreLock.acquire(real);
+      LockFile lock =
+          LockFile.tryAcquire(
+                  FileOperations.withSuffix(real, "-lock"), FileOperations.ownerOnly("rw-------"))
+              .orElseThrow(() -> SqliteExceptions.inUse(real));
       try {
         StoreFile.prepare(real);
         return new SqliteStore(real, lock, SessionPool.open(real), delays);
       } catch (IOException | SQLException | RuntimeException | Error e) {
-        lock.close();
+        release(lock, real);
         throw e;
       }
     } catch (IOException e) {
@@ -181,7 +185,15 @@ public final class SqliteStore implements Store {
         LOG.warn(
             "{} is incomplete without {}: keep the two files together", file, WalFile.pathOf(file));
       }
+      release(lock, file);
+    }
+  }
+
+  private static void release(LockFile lock, Path file) {
+    try {
       lock.close();
+    } catch (IOException e) {
+      LOG.warn("the lock of {} cannot be closed: {}", file, e.toString());
     }
   }
 }

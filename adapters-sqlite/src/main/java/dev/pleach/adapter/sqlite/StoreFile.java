@@ -21,8 +21,8 @@ final class StoreFile {
 
   /**
    * Creates the file if the file is missing or empty. Otherwise validates the file before SQLite
-   * opens it, because SQLite would modify the file. The caller must hold the {@link StoreLock}, and
-   * no session may be open.
+   * opens it, because SQLite would modify the file. The caller must hold the lock, and no session
+   * may be open.
    */
   static void prepare(Path file) throws IOException, SQLException {
     boolean isNew = Files.notExists(file) || Files.size(file) == 0;

@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -125,6 +126,24 @@ class SqliteStoreTest {
       UpdateSequence.commitUpdates(first, 1);
     }
     assertThat(UpdateSequence.verifiedCount(file())).isEqualTo(1);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void open_ownerHasCopiedItsFiles_rejectsAnotherProcessButOpensTheCopy() throws IOException {
+    Path copy = Files.createDirectory(folder.resolve("copy"));
+    try (Store first = SqliteStore.open(file(), UpdateSequence.NO_BACKGROUND_WORK)) {
+      UpdateSequence.commitUpdates(first, 1);
+      try (Stream<Path> files = Files.list(folder)) {
+        for (Path one : files.filter(Files::isRegularFile).toList()) {
+          Files.copy(one, copy.resolve(one.getFileName()));
+        }
+      }
+      assertThat(ChildProcess.run("open", file())).containsExactly("in use");
+      assertThat(ChildProcess.run("open", copy.resolve("pleach.db"))).containsExactly("1");
+      UpdateSequence.commitUpdates(first, 1);
+    }
+    assertThat(ChildProcess.run("open", file())).containsExactly("2");
   }
 
   @Test

@@ -143,11 +143,11 @@ public final class NodeRuntime implements AutoCloseable {
             pleach,
             replicate(pleach.replica(), topics),
             adapters.signals());
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         pleach.close();
         throw e;
       }
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       store.close();
       throw e;
     }
