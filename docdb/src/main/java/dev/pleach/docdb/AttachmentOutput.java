@@ -11,8 +11,9 @@ import java.util.Objects;
  * An output stream that writes the content of a new attachment, for callers that produce the bytes
  * incrementally and have no input stream. Obtain an instance from {@link Attachments#begin}.
  *
- * <p>The attachment exists once {@link #finish} has returned. A stream that is abandoned before
- * then uses disk space, but has no other effect.
+ * <p>The attachment exists once {@link #finish} has returned. {@link #close} has no effect, so a
+ * wrapping stream may be closed first. The bytes of an unfinished stream are deleted by {@link
+ * #abort}, after a day without a write, or soon after the next start.
  *
  * <p>Not thread-safe. Must not be used on the engine thread.
  */
@@ -58,7 +59,7 @@ public final class AttachmentOutput extends OutputStream {
 
   private void requireOpen() {
     if (isFinished) {
-      throw new IllegalStateException("the attachment is finished; begin another one");
+      throw new IllegalStateException("the attachment is finished or aborted; begin another one");
     }
   }
 
@@ -71,5 +72,11 @@ public final class AttachmentOutput extends OutputStream {
     isFinished = true;
     writer.add(Arrays.copyOf(buffer, count), Attachments.LENGTH_MAX);
     return new Attachment(writer.finish(), mediaType);
+  }
+
+  /** Discards the bytes that were written. Has no effect after {@link #finish} has returned. */
+  public void abort() {
+    isFinished = true;
+    writer.abort();
   }
 }

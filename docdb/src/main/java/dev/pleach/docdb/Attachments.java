@@ -66,7 +66,8 @@ public final class Attachments {
 
   /**
    * Stores the content of a stream as a new attachment, and returns once the content is durable.
-   * The call needs memory for one megabyte of content.
+   * The call needs memory for one megabyte of content. If the call fails, or the process ends
+   * during the call, the stored bytes are deleted.
    *
    * @param data the content; the stream is read to its end and is not closed
    * @param mediaType the media type, such as {@code image/jpeg}, for applications that display the
@@ -94,7 +95,7 @@ public final class Attachments {
     byte[] key = new byte[32];
     entropy.fill(key);
     return new AttachmentWriter(
-        executor, chunkSets.hold(AttachmentReference.id(key), Purpose.PUT), key);
+        executor, chunkSets.hold(AttachmentReference.id(key), Purpose.STAGE), key);
   }
 
   /**

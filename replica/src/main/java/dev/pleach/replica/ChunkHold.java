@@ -16,7 +16,12 @@ public interface ChunkHold extends AutoCloseable {
     /** The set is being read. Missing chunks are fetched from other devices. */
     READ,
     /** The set is being prefetched from other devices, although no reader has requested it. */
-    AHEAD
+    AHEAD,
+    /**
+     * Like {@link #PUT}, but the set is deleted unless {@link #finish} completes the set before the
+     * lease is closed, the process ends, or the lease has been idle for a day.
+     */
+    STAGE
   }
 
   /**
@@ -24,6 +29,16 @@ public interface ChunkHold extends AutoCloseable {
    * dev.pleach.port.StoreException} if the set was erased, or was removed after this lease began.
    */
   CompletionStage<List<Digest>> put(List<byte[]> chunks);
+
+  /**
+   * Stores the last chunks of this set, like {@link #put}, and marks a {@linkplain Purpose#STAGE
+   * staged} set as complete in the same batch.
+   *
+   * @param chunks may be empty
+   */
+  default CompletionStage<List<Digest>> finish(List<byte[]> chunks) {
+    return put(chunks);
+  }
 
   /** Extends the lease. */
   void renew();

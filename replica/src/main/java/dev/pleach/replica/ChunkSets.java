@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
  * <ul>
  *   <li>No stored document has referred to the set for one day of replica uptime. This rule does
  *       not apply to a set that was created on this device and was never referenced.
+ *   <li>The set was {@linkplain ChunkHold.Purpose#STAGE staged} and never finished.
  *   <li>{@link #collect} is called, and all documents that ever referred to the set have been
  *       removed from the store.
  *   <li>The store exceeds its size limit, and the set came from another device. The least recently
@@ -51,11 +52,20 @@ public final class ChunkSets {
     return new ChunkHold() {
       @Override
       public CompletionStage<List<Digest>> put(List<byte[]> chunks) {
+        return store(chunks, false);
+      }
+
+      @Override
+      public CompletionStage<List<Digest>> finish(List<byte[]> chunks) {
+        return store(chunks, true);
+      }
+
+      private CompletionStage<List<Digest>> store(List<byte[]> chunks, boolean isLast) {
         List<byte[]> copy = List.copyOf(chunks);
         List<Digest> names = copy.stream().map(Digest::sha256).toList();
         return executor.call(
             () -> {
-              collector.put(lease, names, copy);
+              collector.put(lease, names, copy, isLast);
               return names;
             });
       }

@@ -43,8 +43,14 @@ final class AttachmentCalls {
 
   private Value begin(Arguments in) {
     String name = ObservationRegistry.name(in);
-    openOutputs.put(name, attachments.begin(in.string("type")));
-    observations.begin(name, () -> openOutputs.remove(name));
+    AttachmentOutput output = attachments.begin(in.string("type"));
+    openOutputs.put(name, output);
+    observations.begin(
+        name,
+        () -> {
+          openOutputs.remove(name);
+          output.abort();
+        });
     return CallHandler.noResult();
   }
 

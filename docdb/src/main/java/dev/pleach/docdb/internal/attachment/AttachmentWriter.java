@@ -44,12 +44,14 @@ public final class AttachmentWriter {
    * @param lengthMax the maximum length of the content, in bytes
    */
   public AttachmentReference write(InputStream in, long lengthMax) throws IOException {
-    byte[] piece = in.readNBytes(AttachmentLayout.PIECE_BYTES);
-    do {
-      add(piece, lengthMax);
-      piece = in.readNBytes(AttachmentLayout.PIECE_BYTES);
-    } while (piece.length > 0);
-    return finish();
+    try (lease) {
+      byte[] piece = in.readNBytes(AttachmentLayout.PIECE_BYTES);
+      do {
+        add(piece, lengthMax);
+        piece = in.readNBytes(AttachmentLayout.PIECE_BYTES);
+      } while (piece.length > 0);
+      return finish();
+    }
   }
 
   /**
@@ -73,10 +75,21 @@ public final class AttachmentWriter {
 
   /** Stores the remaining chunks, and returns the reference to the stored content. */
   public AttachmentReference finish() {
-    storeEncrypted();
-    AttachmentReference reference = new AttachmentReference(writeRoot(), key, length);
+    try (lease) {
+      if (pieces == 1) { // The only piece is the root, so one batch is enough.
+        return new AttachmentReference(
+            executor.awaitWrite(() -> lease.finish(encrypted)).get(0), key, length);
+      }
+      storeEncrypted();
+      Digest root = writeRoot();
+      executor.awaitWrite(() -> lease.finish(List.of()));
+      return new AttachmentReference(root, key, length);
+    }
+  }
+
+  /** Deletes the stored chunks, unless {@link #finish} has succeeded. */
+  public void abort() {
     lease.close();
-    return reference;
   }
 
   private void storeEncrypted() {

@@ -141,14 +141,24 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   }
 
   public void release(ChunkLease lease) {
-    if (leases.remove(lease) && hasLimit) {
+    if (!leases.remove(lease)) {
+      return;
+    }
+    if (lease.purpose == ChunkHold.Purpose.STAGE && !lease.isFinished) {
+      lease.isInvalidated = true;
+      scheduler.run(
+          () -> {
+            var unused = submit(sweeper.deleteIfGarbageJob(lease.id));
+          });
+    } else if (hasLimit) {
       scheduler.run(this::scheduleUpdate);
     }
   }
 
-  public void put(ChunkLease lease, List<Digest> hashes, List<byte[]> chunks) {
+  public void put(ChunkLease lease, List<Digest> hashes, List<byte[]> chunks, boolean isLast) {
     lease.renew();
-    chunkSets.put(lease, hashes, chunks);
+    chunkSets.put(lease, hashes, chunks, isLast);
+    lease.isFinished |= isLast;
     referrers.onChunksStored();
     scheduleUpdate();
   }
@@ -249,8 +259,8 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   }
 
   /**
-   * Removes an expired lease. A lease for writing stays valid: a locally created attachment that
-   * was never referenced is never deleted, so its writer may take any amount of time.
+   * Removes an expired lease. A lease with the purpose {@code PUT} stays valid, because its set is
+   * never deleted before a document has referenced the set.
    */
   private void expireLease(ChunkLease lease) {
     lease.isInvalidated |= lease.purpose != ChunkHold.Purpose.PUT;

@@ -105,19 +105,29 @@ final class AttachmentSweeper {
         List.of(
             scanJob(
                 (id, set) -> {
-                  if (isGarbage(set, isExplicit)) {
+                  if (isGarbage(id, set, isExplicit)) {
                     ids.add(id);
                   }
                 }),
-            deletionJob(
-                ids,
-                id -> refCounts.find(id).filter(set -> isGarbage(set, isExplicit)).isPresent())));
+            deletionJob(ids, id -> isGarbage(id, isExplicit))));
   }
 
-  private boolean isGarbage(ChunkSetRow set, boolean isExplicit) {
+  /** Returns a job that deletes one set, if a periodic sweep would delete the set. */
+  BackgroundJob deleteIfGarbageJob(Digest id) {
+    return deletionJob(new ArrayDeque<>(List.of(id)), same -> isGarbage(id, false));
+  }
+
+  private boolean isGarbage(Digest id, boolean isExplicit) {
+    return refCounts.find(id).filter(set -> isGarbage(id, set, isExplicit)).isPresent();
+  }
+
+  private boolean isGarbage(Digest id, ChunkSetRow set, boolean isExplicit) {
     if (set.hasAnyFlag(ChunkSetRow.DELETING)
         || set.hasAnyFlag(ChunkSetRow.ERASED) && set.bytes > 0) {
       return true;
+    }
+    if (set.hasAnyFlag(ChunkSetRow.UNFINISHED)) {
+      return leases.stream().noneMatch(lease -> lease.id.equals(id));
     }
     boolean wasReferenced = set.hasAnyFlag(ChunkSetRow.WAS_REFERENCED);
     if (set.unreferencedBytes() == 0 || set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY) && !wasReferenced) {

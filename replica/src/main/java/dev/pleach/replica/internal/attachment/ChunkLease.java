@@ -13,6 +13,9 @@ public final class ChunkLease {
    */
   private static final Duration IDLE_MAX = Duration.ofMinutes(10);
 
+  /** The expiry of a staging lease discards the set, so a slow writer gets much more time. */
+  private static final Duration STAGING_IDLE_MAX = Duration.ofDays(1);
+
   final Digest id;
   final ChunkHold.Purpose purpose;
 
@@ -22,6 +25,9 @@ public final class ChunkLease {
    * it references.
    */
   volatile boolean isInvalidated;
+
+  /** True once the last chunks of the set are stored. */
+  volatile boolean isFinished;
 
   private final Ticker ticker;
   private volatile long usedNanos;
@@ -38,6 +44,7 @@ public final class ChunkLease {
   }
 
   boolean isExpired() {
-    return ticker.nanos() - usedNanos > IDLE_MAX.toNanos();
+    Duration idleMax = purpose == ChunkHold.Purpose.STAGE ? STAGING_IDLE_MAX : IDLE_MAX;
+    return ticker.nanos() - usedNanos > idleMax.toNanos();
   }
 }

@@ -46,9 +46,12 @@ final class ChunkSetIndex {
   }
 
   /** Writes chunks of a set. A chunk that is already stored remains assigned to its current set. */
-  void put(ChunkLease lease, List<Digest> hashes, List<byte[]> chunks) {
+  void put(ChunkLease lease, List<Digest> hashes, List<byte[]> chunks, boolean isLast) {
     ChunkRefCounts.Edit edit = refCounts.edit();
     ChunkSetRow set = edit.rowFor(lease.id);
+    if (lease.isInvalidated && lease.purpose == ChunkHold.Purpose.STAGE) {
+      throw new StoreException("the unfinished attachment was discarded: begin it again");
+    }
     if (lease.isInvalidated || set.hasAnyFlag(ChunkSetRow.DELETING | ChunkSetRow.ERASED)) {
       throw new StoreException("it was erased here, or evicted to free disk space");
     }
@@ -61,8 +64,13 @@ final class ChunkSetIndex {
         add(edit, lease.id, hash, number, chunks.get(i).length);
       }
     }
-    if (lease.purpose == ChunkHold.Purpose.PUT) {
+    if (lease.purpose == ChunkHold.Purpose.PUT || lease.purpose == ChunkHold.Purpose.STAGE) {
       set.setFlags(ChunkSetRow.LOCAL_ONLY);
+    }
+    if (isLast) {
+      set.clearFlags(ChunkSetRow.UNFINISHED);
+    } else if (lease.purpose == ChunkHold.Purpose.STAGE && !lease.isFinished) {
+      set.setFlags(ChunkSetRow.UNFINISHED);
     }
     set.idleSinceMillis = refCounts.currentUptimeMillis();
     edit.write();
@@ -158,7 +166,11 @@ final class ChunkSetIndex {
     }
     boolean isDone = rows.size() < DELETED_PER_STEP;
     if (isDone) {
-      set.clearFlags(ChunkSetRow.DELETING | ChunkSetRow.LOCAL_ONLY | ChunkSetRow.ADOPTED);
+      set.clearFlags(
+          ChunkSetRow.DELETING
+              | ChunkSetRow.LOCAL_ONLY
+              | ChunkSetRow.ADOPTED
+              | ChunkSetRow.UNFINISHED);
     } else {
       set.setFlags(ChunkSetRow.DELETING);
     }

@@ -23,6 +23,9 @@ final class ChunkSetRow {
   /** Flag: the set is erased and is never stored here again. */
   static final int ERASED = 16;
 
+  /** Flag: the writer of the set has not stored the last chunks. */
+  static final int UNFINISHED = 32;
+
   private static final int BYTES = 1 + 2 * Integer.BYTES + 3 * Long.BYTES;
 
   private int flags;
