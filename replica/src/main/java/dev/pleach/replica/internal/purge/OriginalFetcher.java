@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Requests the originals of provisional stubs from peers. The requests for a document go through
@@ -38,6 +39,7 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
   private final LocalStore local;
   private final HistoryReader histories;
   private final PeerLinks links;
+  private final Predicate<Target> isBeingApplied;
   private final Map<Target, Fetch> fetches = new LinkedHashMap<>();
 
   private static final class Fetch {
@@ -47,7 +49,19 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
     boolean hasRequested;
   }
 
-  OriginalFetcher(Scheduler scheduler, LocalStore local, HistoryReader histories, PeerLinks links) {
+  /**
+   * Creates the fetcher.
+   *
+   * @param isBeingApplied returns true while the records of a document are being applied, which
+   *     usually makes the requests unnecessary
+   */
+  OriginalFetcher(
+      Scheduler scheduler,
+      LocalStore local,
+      HistoryReader histories,
+      PeerLinks links,
+      Predicate<Target> isBeingApplied) {
+    this.isBeingApplied = isBeingApplied;
     this.scheduler = scheduler;
     this.local = local;
     this.histories = histories;
@@ -94,6 +108,10 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
   }
 
   private void requestPage(Target target, Fetch fetch) {
+    if (isBeingApplied.test(target)) {
+      schedule(target, fetch, FIRST_DELAY);
+      return;
+    }
     boolean hasMore;
     try {
       hasMore = requestOriginals(target, fetch);

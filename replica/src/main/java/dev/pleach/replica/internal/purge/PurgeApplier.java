@@ -21,6 +21,7 @@ import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeIndex.Entry;
@@ -90,9 +91,10 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
 
   /**
    * The queued targets with a long history, which are packed before any record is applied. Each
-   * record reads all unpacked blocks, but only the packs that contain its heights.
+   * record reads all unpacked blocks, but only the packs that contain its heights. The value is the
+   * number of blocks that the document had when the previous round of packing ended.
    */
-  private final Set<Target> awaitingPacking = new LinkedHashSet<>();
+  private final Map<Target, Long> awaitingPacking = new LinkedHashMap<>();
 
   /** The examined targets that remain unfinished, each with the reason. */
   private final Map<Target, Kind> unfinished = new LinkedHashMap<>();
@@ -144,7 +146,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
   void enqueue(Target target) {
     Optional.ofNullable(delayed.remove(target)).ifPresent(Scheduler.Cancellation::cancel);
     if (hasLongHistory(target)) {
-      awaitingPacking.add(target);
+      awaitingPacking.putIfAbsent(target, 0L);
     }
     queue.add(target);
     job.start();
@@ -186,6 +188,10 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
   void enqueueReauthorized(Target target) {
     missingHeads.clear();
     enqueue(target);
+  }
+
+  boolean isQueued(Target target) {
+    return queue.contains(target);
   }
 
   boolean isOutdated(Target target) {
@@ -243,15 +249,24 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
     }
   }
 
+  /** Packs in rounds, because a sync may add many blocks while one round is running. */
+  private void packNext(Target target) {
+    if (!compactor.packNow(target.document())) {
+      long before = Objects.requireNonNull(awaitingPacking.remove(target));
+      long now =
+          local.rows().entry(target.document()).map(DocumentRows.Entry::blockCount).orElse(0L);
+      if (now - before >= PurgeRecord.ROWS_MAX) {
+        awaitingPacking.put(target, now);
+      }
+    }
+  }
+
   private boolean step() {
     if (queue.isEmpty()) {
       return false;
     }
     if (!awaitingPacking.isEmpty()) {
-      Target first = awaitingPacking.iterator().next();
-      if (!compactor.packNow(first.document())) {
-        awaitingPacking.remove(first);
-      }
+      packNext(awaitingPacking.keySet().iterator().next());
       return true;
     }
     Map<Target, Optional<Kind>> examined = new LinkedHashMap<>();

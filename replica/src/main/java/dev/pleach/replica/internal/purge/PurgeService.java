@@ -102,7 +102,7 @@ public final class PurgeService implements ReplicaEvents.Listener {
     applier =
         new PurgeApplier(
             executor, jobs, local, scopes, committer, gate, compactor, this::onExamined);
-    fetcher = new OriginalFetcher(executor, local, histories, links);
+    fetcher = new OriginalFetcher(executor, local, histories, links, applier::isQueued);
     missingValues = new MissingValueTracker(executor, jobs, local, histories, documents);
     retentions =
         new RetentionScheduler(executor, clock, entropy, local, scopes, this::writeAndApply);
