@@ -237,6 +237,10 @@ public final class ApiBridge {
     return new UnknownCollectionException(collection);
   }
 
+  public static List<String> incompleteCollections(Database database) {
+    return database.incompleteCollections();
+  }
+
   public static UnknownDatabaseException newUnknownDatabaseException() {
     return new UnknownDatabaseException();
   }

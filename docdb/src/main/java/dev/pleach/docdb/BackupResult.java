@@ -8,8 +8,9 @@ import java.util.List;
  * @param documents the number of documents, including deleted documents and the internal documents
  *     that list collections, members and erasures
  * @param blocks the number of commits of those documents
- * @param warnings one message for each private database in which restoring the backup will not
- *     grant membership, because this device is not allowed to invite
+ * @param warnings what the backup lacks, with the remedy: the collections and attachments that are
+ *     not completely on this device, and the invite for a private database in which this device may
+ *     not invite
  */
 public record BackupResult(long documents, long blocks, List<String> warnings) {
   /** Creates a result with an immutable copy of the list. */

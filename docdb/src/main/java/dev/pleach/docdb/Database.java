@@ -314,6 +314,10 @@ public final class Database {
     return database().catalogueIfReadable().map(Catalogue::localNames).orElse(List.of());
   }
 
+  List<String> incompleteCollections() {
+    return database().catalogueIfReadable().map(Catalogue::incompleteNames).orElse(List.of());
+  }
+
   /**
    * Calls {@link #localCollections()}.
    *
@@ -645,8 +649,9 @@ public final class Database {
   /**
    * Writes a backup of this database to a file, for use with {@link Pleach#restore}. The backup
    * contains the local collections as of a single moment during the call, with their histories and
-   * the locally stored attachments. Reads, writes and sync continue during the backup. The file
-   * appears under its name, replacing any previous file, only once it is complete and on disk.
+   * the locally stored attachments. {@link BackupResult#warnings} lists what is missing. Reads,
+   * writes and sync continue during the backup. The file appears under its name, replacing any
+   * previous file, only once it is complete and on disk.
    *
    * <p><b>Anyone who has the backup can read and write the database.</b> In a private database, a
    * device that restores the backup becomes another device of the same member as this device. Local

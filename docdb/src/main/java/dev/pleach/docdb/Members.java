@@ -280,13 +280,22 @@ public final class Members {
   /**
    * Returns the invite secret that is included in archives of this database. Every device that
    * restores such an archive becomes another device of the member that this device belongs to, with
-   * no limit on the number of restores. Each call returns the same secret.
+   * no limit on the number of restores. Each call returns the same secret, until its invite is
+   * revoked or lacks the current key. Removing this device or its member revokes the invite.
+   *
+   * @throws dev.pleach.replica.NotAllowedException if this device may not invite
    */
   public InviteSecret archiveSecret() {
     String record = MetadataRecords.archiveSecret(database.id());
     Optional<byte[]> known = await(() -> replica.state(record));
     if (known.isPresent()) {
-      return InviteSecret.of(known.get());
+      if (await(members::state).needsKey()) {
+        // After concurrent rotations, the next write links the former keys to the current key.
+        await(() -> members.write((entries, state) -> List.of()));
+      }
+      if (await(members::state).isUsableOwnInvite(known.get(), replica.peerId().key())) {
+        return InviteSecret.of(known.get());
+      }
     }
     InviteSecret secret = newSecret();
     executor.awaitWrite(

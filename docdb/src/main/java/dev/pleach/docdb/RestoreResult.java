@@ -9,10 +9,19 @@ import java.util.List;
  * @param documents the number of documents in the backup, counted as in {@link BackupResult}
  * @param blocks the number of commits of those documents
  * @param added the number of commits that this node did not have before
+ * @param warnings one message for each private database of which this device is not a member after
+ *     the restore, with the reason
  */
-public record RestoreResult(List<Database> databases, long documents, long blocks, long added) {
-  /** Creates a result with an immutable copy of the list. */
+public record RestoreResult(
+    List<Database> databases, long documents, long blocks, long added, List<String> warnings) {
+  /** Creates a result with immutable copies of the lists. */
   public RestoreResult {
     databases = List.copyOf(databases);
+    warnings = List.copyOf(warnings);
+  }
+
+  /** Creates a result without warnings. */
+  public RestoreResult(List<Database> databases, long documents, long blocks, long added) {
+    this(databases, documents, blocks, added, List.of());
   }
 }

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.Value;
+import dev.pleach.replica.Archives;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -193,6 +196,63 @@ class BackupsTest {
     todos.updateOne(Filter.all(), Update.inc("n", 4));
     otherTodos.importDocument(todos.exportDocument("hedge"));
     assertThat(otherTodos.find().toList()).isEqualTo(todos.find().toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void backup_collectionAndAttachmentAreElsewhere_namesBoth(boolean isOfAllDatabases)
+      throws IOException {
+    Database database = create(false);
+    Collection todos = database.collection("todos");
+    Attachment absent = other.attachments().put(new ByteArrayInputStream(new byte[9]), "a/b");
+    Attachment local = pleach.attachments().put(new ByteArrayInputStream(new byte[9]), "a/b");
+    todos.insertOne(Document.of("_id", "replaced", "photo", absent));
+    todos.updateOne(Filter.eq("_id", "replaced"), Update.set("photo", local));
+    Path file = folder.resolve("backup.car");
+    assertThat((isOfAllDatabases ? pleach.backup(file) : database.backup(file)).warnings())
+        .isEmpty();
+
+    todos.insertOne(Document.of("_id", "roof", "photos", List.of(local, absent)));
+    database.createCollection("2025");
+    database.evictCollection("2025");
+    assertThat((isOfAllDatabases ? pleach.backup(file) : database.backup(file)).warnings())
+        .satisfiesExactly(
+            warning -> assertThat(warning).contains("collections", ": '2025';"),
+            warning -> assertThat(warning).contains("attachments", "'todos': \"roof\";"));
+    assertThat(
+            database
+                .backup(new ByteArrayOutputStream(), BackupOptions.defaults().withoutAttachments())
+                .warnings())
+        .hasSize(1);
+  }
+
+  @Test
+  void backup_inviteOfEarlierBackupsWasRevoked_hasANewInvite() throws IOException {
+    Database database = create(true);
+    database.backup(folder.resolve("leaked.car"));
+    Members members = database.members();
+    members.revoke(members.self().orElseThrow().invites().get(0));
+
+    Path file = folder.resolve("backup.car");
+    database.backup(file);
+    RestoreResult result = other.restore(file);
+    assertThat(result.warnings()).isEmpty();
+    assertThat(result.databases().get(0).collection("todos").countDocuments()).isOne();
+  }
+
+  @Test
+  void restore_archiveWithoutInvite_saysThatTheDeviceIsNoMember() throws IOException {
+    Database database = create(true);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    new Archives(pleach.replica())
+        .write(
+            new Archives.Content(List.of(database.id()), Map.of(), any -> true, Optional.empty()),
+            out,
+            (at, of) -> {});
+    assertThat(other.restore(new ByteArrayInputStream(out.toByteArray())).warnings())
+        .singleElement()
+        .asString()
+        .contains("not a member", "ask a member");
   }
 
   @Test

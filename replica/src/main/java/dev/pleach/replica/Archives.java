@@ -52,18 +52,30 @@ public final class Archives {
    *     databases
    * @param invites the invite secrets of the private databases among {@code databases}
    * @param scopes selects the scopes whose documents are exported; called on the engine thread
-   * @param chunks finds the chunks to include, of which only the locally stored ones are exported;
-   *     empty to include all stored chunks
+   * @param chunks finds the chunks that the documents reference, of which only the locally stored
+   *     ones are exported
+   * @param includesAllChunks whether to export all stored chunks, including those that {@code
+   *     chunks} does not find
    */
   public record Content(
       List<DatabaseId> databases,
       Map<DatabaseId, InviteSecret> invites,
       Predicate<ScopeId> scopes,
-      Optional<ChunkSet.Finder> chunks) {
+      Optional<ChunkSet.Finder> chunks,
+      boolean includesAllChunks) {
     /** Copies the list and the map. */
     public Content {
       databases = List.copyOf(databases);
       invites = Map.copyOf(invites);
+    }
+
+    /** Creates a selection that includes all stored chunks if {@code chunks} is empty. */
+    public Content(
+        List<DatabaseId> databases,
+        Map<DatabaseId, InviteSecret> invites,
+        Predicate<ScopeId> scopes,
+        Optional<ChunkSet.Finder> chunks) {
+      this(databases, invites, scopes, chunks, chunks.isEmpty());
     }
   }
 
@@ -87,7 +99,9 @@ public final class Archives {
       throws IOException {
     try (ArchiveSnapshot snapshot = engine.newSnapshot(engineCalls)) {
       snapshot.copyScopes(content.scopes(), content.chunks().orElse(bytes -> List.of()));
-      boolean includesAllChunks = content.chunks().isEmpty();
+      boolean includesAllChunks = content.includesAllChunks();
+      List<DocumentName> incomplete =
+          snapshot.referrersOf(set -> chunks.find(set.top().name()).isEmpty());
       List<ChunkSet> sets = snapshot.sets();
       ArchiveFormat.Manifest written =
           new ArchiveWriter(snapshot, progress)
@@ -102,7 +116,7 @@ public final class Archives {
                       ? chunks.lastNumber()
                       : sets.stream().mapToLong(set -> 1 + set.length() / Chunks.BYTES_MAX).sum(),
                   out);
-      return new StoreExport.Report(written.blocks(), written.documents());
+      return new StoreExport.Report(written.blocks(), written.documents(), incomplete);
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }

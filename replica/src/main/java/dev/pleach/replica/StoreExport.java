@@ -53,8 +53,21 @@ public final class StoreExport {
    *
    * @param blocks the number of exported document blocks
    * @param documents the number of exported documents
+   * @param withMissingChunks the documents whose history references a chunk set that is not
+   *     completely stored, and therefore not completely exported. Only {@link Archives} with a
+   *     {@link ChunkSet.Finder} can find these documents.
    */
-  public record Report(long blocks, long documents) {}
+  public record Report(long blocks, long documents, List<DocumentName> withMissingChunks) {
+    /** Copies the list. */
+    public Report {
+      withMissingChunks = List.copyOf(withMissingChunks);
+    }
+
+    /** Creates the report of an export that did not look for missing chunks. */
+    public Report(long blocks, long documents) {
+      this(blocks, documents, List.of());
+    }
+  }
 
   /**
    * Writes an archive.

@@ -367,6 +367,24 @@ public final class MemberState {
         .max();
   }
 
+  /**
+   * Returns true if an invite gives a new device the current content key, and adds the new device
+   * to the member who owns the given device. The expiry time of the invite is not checked. An
+   * invite that was created concurrently with a key rotation lacks the key.
+   */
+  public boolean isUsableOwnInvite(byte[] inviteSeed, PublicKey device) {
+    DeviceRecord own = devices.get(device);
+    return own != null
+        && role(device).isPresent()
+        && invitesWith(SigningKey.ofSeed(inviteSeed).publicKey()).stream()
+            .map(invite -> Objects.requireNonNull(invites.get(invite)))
+            .filter(row -> row.isActive() && !row.isSpent() && row.member().equals(own.member()))
+            .anyMatch(
+                row ->
+                    !mayRead(row)
+                        || keys.holders().contains(AgreementKey.recipientId(row.point())));
+  }
+
   /** Returns the recipient ids of a member's devices and invites. */
   Set<Long> recipientsOf(Cid member) {
     Set<Long> ids = new HashSet<>();

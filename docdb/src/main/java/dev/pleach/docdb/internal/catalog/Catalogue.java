@@ -280,16 +280,29 @@ public final class Catalogue {
 
   /** Returns the names of the collections that can be opened. Reads the entire list. */
   public List<String> names() {
+    return listedNames()
+        .filter(name -> isLocalCollection(name) || !selection.isSelected(name))
+        .toList();
+  }
+
+  /**
+   * Returns the names of the collections that are not completely on this device, including those
+   * that were evicted or exceed the collection limit. Reads the entire list.
+   */
+  public List<String> incompleteNames() {
+    return listedNames()
+        .filter(name -> !isLocalCollection(name) || selection.isAwaitingInitialSync(name))
+        .toList();
+  }
+
+  private Stream<String> listedNames() {
     Stream<String> listed =
         listing
             .map(list -> PlannedQuery.stream(PlannedQuery.scanAll(list.scope())))
             .orElseGet(Stream::empty)
             .flatMap(entry -> entry.id().flatMap(CollectionName::fromId).stream());
     Set<String> shared = knownSecrets.shared().keySet();
-    return Stream.concat(listed.filter(name -> !shared.contains(name)), shared.stream())
-        .filter(name -> isLocalCollection(name) || !selection.isSelected(name))
-        .sorted()
-        .toList();
+    return Stream.concat(listed.filter(name -> !shared.contains(name)), shared.stream()).sorted();
   }
 
   public List<String> localNames() {

@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.history;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.ApiBridge;
@@ -11,7 +12,6 @@ import dev.pleach.docdb.RestoreResult;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.replica.Archives;
-import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.StoreExport;
@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /**
  * Writes and restores backups of a running node. Thread-safe, but must not be called on the engine
@@ -48,31 +49,12 @@ public final class BackupManager {
   /** Writes a backup of the entire store, including databases that were left. */
   public BackupResult backUpAll(List<Database> databases, OutputStream out, BackupOptions options)
       throws IOException {
-    List<String> warnings = new ArrayList<>();
-    Map<DatabaseId, InviteSecret> invites = invites(databases, warnings);
-    List<DatabaseId> ids = databases.stream().map(Database::id).toList();
-    var content =
-        new Archives.Content(
-            ids, invites, any -> true, attachmentFinder(options, Optional.empty()));
-    return write(content, out, options, warnings);
+    return write(databases, any -> true, options.hasAttachments(), out, options);
   }
 
   public BackupResult backUp(Database database, OutputStream out, BackupOptions options)
       throws IOException {
-    List<String> warnings = new ArrayList<>();
-    Map<DatabaseId, InviteSecret> invites = invites(List.of(database), warnings);
-    var content =
-        new Archives.Content(
-            List.of(database.id()),
-            invites,
-            database.scopes()::contains,
-            attachmentFinder(options, Optional.of(new AttachmentFinder())));
-    return write(content, out, options, warnings);
-  }
-
-  private static Optional<ChunkSet.Finder> attachmentFinder(
-      BackupOptions options, Optional<ChunkSet.Finder> finder) {
-    return options.hasAttachments() ? finder : Optional.of(bytes -> List.of());
+    return write(List.of(database), database.scopes()::contains, false, out, options);
   }
 
   /**
@@ -97,11 +79,31 @@ public final class BackupManager {
   }
 
   private BackupResult write(
-      Archives.Content content, OutputStream out, BackupOptions options, List<String> warnings)
+      List<Database> databases,
+      Predicate<ScopeId> scopes,
+      boolean includesAllChunks,
+      OutputStream out,
+      BackupOptions options)
       throws IOException {
+    List<String> warnings = new ArrayList<>();
+    Map<DatabaseId, InviteSecret> invites = invites(databases, warnings);
+    // A collection that finishes arriving during the backup may still be incomplete in the archive.
+    databases.forEach(
+        database -> BackupWarnings.missingCollections(database).ifPresent(warnings::add));
+    var content =
+        new Archives.Content(
+            databases.stream().map(Database::id).toList(),
+            invites,
+            scopes,
+            options.hasAttachments() ? Optional.of(new AttachmentFinder()) : Optional.empty(),
+            includesAllChunks);
     StoreExport.Report report =
         new Archives(replica)
             .write(content, new BufferedOutputStream(out, BUFFER_BYTES), options.progress());
+    BackupWarnings checks = new BackupWarnings(replica, executor);
+    databases.forEach(
+        database ->
+            warnings.addAll(checks.missingAttachments(database, report.withMissingChunks())));
     return new BackupResult(report.documents(), report.blocks(), warnings);
   }
 
@@ -130,6 +132,11 @@ public final class BackupManager {
       databases.add(join.apply(id, Optional.ofNullable(report.invites().get(id))));
     }
     executor.await(replica.erasures()::obeyed); // The archive may contain erasures of local data.
-    return new RestoreResult(databases, report.documents(), report.blocks(), report.added());
+    return new RestoreResult(
+        databases,
+        report.documents(),
+        report.blocks(),
+        report.added(),
+        databases.stream().flatMap(one -> BackupWarnings.missingMembership(one).stream()).toList());
   }
 }

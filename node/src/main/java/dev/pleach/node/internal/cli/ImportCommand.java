@@ -90,6 +90,7 @@ public final class ImportCommand implements Callable<Integer> {
     try (Store store = directory.openStore();
         Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
       RestoreResult result = pleach.restore(in, new ProgressLine("imported"));
+      result.warnings().forEach(warning -> System.err.println("pleach: " + warning));
       Json.print(
           Json.object(
               "blocks", result.blocks(),

@@ -13,9 +13,12 @@ import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -42,6 +45,7 @@ public final class ArchiveSnapshot implements ArchiveWriter.BlockSource, AutoClo
   private final TreeMap<DocumentId, List<Long>> replaced = new TreeMap<>();
 
   private final Map<Digest, ChunkSet> sets = new LinkedHashMap<>();
+  private final Map<Digest, Set<DocumentName>> referrers = new HashMap<>();
   private long blocks;
 
   public ArchiveSnapshot(
@@ -81,7 +85,11 @@ public final class ArchiveSnapshot implements ArchiveWriter.BlockSource, AutoClo
           blocks += run.blocks().size();
         }
         slice.reread().forEach(this::replace);
-        slice.sets().forEach(set -> sets.putIfAbsent(set.id(), set));
+        for (SnapshotReader.Reference reference : slice.sets()) {
+          Digest id = reference.set().id();
+          sets.putIfAbsent(id, reference.set());
+          referrers.computeIfAbsent(id, any -> new LinkedHashSet<>()).add(reference.document());
+        }
       } while (!slice.isLast());
     } finally {
       events.removeListener(reader);
@@ -104,6 +112,15 @@ public final class ArchiveSnapshot implements ArchiveWriter.BlockSource, AutoClo
 
   public List<ChunkSet> sets() {
     return List.copyOf(sets.values());
+  }
+
+  /** Returns the documents whose histories reference a chunk set that a predicate selects. */
+  public List<DocumentName> referrersOf(Predicate<ChunkSet> isSelected) {
+    return sets.values().stream()
+        .filter(isSelected)
+        .flatMap(set -> referrers.getOrDefault(set.id(), Set.of()).stream())
+        .distinct()
+        .toList();
   }
 
   @Override

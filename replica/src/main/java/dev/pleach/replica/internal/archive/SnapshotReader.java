@@ -49,10 +49,12 @@ final class SnapshotReader implements ReplicaEvents.Listener {
    * @param firstRead the runs of the first round, in order
    * @param reread the runs of later rounds; an empty run invalidates all earlier runs of its
    *     document
-   * @param sets the chunk sets that these blocks reference
+   * @param sets the references of these blocks to chunk sets
    */
   record Slice(
-      List<BlockRun> firstRead, List<BlockRun> reread, List<ChunkSet> sets, boolean isLast) {}
+      List<BlockRun> firstRead, List<BlockRun> reread, List<Reference> sets, boolean isLast) {}
+
+  record Reference(DocumentName document, ChunkSet set) {}
 
   private record DocumentCursor(DocumentName name, Iterator<SignedBlock> blocks) {}
 
@@ -224,7 +226,9 @@ final class SnapshotReader implements ReplicaEvents.Listener {
     while (work < BLOCKS_PER_SLICE && document.blocks().hasNext()) {
       SignedBlock next = document.blocks().next();
       blocks.add(next);
-      slice.sets().addAll(finder.in(opener.open(next.block()).payload()));
+      finder
+          .in(opener.open(next.block()).payload())
+          .forEach(set -> slice.sets().add(new Reference(document.name(), set)));
       work += 1 + next.block().length() / (ArchiveFormat.LIST_BYTES_THRESHOLD / BLOCKS_PER_SLICE);
     }
     if (!blocks.isEmpty()) {

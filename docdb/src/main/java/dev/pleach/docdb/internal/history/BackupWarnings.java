@@ -1,0 +1,123 @@
+package dev.pleach.docdb.internal.history;
+
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
+import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Member;
+import dev.pleach.docdb.internal.attachment.AttachmentFinder;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.value.JsonText;
+import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.Replica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Describes what a backup lacks, and what a restore could not make readable. Thread-safe, but must
+ * not be called on the engine thread.
+ */
+final class BackupWarnings {
+  private static final int LISTED_MAX = 10;
+
+  private final Replica replica;
+  private final EngineInvoker executor;
+
+  BackupWarnings(Replica replica, EngineInvoker executor) {
+    this.replica = replica;
+    this.executor = executor;
+  }
+
+  /** Describes the collections that are not completely on this device. */
+  static Optional<String> missingCollections(Database database) {
+    List<String> names =
+        ApiBridge.incompleteCollections(database).stream().map(name -> "'" + name + "'").toList();
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "the archive lacks documents of collections that are not completely on this device: "
+                + abbreviate(names)
+                + "; sync these collections, and repeat the backup");
+  }
+
+  /**
+   * Describes the attachments that the current documents reference and this device lacks. Former
+   * attachments are not reported, because every device deletes them after a day.
+   *
+   * @param candidates the documents whose history references a missing attachment
+   */
+  List<String> missingAttachments(Database database, List<DocumentName> candidates) {
+    if (candidates.isEmpty()) {
+      return List.of();
+    }
+    Map<ScopeId, List<DocumentName>> byScope =
+        candidates.stream().collect(Collectors.groupingBy(DocumentName::scope));
+    List<String> warnings = new ArrayList<>();
+    for (String collection : database.localCollections()) {
+      List<String> ids =
+          byScope.getOrDefault(database.scope(collection).scopeId(), List.of()).stream()
+              .flatMap(name -> idIfIncomplete(name).stream())
+              .sorted()
+              .toList();
+      if (!ids.isEmpty()) {
+        warnings.add(
+            "the archive lacks attachments that are not on this device, in these documents of '"
+                + collection
+                + "': "
+                + abbreviate(ids)
+                + "; fetch the attachments, and repeat the backup");
+      }
+    }
+    return warnings;
+  }
+
+  private Optional<String> idIfIncomplete(DocumentName name) {
+    return executor
+        .await(() -> replica.read(name.documentId()))
+        .filter(DocumentSnapshot::exists)
+        .map(DocumentSnapshot::toValue)
+        .filter(
+            value ->
+                new AttachmentFinder().in(DagCbor.encode(value)).stream().anyMatch(this::isMissing))
+        .map(
+            value ->
+                value instanceof Value.MapValue map
+                    ? JsonText.abbreviated(map.entries().getOrDefault(Document.ID, Value.NULL))
+                    : name.documentId().hex());
+  }
+
+  private boolean isMissing(ChunkSet set) {
+    return replica.chunks().find(set.top().name()).isEmpty();
+  }
+
+  /** Describes a restored private database of which this device has not become a member. */
+  static Optional<String> missingMembership(Database database) {
+    if (!database.isPrivate() || database.members().self().flatMap(Member::role).isPresent()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "the data of the private database "
+            + database.address()
+            + " is stored, but this device is not a member: "
+            + database
+                .members()
+                .joinFailure()
+                .orElse("the archive has no valid invite; ask a member for an invite"));
+  }
+
+  private static String abbreviate(List<String> items) {
+    return items.size() <= LISTED_MAX
+        ? String.join(", ", items)
+        : String.join(", ", items.subList(0, LISTED_MAX))
+            + " and "
+            + (items.size() - LISTED_MAX)
+            + " more";
+  }
+}
