@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
@@ -29,6 +30,14 @@ class PurgeLawTest {
   @Property(tries = 500)
   void merge_ofConcurrentHistory_equalsTwinUnlessContentIsMissing(@ForAll long seed) {
     checkAgainstTwin(new PurgeHistory(seed, false));
+  }
+
+  @Example
+  void merge_nullWinsOverIncompleteStringAndObject_showsTheNull() {
+    PurgeHistory history = new PurgeHistory(-715_918, false);
+    assertThat(checkAgainstTwin(history)).isTrue();
+    Value shown = history.merge(history.allMasks()).snapshot().toValue();
+    assertThat(((Value.MapValue) shown).entries()).containsEntry("a", Value.NULL);
   }
 
   /** Returns true if the history, with all its masks, lacks purged content. */
@@ -88,7 +97,7 @@ class PurgeLawTest {
       List<Value> values = slot.conflicts().stream().filter(v -> !v.equals(Value.NULL)).toList();
       assertThat(
               values.isEmpty()
-                  || !isIncomplete(values.get(0))
+                  || !isIncomplete(slot.conflicts().get(0))
                   || values.stream().allMatch(PurgeLawTest::isIncomplete))
           .withFailMessage(() -> "an incomplete string wins among " + values + " in " + history)
           .isTrue();
