@@ -6,10 +6,12 @@ import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.ScratchDirectory;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Role;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.port.PeerAddress;
@@ -128,7 +130,7 @@ public final class LongHistoryFigures {
     Database source = phone.pleach().database(database);
     other.pleach().replica().addReplicator(address()).toCompletableFuture().join();
     if (database.isPrivate()) {
-      other.pleach().join(source.invite());
+      other.pleach().join(source.members().invite(InviteTerms.of(Role.WRITE)));
     } else {
       other.pleach().joinDatabase(database);
     }
