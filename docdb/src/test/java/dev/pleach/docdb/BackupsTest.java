@@ -129,6 +129,7 @@ class BackupsTest {
 
   /** A purge writes its record as a new document, whose id the backup may already have passed. */
   @Test
+  @Tag("long")
   void backup_duringHistoryPurges_containsAllDocumentsAndACompleteLongHistory() throws IOException {
     Database database = create(true);
     Collection todos = database.collection("todos");

@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Test;
  * Tests a replica that has too many scopes to advertise them all to each peer, and therefore
  * queries the peer for its scopes.
  */
+@Tag("long")
+@net.jqwik.api.Tag("long")
 class ManyScopesAndPeersTest {
   /**
    * With {@link #PEER_COUNT} peers, this many scopes exceed the limit for advertising. The replica
@@ -175,7 +177,6 @@ class ManyScopesAndPeersTest {
   }
 
   @Test
-  @Tag("long")
   void join_exceedsAdvertisingLimit_startsQueryingConnectedPeers() {
     Replica node = replica(List.of(0));
     List<Replica> peers = range(0, 80).stream().map(i -> replica(List.of(0, 1_000))).toList();
@@ -190,7 +191,6 @@ class ManyScopesAndPeersTest {
   }
 
   @Test
-  @Tag("long")
   void connect_bothReplicasOverAdvertisingLimit_sharesAllScopes() {
     Replica one = replicaOverAdvertisingLimit();
     Replica other = replicaOverAdvertisingLimit();

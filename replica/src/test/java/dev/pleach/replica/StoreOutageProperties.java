@@ -21,6 +21,7 @@ import net.jqwik.api.Tag;
  * Tests that two replicas continue and converge when the servers of their stores become unavailable
  * at any call and later recover.
  */
+@Tag("long")
 class StoreOutageProperties {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
   private static final int OUTAGES = 3;

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * Tests that the devices of a private database converge and lose no data, for any actions of the
  * members and any order of delivery.
  */
+@org.junit.jupiter.api.Tag("long")
+@Tag("long")
 class PrivateDatabaseProperties {
   @Provide("scenarios")
   Arbitrary<List<Integer>> scenarios() {
@@ -82,7 +84,6 @@ class PrivateDatabaseProperties {
    * endlessly.
    */
   @Test
-  @Tag("long")
   void receivedEntry_commitFails_isRemovedFromMemberLog() {
     runScenario(
         "338,8202,9464,9466,14019,5511,8853,3421,14140,4411,9287,842,13147,9395,1740"

@@ -9,11 +9,13 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /**
  * Tests that an application converges under the faults that {@link FaultSteps} generates, and that
  * runs are repeatable.
  */
+@Tag("long")
 class FaultStepsProperties {
   private static final String[] NAMES = {"ann", "bob", "cat"};
 

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the comparison of scopes by sketches (level 2 of the protocol). */
+@Tag("long")
+@net.jqwik.api.Tag("long")
 class ScopeSketchSyncTest {
   private static final int SKETCH = 8;
   private static final int MORE = 9;
@@ -178,7 +180,6 @@ class ScopeSketchSyncTest {
   }
 
   @Test
-  @Tag("long")
   void write_duringLargeComparison_doesNotInvalidateSketch() {
     share("tasks", 20_000);
     change("alice", "tasks", 0, 1_700); // needs more symbols than the first batch has

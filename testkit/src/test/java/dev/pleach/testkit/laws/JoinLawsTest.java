@@ -16,6 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
@@ -28,6 +29,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * Tests that {@link JoinLaws} detects common mistakes in join functions, and that each failure
  * message states the violation and a remedy.
  */
+@Tag("long")
 class JoinLawsTest {
   private static <T> byte[] text(T state) {
     return state.toString().getBytes(StandardCharsets.UTF_8);

@@ -9,6 +9,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.EvaluationResult;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that each architecture rule fails for a fixture that violates it, and that the message
  * names the violating class.
  */
+@Tag("long")
 class ArchitectureRulesTest {
   private static final String BROKEN = "dev.pleach.verification.architecture.broken.";
 

@@ -9,9 +9,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that each row of docs/GUARANTEES.md refers to existing tests. */
+@Tag("long")
 class GuaranteesTest {
   private static final Pattern TEST_REFERENCE = Pattern.compile("`([a-z0-9-]+)/(\\w+)\\.(\\w+)`");
 

@@ -9,9 +9,11 @@ import dev.pleach.verification.Repository;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the package diagrams in docs/ARCHITECTURE.md match the compiled classes. */
+@Tag("long")
 class PackageDiagramTest {
   private static final String BEGIN = "<!-- made by PackageDiagramTest -->\n";
   private static final String END = "<!-- end -->\n";
