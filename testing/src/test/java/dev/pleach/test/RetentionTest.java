@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class RetentionTest {
   private static final Retention MONTH = Retention.of(Duration.ofDays(30));
+  private static final Retention HALF_HOUR = Retention.of(Duration.ofMinutes(30));
 
   private final Random random = new Random(1);
   private final TestNetwork network = TestNetwork.of(1);
@@ -67,8 +68,16 @@ class RetentionTest {
         .toString();
   }
 
+  private void passMinutes(int minutes) {
+    network.pass(Duration.ofMinutes(minutes));
+  }
+
+  /** The devices are switched off meanwhile, because simulating their timers for weeks is slow. */
   private void passDays(int days) {
+    network.devices().forEach(TestDevice::stop);
     network.pass(Duration.ofDays(days));
+    network.devices().forEach(TestDevice::start);
+    passMinutes(1);
   }
 
   @Test
@@ -82,7 +91,6 @@ class RetentionTest {
     passDays(20);
     save(ann, "a", "third");
     network.meet(ann, bob);
-    ann.restart();
 
     passDays(9);
     assertThat(purged(ann, "a")).containsExactly(false, false, false);
@@ -99,22 +107,22 @@ class RetentionTest {
   @Test
   void smallValues_stayUnlessTheyAreIncluded() {
     share();
-    notes(ann).setRetention(MONTH);
+    notes(ann).setRetention(HALF_HOUR);
     for (int i = 0; i < 20; i++) {
       save(ann, "a", "state " + i);
     }
-    passDays(32);
+    passMinutes(35);
     assertThat(purged(ann, "a")).containsOnly(false);
 
-    notes(ann).setRetention(MONTH.includingSmallValues());
-    passDays(2);
+    notes(ann).setRetention(HALF_HOUR.includingSmallValues());
+    passMinutes(5);
     assertThat(purged(ann, "a").subList(0, 19)).containsOnly(true);
   }
 
   @Test
   void defaultRetention_makesNoDocumentLarger() {
     share();
-    notes(ann).setRetention(MONTH);
+    notes(ann).setRetention(HALF_HOUR);
     for (int length : List.of(10, 100, 200, 300, 1_000, 2_000)) {
       for (int saves : List.of(2, 9, 10)) {
         String id = length + " characters saved " + saves + " times";
@@ -123,7 +131,7 @@ class RetentionTest {
           save(ann, id, saves == 10 ? String.valueOf(i).repeat(length) : randomText(length));
         }
         long before = blockBytes();
-        passDays(32);
+        passMinutes(35);
         assertThat(blockBytes()).as(id).isLessThanOrEqualTo(before);
       }
     }
@@ -146,14 +154,14 @@ class RetentionTest {
   @Test
   void removedRetention_andRetentionOfAWriter_purgeNothingUntilTheWriterIsAnAdmin() {
     share();
-    notes(ann).setRetention(MONTH);
+    notes(ann).setRetention(HALF_HOUR);
     notes(ann).removeRetention();
-    notes(bob).setRetention(MONTH);
+    notes(bob).setRetention(HALF_HOUR);
     save(bob, "a", randomText(2_000));
     save(bob, "a", "second");
     network.meet(ann, bob);
     ann.restart();
-    passDays(32);
+    passMinutes(35);
     network.meet(ann, bob);
     assertThat(notes(ann).retention()).isEmpty();
     assertThat(purged(bob, "a")).containsOnly(false);
@@ -161,7 +169,7 @@ class RetentionTest {
     Database database = ann.pleach().databases().get(0);
     database.members().grant("bob", Role.ADMIN, List.of());
     network.meet(ann, bob);
-    passDays(2);
+    passMinutes(5);
     assertThat(purged(bob, "a")).containsExactly(true, false);
   }
 }
