@@ -2,10 +2,13 @@ package dev.pleach.adapter.rocksdb;
 
 import dev.pleach.port.StoreException;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -16,9 +19,10 @@ import org.slf4j.LoggerFactory;
  * another process writes to the original, or if the original is read-only.
  *
  * <p>Table files are immutable, so the copy links to them. The write-ahead log and the manifests
- * are copied. If a manifest changes during the copy, a table file or a part of the log may be
- * missing, so the copy is repeated. The durability marker is copied first, because the marker may
- * lag behind the log but must not be ahead of the log.
+ * are copied. These files only grow, so opening them and noting their lengths fixes their contents,
+ * however long the copy takes. If a manifest changes while the files are opened, a table file or a
+ * part of the log may be missing, so the attempt is repeated. The durability marker is copied
+ * first, because the marker may lag behind the log but must not be ahead of the log.
  */
 final class DirectorySnapshot implements AutoCloseable {
   /** The maximum number of copy attempts. A manifest changes once per several megabytes written. */
@@ -69,23 +73,58 @@ final class DirectorySnapshot implements AutoCloseable {
   private boolean copyFrom(Path original) throws IOException {
     Path files = original.resolve("store");
     Path copies = Files.createDirectory(directory.resolve("store"));
-    List<String> before = manifestVersions(files);
+    if (Files.exists(DurabilityMarker.file(original))) {
+      Files.copy(DurabilityMarker.file(original), DurabilityMarker.file(directory));
+    }
+    List<Path> tables = new ArrayList<>();
+    List<OpenFile> growing = new ArrayList<>();
     try {
-      if (Files.exists(DurabilityMarker.file(original))) {
-        Files.copy(DurabilityMarker.file(original), DurabilityMarker.file(directory));
-      }
+      List<String> before = manifestVersions(files);
       for (Path file : list(files)) {
         String name = file.getFileName().toString();
         if (name.endsWith(".sst") || name.endsWith(".blob")) {
-          link(copies.resolve(name), file);
+          tables.add(file);
         } else if (!name.startsWith("LOG") && !name.equals("LOCK")) {
-          Files.copy(file, copies.resolve(name));
+          growing.add(OpenFile.of(file));
         }
       }
+      if (!manifestVersions(files).equals(before)) {
+        return false;
+      }
+      for (Path table : tables) {
+        link(copies.resolve(table.getFileName()), table);
+      }
+      for (OpenFile file : growing) {
+        file.copyInto(copies);
+      }
+      return true;
     } catch (NoSuchFileException e) { // the file was deleted after it was listed
       return false;
+    } finally {
+      for (OpenFile file : growing) {
+        file.channel().close();
+      }
     }
-    return manifestVersions(files).equals(before);
+  }
+
+  /** An open file and its length in bytes when it was opened. It stays readable after deletion. */
+  private record OpenFile(Path path, FileChannel channel, long length) {
+    static OpenFile of(Path path) throws IOException {
+      long length = Files.size(path);
+      return new OpenFile(path, FileChannel.open(path), length);
+    }
+
+    void copyInto(Path folder) throws IOException {
+      Path target = folder.resolve(path.getFileName());
+      try (FileChannel copy =
+          FileChannel.open(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        long copied = 0;
+        // RocksDB truncates the unused end of a file when it closes the file.
+        while (copied < Math.min(length, channel.size())) {
+          copied += channel.transferTo(copied, length - copied, copy);
+        }
+      }
+    }
   }
 
   private static List<Path> list(Path files) throws IOException {
@@ -106,7 +145,16 @@ final class DirectorySnapshot implements AutoCloseable {
         .toList();
   }
 
+  /** Prefers a hard link, which stays valid if a compaction deletes the original. */
   private static void link(Path link, Path file) throws IOException {
+    try {
+      Files.createLink(link, file.toRealPath());
+    } catch (IOException | UnsupportedOperationException e) { // e.g. another file system
+      linkSymbolically(link, file);
+    }
+  }
+
+  private static void linkSymbolically(Path link, Path file) throws IOException {
     try {
       Files.createSymbolicLink(link, file.toRealPath());
     } catch (NoSuchFileException e) {
