@@ -163,9 +163,7 @@ final class MissingValueTracker implements ReplicaEvents.Listener {
   public void changed(ChangeEvent change) {
     boolean mayLackValue =
         switch (change.cause()) {
-          case COMMITTED ->
-              change.from().isPresent()
-                  && change.added().stream().anyMatch(one -> one.block().height() > 1);
+          case COMMITTED -> change.from().isPresent();
           case REEVALUATED, REPAIRED -> true;
           default -> false;
         };
