@@ -49,10 +49,10 @@ export class Database {
   }
 
   async dropCollection (name, options) {
-    return this.#call('dropCollection', { ...optionsOf('dropCollection', options, { everywhere: FLAG }), collection: name })
+    return this.#call('dropCollection', { ...optionsOf('dropCollection', options, { everywhere: FLAG, discardUnsent: FLAG }), collection: name })
   }
 
-  leave () { return this.#call('leave') }
+  async leave (options) { return this.#call('leave', optionsOf('leave', options, { discardUnsent: FLAG })) }
 
   /**
    * Creates an invite link, after briefly waiting for the first dials to finish. A node would dial itself if it joined

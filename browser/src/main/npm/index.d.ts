@@ -397,13 +397,14 @@ export interface Database {
    * Drops a collection from this device only, or from all devices that have the database. Returns false if the
    * collection does not exist.
    *
-   * Dropping it from this device deletes its local documents. Changes that no peer has are lost, and the other data is
-   * fetched from peers when the collection is used again. Dropping it everywhere leaves the documents in the stores,
-   * and any device that uses the collection again gets them back.
+   * Dropping it from this device deletes its local documents, which are fetched from peers when the collection is used
+   * again. If changes exist only on this device, the deletion waits until a peer has them, unless `discardUnsent` is
+   * set. Dropping it everywhere leaves the documents in the stores, and any device that uses the collection again gets
+   * them back.
    */
-  dropCollection (name: string, options?: { everywhere?: boolean }): Promise<boolean>
-  /** Stops syncing the database on this device. */
-  leave (): Promise<void>
+  dropCollection (name: string, options?: { everywhere?: boolean, discardUnsent?: boolean }): Promise<boolean>
+  /** Stops syncing the database on this device. Changes that no peer has are sent first, unless `discardUnsent` is set. */
+  leave (options?: { discardUnsent?: boolean }): Promise<void>
 
   /** Returns a link with which other devices join a public database. */
   invite (): Promise<string>

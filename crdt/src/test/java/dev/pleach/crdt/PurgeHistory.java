@@ -32,12 +32,14 @@ final class PurgeHistory {
    * @param masks the dead items of the blocks that the purge blanks
    * @param retained the states whose content the purge retains
    * @param merged the payloads of the purging device before the purge
+   * @param lacksContent true if a retained state lacks purged content, which may hide live values
    */
   record Purge(
       Set<Cid> known,
       Map<Cid, PurgeMask> masks,
       List<DocumentSnapshot> retained,
-      Map<Cid, Payload> merged) {}
+      Map<Cid, Payload> merged,
+      boolean lacksContent) {}
 
   final Random random;
   final DocumentCrdt crdt;
@@ -312,7 +314,13 @@ final class PurgeHistory {
       }
       found.values().removeIf(PurgeMask::isEmpty);
       List<DocumentSnapshot> before = retained.stream().map(DocumentState::snapshot).toList();
-      purges.add(new Purge(new LinkedHashSet<>(known.keySet()), found, before, merged));
+      purges.add(
+          new Purge(
+              new LinkedHashSet<>(known.keySet()),
+              found,
+              before,
+              merged,
+              retained.stream().anyMatch(DocumentState::lacksPurgedContent)));
       found.forEach((block, mask) -> masks.merge(block, mask, PurgeMask::union));
       replay();
       List<DocumentState> after = retainedStates(cutoff);

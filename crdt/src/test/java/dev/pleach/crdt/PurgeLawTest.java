@@ -40,6 +40,11 @@ class PurgeLawTest {
     assertThat(((Value.MapValue) shown).entries()).containsEntry("a", Value.NULL);
   }
 
+  @Example
+  void merge_boundThatWonAgainstAPurgedString_isAConflict() {
+    assertThat(checkAgainstTwin(new PurgeHistory(-26_514, false))).isTrue();
+  }
+
   /** Returns true if the history, with all its masks, lacks purged content. */
   static boolean checkAgainstTwin(PurgeHistory history) {
     checkAgainstTwin(history, history.someMasks());
@@ -263,14 +268,17 @@ class PurgeLawTest {
   }
 
   /**
-   * A write under a bound and a field under a losing object are live although they are not shown.
-   * Histories with such content are checked only after the document has been cleared.
+   * A write under a bound, a field under a losing object and a value under a purged key are live
+   * although they are not shown. Histories with such content are checked only after the document
+   * has been cleared.
    */
   static void checkCompleteness(PurgeHistory history) {
     for (PurgeHistory.Purge purge : history.purges) {
       List<Node> nodes =
           purge.retained().stream().flatMap(state -> nodesOf(state.root()).stream()).toList();
-      if (!history.hasBounds && nodes.stream().noneMatch(PurgeLawTest::hidesFields)) {
+      if (!history.hasBounds
+          && !purge.lacksContent()
+          && nodes.stream().noneMatch(PurgeLawTest::hidesFields)) {
         Set<Integer> left = itemsAfter(purge);
         nodes.forEach(node -> left.removeAll(UniqueEdits.itemsOf(node.canonical())));
         nodes.forEach(node -> left.removeAll(itemsOfInsertionMarks(node)));

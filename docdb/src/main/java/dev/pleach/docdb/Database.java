@@ -58,10 +58,10 @@ import java.util.function.Function;
  * requested.
  *
  * <p><b>Removing collections.</b> A collection on this device stays stored and synced until it is
- * removed. {@link #evictCollection} evicts a collection from this device only, and deletes the
- * local documents. {@link #dropCollectionEverywhere} makes every device that syncs the catalogue
- * leave the collection. The documents then remain in the stores, and reappear if the collection is
- * created again.
+ * removed. {@link #evictCollection(String)} evicts a collection from this device only, and deletes
+ * the local documents. {@link #dropCollectionEverywhere} makes every device that syncs the
+ * catalogue leave the collection. The documents then remain in the stores, and reappear if the
+ * collection is created again.
  *
  * <p>Thread-safe. Blocking methods throw {@link IllegalStateException} if they are called on the
  * engine thread.
@@ -342,8 +342,8 @@ public final class Database {
    * patterns. By default, all collections are synced.
    *
    * <p>This method deletes nothing: a local collection stays until it is {@linkplain
-   * #evictCollection evicted}. A collection that was evicted while it matched the patterns is not
-   * synced until it is created again.
+   * #evictCollection(String) evicted}. A collection that was evicted while it matched the patterns
+   * is not synced until it is created again.
    *
    * @param patterns up to 256 name patterns, each no longer than a collection name may be. {@code
    *     *} matches any sequence of characters, as in {@code house-5/*}. With an empty list, only
@@ -675,19 +675,29 @@ public final class Database {
   }
 
   /**
-   * Evicts a collection from this device only, and returns once its documents, histories, indexes
-   * and schema are deleted. Other devices retain the collection. <b>Changes that no peer or remote
-   * storage has received are permanently lost.</b>
+   * Evicts a collection from this device only, and keeps its unsent changes until they are sent.
+   * See {@link #evictCollection(String, UnsentChanges)}.
+   */
+  public void evictCollection(String name) {
+    evictCollection(name, UnsentChanges.KEEP);
+  }
+
+  /**
+   * Evicts a collection from this device only: deletes its documents, histories, indexes and
+   * schema. Other devices retain the collection. If changes exist only on this device, the
+   * collection is closed at once, and {@code unsent} decides when its documents are deleted.
    *
    * <p>Creating the collection again on this device downloads it again from peers. A collection
    * that this device does not {@linkplain #setSyncedCollections sync automatically} remains known
    * by name, and is downloaded again whenever it is requested.
    *
+   * @return true if the documents are deleted, or false if the collection is among the {@linkplain
+   *     Pleach#pendingRemovals pending removals}
    * @throws UnknownCollectionException if the collection is unknown on this device, or was already
-   *     evicted or dropped
+   *     deleted from this device or dropped
    */
-  public void evictCollection(String name) {
-    executor.awaitWrite(() -> catalogue().evict(name));
+  public boolean evictCollection(String name, UnsentChanges unsent) {
+    return executor.awaitWrite(() -> catalogue().evict(name, unsent));
   }
 
   /**

@@ -5,13 +5,12 @@ import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
-import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.CollectionFactory;
 import dev.pleach.docdb.internal.catalog.DatabaseNames;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.DefaultAdapters;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
-import dev.pleach.docdb.internal.catalog.UnloadCheckpoint;
+import dev.pleach.docdb.internal.catalog.PendingRemovals;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.EngineThread;
 import dev.pleach.docdb.internal.executor.Tasks;
@@ -19,6 +18,7 @@ import dev.pleach.docdb.internal.executor.TrackingScheduler;
 import dev.pleach.docdb.internal.history.BackupManager;
 import dev.pleach.docdb.internal.messaging.TopicFactory;
 import dev.pleach.docdb.internal.network.DatabaseHost;
+import dev.pleach.docdb.internal.network.DatabaseLeaver;
 import dev.pleach.docdb.internal.network.PeerDiscovery;
 import dev.pleach.docdb.internal.network.RoomSecret;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
@@ -46,7 +46,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -87,6 +86,7 @@ public final class Pleach implements AutoCloseable {
   private final TopicFactory topics;
   private final UndoManagers undoManagers = new UndoManagers();
   private final PeerDiscovery peerDiscovery;
+  private final DatabaseLeaver leaver;
   private final Optional<AttachmentPrefetcher> attachmentPrefetcher;
   private final DatabaseRegistry databases;
   private volatile Optional<DatabaseHost> host = Optional.empty();
@@ -136,6 +136,7 @@ public final class Pleach implements AutoCloseable {
       databases =
           new DatabaseRegistry(replica, executor, collections, attachmentPrefetcher, options);
       peerDiscovery = new PeerDiscovery(replica);
+      leaver = new DatabaseLeaver(replica, executor, databases, peerDiscovery);
     } catch (RuntimeException | Error e) {
       shutDown();
       throw e;
@@ -226,6 +227,10 @@ public final class Pleach implements AutoCloseable {
     Pleach pleach = new Pleach(options, afterClose);
     try {
       pleach.databases.resume().forEach(pleach::findPeers);
+      for (PendingRemoval removal : pleach.pendingRemovals()) {
+        pleach.findPeers(removal.database());
+        pleach.leaver.stopDiscoveryWhenLeft(removal.database());
+      }
       return pleach;
     } catch (RuntimeException | Error e) {
       pleach.close();
@@ -544,35 +549,33 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Leaves a database. The database is no longer synced, and is not reopened after a restart. Its
-   * documents remain in the store, and become visible again if this node joins the database again.
-   *
-   * @throws UnknownDatabaseException if the database is unknown on this node
+   * Leaves a database, and sends its unsent changes first. See {@link #leaveDatabase(DatabaseId,
+   * UnsentChanges)}.
    */
   public void leaveDatabase(DatabaseId database) {
-    executor.awaitWrite(() -> startLeaving(database));
+    leaveDatabase(database, UnsentChanges.KEEP);
   }
 
-  private CompletionStage<Void> startLeaving(DatabaseId database) {
-    CompletionStage<JoinedDatabase> open = databases.remove(database);
-    peerDiscovery.leave(database);
-    host.ifPresent(one -> replica.scheduler().run(() -> one.onDatabaseLeft(database)));
-    return open.thenCompose(this::leave)
-        .thenCompose(left -> replica.putState(MetadataRecords.databaseRemoval(database)))
-        .thenCompose(left -> replica.putState(UnloadCheckpoint.removal(database)))
-        .thenCompose(left -> replica.putState(DatabaseHost.removal(database)))
-        .thenCompose(left -> storeSyncPatterns(database, CollectionPatterns.ALL));
+  /**
+   * Leaves a database. The database is no longer synced, and is not reopened after a restart. Its
+   * documents remain in the store, and become visible again if this node joins the database again.
+   * If changes exist only on this device, {@code unsent} decides whether the affected collections
+   * continue to sync. A database that this node {@linkplain #hostFor hosts} stops syncing at once.
+   *
+   * @return true if the database has stopped syncing, or false if the database is among the
+   *     {@linkplain #pendingRemovals pending removals}
+   * @throws UnknownDatabaseException if the database is unknown on this node
+   */
+  public boolean leaveDatabase(DatabaseId database, UnsentChanges unsent) {
+    return executor.awaitWrite(() -> leaver.leave(database, unsent, host));
   }
 
-  private CompletionStage<Void> leave(JoinedDatabase joined) {
-    CompletionStage<Void> left =
-        joined
-            .catalogueIfReadable()
-            .map(Catalogue::leave)
-            .orElseGet(() -> CompletableFuture.completedFuture(null));
-    return joined.members().isEmpty()
-        ? left
-        : left.thenCompose(done -> replica.leaveClosed(joined.id()));
+  /**
+   * Returns the evicted collections and the left databases that still sync, because they have
+   * changes that exist only on this device.
+   */
+  public List<PendingRemoval> pendingRemovals() {
+    return executor.await(new PendingRemovals(replica)::list);
   }
 
   /**

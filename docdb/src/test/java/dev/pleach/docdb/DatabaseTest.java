@@ -89,7 +89,7 @@ class DatabaseTest {
     Database database = node.pleach().createDatabase();
     Collection dropped = database.createCollection("a");
     dropped.insertOne(json("{'_id':1}"));
-    database.evictCollection("a");
+    database.evictCollection("a", UnsentChanges.DISCARD);
     assertThat(database.collectionNames()).isEmpty();
     assertThatThrownBy(() -> dropped.findById(1)).isInstanceOf(UnknownCollectionException.class);
     assertThatThrownBy(() -> dropped.insertOne(json("{}")))

@@ -73,7 +73,7 @@ class DatabaseTopicsTest {
       database.createCollection("c" + i).insertOne(Document.of("_id", i));
     }
     assertThat(topicCount()).isEqualTo(1);
-    pleach.leaveDatabase(database.id());
+    pleach.leaveDatabase(database.id(), UnsentChanges.DISCARD);
     assertThat(topicCount()).isZero();
   }
 

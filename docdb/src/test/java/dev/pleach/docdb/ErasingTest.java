@@ -112,7 +112,7 @@ class ErasingTest {
   }
 
   @Test
-  void eraseById_calledTwice_keepsANewDocumentWithTheSameIdOnAPeer() {
+  void eraseById_calledAgain_erasesANewDocumentThatOnlyAPeerHas() {
     aliceCollection.insertOne(json("{'_id':'a'}"));
     aliceCollection.eraseById("a");
     pair.sync();
@@ -121,7 +121,8 @@ class ErasingTest {
     assertThat(aliceCollection.eraseById("a")).isFalse();
     pair.sync();
 
-    assertThat(aliceCollection.findById("a")).contains(json("{'_id':'a','new':true}"));
+    assertThat(aliceCollection.findById("a")).isEmpty();
+    assertThat(bobCollection.findById("a")).isEmpty();
   }
 
   @Test

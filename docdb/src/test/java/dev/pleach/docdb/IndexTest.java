@@ -164,7 +164,7 @@ class IndexTest {
   void evictCollection_deletesItsIndexes() {
     people.createIndex(Index.ascending("age"));
     Database database = node.pleach().databases().get(0);
-    database.evictCollection("people");
+    database.evictCollection("people", UnsentChanges.DISCARD);
     Collection recreated = database.createCollection("people");
     assertThat(recreated.indexes()).isEmpty();
     recreated.createIndex(Index.ascending("age"));

@@ -192,7 +192,7 @@ class PartialSyncTest {
     List<Cid> commits = jobs.insertOne(Document.of("n", 1)).commits();
     String scope = phoneDatabase().scope("mine").scopeId().hex();
     goOffline();
-    phoneDatabase().evictCollection("mine");
+    phoneDatabase().evictCollection("mine", UnsentChanges.DISCARD);
 
     assertThat(commits).noneMatch(phone.store().blocks()::contains);
     List<String> records = new ArrayList<>();

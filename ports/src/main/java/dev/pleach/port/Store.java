@@ -24,9 +24,9 @@ import java.util.concurrent.CompletionStage;
  *   <li>Writing a block again is harmless. A signature that arrives later is added, and a stored
  *       signature is never lost by writing the block without one.
  *   <li>After a failure of the storage medium, every further {@code commit} throws, so a failed
- *       write is never retried and then acknowledged. A medium that was only unreachable, such as a
- *       restarting server, may resume from its previous state. A batch that failed in the meantime
- *       is then either stored completely, or is not stored and never will be.
+ *       write is never retried and then acknowledged. A medium that was only full or unreachable,
+ *       such as a restarting server, may resume from its previous state. A batch that failed in the
+ *       meantime is then either stored completely, or is not stored and never will be.
  * </ol>
  *
  * <p>Thread-safe. Calls may block on the storage medium.

@@ -1,5 +1,9 @@
 package dev.pleach.replica;
 
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.InternalApi;
+
 /** Receives document changes after they are durable, in commit order, on the engine thread. */
 @FunctionalInterface
 public interface DocumentListener {
@@ -8,4 +12,13 @@ public interface DocumentListener {
    * other effect.
    */
   void changed(DocumentChange change);
+
+  /**
+   * Called before an erasure or its revert is written, for each document that the change removes,
+   * hides or reveals. Views still have their earlier rows. The write may fail.
+   *
+   * @hidden
+   */
+  @InternalApi
+  default void beforeVisibilityChange(DocumentId document, DocumentSnapshot state) {}
 }

@@ -3,7 +3,9 @@ package dev.pleach.replica;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.engine.Engine;
@@ -13,7 +15,9 @@ import dev.pleach.replica.internal.store.Tombstones;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -224,5 +228,35 @@ public final class Erasures {
    */
   public CompletionStage<List<PeerId>> peersThatKeep() {
     return executor.call(() -> engine.links().peersRetainingErasedData());
+  }
+
+  /**
+   * Returns true if a scope or one of its documents was ever erased on this device.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean hadErasures(ScopeId scope) {
+    return tombstones.removals(scope).erasures() > 0;
+  }
+
+  /**
+   * Repeats the local edits of a scope that took the place of an erased scope, after that erasure
+   * has lost its effect. The hidden scope is not joined afterwards. Idempotent.
+   *
+   * @param targetOf returns the name in the restored scope for a hidden document and its history
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<Void> rebaseScope(
+      ScopeMembership hidden,
+      ScopeId restored,
+      BiFunction<DocumentId, List<Block>, Optional<DocumentName>> targetOf) {
+    return executor
+        .call(
+            () ->
+                engine.rebaseScope(
+                    hidden, engine.erasures().newScopeRebase(hidden.scopeId(), restored, targetOf)))
+        .thenCompose(done -> done);
   }
 }

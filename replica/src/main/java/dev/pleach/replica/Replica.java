@@ -24,6 +24,7 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.Topic;
 import dev.pleach.port.TransportException;
 import dev.pleach.replica.internal.commit.LocalEdit;
+import dev.pleach.replica.internal.engine.DeferredLeaves;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.engine.ProblemDispatcher;
 import dev.pleach.replica.internal.engine.ScopeCommitNotifier;
@@ -172,9 +173,22 @@ public final class Replica implements AutoCloseable {
     return executor.call(() -> Set.copyOf(engine.scopes().all().keySet()));
   }
 
-  /** Returns true if this replica has joined the scope. Reads the store on the caller's thread. */
+  /**
+   * Returns true if this replica has joined the scope, and is not about to leave the scope. Reads
+   * the store on the caller's thread.
+   */
   public boolean hasJoined(ScopeId scope) {
-    return Scopes.isJoined(ports.store(), scope);
+    return Scopes.isJoined(ports.store(), scope) && !DeferredLeaves.isLeaving(ports.store(), scope);
+  }
+
+  /**
+   * Returns the operations that leave a scope after its changes are sent.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Leaves leaves() {
+    return new Leaves(executor, engine);
   }
 
   /**

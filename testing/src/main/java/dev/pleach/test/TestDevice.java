@@ -318,10 +318,7 @@ public final class TestDevice {
     isDiskFull = true;
   }
 
-  /**
-   * Ends {@link #fillDisk}. A store that has refused a write stays read-only until the device
-   * restarts, as the durable stores do.
-   */
+  /** Ends {@link #fillDisk}. Writes succeed again without a restart, as with the SQLite store. */
   public void freeDisk() {
     environment.log(name + " frees its disk");
     isDiskFull = false;
@@ -344,18 +341,14 @@ public final class TestDevice {
     if (!isRunning()) {
       return List.of(hasCrashed ? "has crashed" : "is stopped");
     }
-    return new WaitReasons(environment, this, isDiskFull || hasStoreFailed()).list();
-  }
-
-  private boolean hasStoreFailed() {
-    return requireRunning().store().hasFailed();
+    return new WaitReasons(environment, this, isDiskFull).list();
   }
 
   void recover() {
     disk.crashNoMore();
     isDiskFull = false;
     clock.setSkew(Duration.ZERO);
-    if (!isRunning() || hasStoreFailed()) {
+    if (!isRunning()) {
       restart();
     }
   }

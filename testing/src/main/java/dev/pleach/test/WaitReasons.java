@@ -24,7 +24,7 @@ final class WaitReasons {
     this.device = device;
     this.replica = device.pleach().replica();
     if (isReadOnly) {
-      reasons.add("cannot write, because its disk is full or was full since the last start");
+      reasons.add("cannot write, because its disk is full");
     }
   }
 

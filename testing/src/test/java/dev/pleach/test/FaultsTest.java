@@ -224,15 +224,12 @@ class FaultsTest {
   }
 
   @Test
-  void fullDisk_refusesWrites_untilFreedAndRestarted() {
+  void fullDisk_refusesWrites_untilFreed() {
     ann.fillDisk();
     assertThatThrownBy(() -> add(ann, 1)).isInstanceOf(StoreException.class);
     add(bob, 2);
     assertThatThrownBy(network::assertConverged).hasMessageContaining("ann: cannot write");
     ann.freeDisk();
-    assertThatThrownBy(() -> add(ann, 1)).hasMessageContaining("restart");
-
-    ann.restart();
 
     network.assertConverged();
     assertThat(count(ann)).isEqualTo(12);

@@ -29,7 +29,8 @@ import org.sqlite.SQLiteErrorCode;
  * Performs all writes to the database, one transaction at a time.
  *
  * <p>After a failed write, the state on disk is unknown, and the operating system may have dropped
- * the pages that it could not write. The store therefore stays read-only until it is reopened.
+ * the pages that it could not write. The store therefore stays read-only until it is reopened. A
+ * full disk is the exception: SQLite then rolls the transaction back, and stays usable.
  */
 final class BatchWriter {
   private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
@@ -179,6 +180,13 @@ final class BatchWriter {
       }
       return sessions.execute(work);
     } catch (SQLException e) {
+      if (SqliteExceptions.hasCode(e, SQLiteErrorCode.SQLITE_FULL)) {
+        throw new StoreException(
+            "the disk of the store "
+                + file
+                + " is full: writes succeed again when the disk has free space",
+            e);
+      }
       StoreException failed = SqliteExceptions.of(file, "a write failed", e);
       if (!(failed instanceof CorruptDataException)) {
         failed =

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * {@link #copyTo} instead, because opening and closing the file a second time releases the
  * process's locks on the file. {@code FILE-lock} is a {@link LockFile}.
  *
- * <p>After a failed write, every commit throws until the store is reopened. The data is not
- * encrypted.
+ * <p>A commit that finds the disk full has no effect, and later commits may succeed. After any
+ * other failed write, every commit throws until the store is reopened. The data is not encrypted.
  */
 public final class SqliteStore implements Store {
   private static final Logger LOG = LoggerFactory.getLogger(SqliteStore.class);

@@ -7,6 +7,7 @@ import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.UnsentChanges;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Random;
@@ -38,7 +39,9 @@ public final class ErasureFigures {
       long baselineBytes = printCompactedSize(device, "without the tenth");
 
       fill(database.createCollection("dropped"), documents / 10, i -> true);
-      timed("dropping a collection of a tenth", () -> database.evictCollection("dropped"));
+      timed(
+          "dropping a collection of a tenth",
+          () -> database.evictCollection("dropped", UnsentChanges.DISCARD));
       printRatio(printCompactedSize(device, "after dropping"), baselineBytes);
 
       timed("inserting the tenth", () -> fill(people, documents, i -> i % 10 == 0));

@@ -10,6 +10,7 @@ import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PurgeWarning;
 import dev.pleach.docdb.UnknownCollectionException;
+import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.PeerStatus;
@@ -117,9 +118,15 @@ final class DatabaseCalls {
 
   private Value leave(Arguments in) {
     DatabaseId database = DatabaseId.parse(in.string("database"));
-    pleach.leaveDatabase(database);
-    discovery.leave(database);
+    // The page finds peers for the unsent changes until the page is closed.
+    if (pleach.leaveDatabase(database, unsentChanges(in))) {
+      discovery.leave(database);
+    }
     return CallHandler.noResult();
+  }
+
+  private static UnsentChanges unsentChanges(Arguments in) {
+    return in.isSet("discardUnsent") ? UnsentChanges.DISCARD : UnsentChanges.KEEP;
   }
 
   private Value dropCollection(Arguments in) {
@@ -129,7 +136,7 @@ final class DatabaseCalls {
       if (in.isSet("everywhere")) {
         database.dropCollectionEverywhere(name);
       } else {
-        database.evictCollection(name);
+        database.evictCollection(name, unsentChanges(in));
       }
       return Value.of(true);
     } catch (UnknownCollectionException e) {

@@ -213,10 +213,18 @@ public final class MemberEntries {
       Optional<Role> role,
       Set<ScopeId> allowedScopes,
       Map<ScopeId, List<Cid>> tips) {
+    // A cutoff outlives its entry. In a collection that stays writable, the cutoff would revoke all
+    // later writes if the member were then removed on a device that lacks the collection.
+    Map<ScopeId, List<Cid>> restricted = new HashMap<>(tips);
+    if (role.filter(Role::mayWrite).isPresent()) {
+      restricted
+          .keySet()
+          .removeIf(scope -> allowedScopes.isEmpty() || allowedScopes.contains(scope));
+    }
     return splitIntoEntries(
         state,
         member,
-        tips,
+        restricted,
         cutoff -> new Entry.AssignRole(member, role, new TreeSet<>(allowedScopes), cutoff));
   }
 

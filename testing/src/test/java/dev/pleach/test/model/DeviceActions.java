@@ -54,6 +54,7 @@ final class DeviceActions {
       run.log(peer + " is restored from its snapshot");
       run.model.writesOn(peer.name()).clear();
       run.model.restored.add(peer.name());
+      run.model.onDataLoss();
       run.model.discards.merge(peer.name(), 1, Integer::sum);
       peer.device.restore(peer.snapshot.orElseThrow());
     }
@@ -62,12 +63,11 @@ final class DeviceActions {
   static void fillOrFreeDisk(Run run, SeededRandom random) {
     Peer peer = run.drawPeer(random);
     peer.isDiskFull = !peer.isDiskFull;
-    run.log(peer + (peer.isDiskFull ? " fills its disk" : " frees its disk and restarts"));
+    run.log(peer + (peer.isDiskFull ? " fills its disk" : " frees its disk"));
     if (peer.isDiskFull) {
       peer.device.fillDisk();
     } else {
       peer.device.freeDisk();
-      peer.device.restart();
     }
   }
 

@@ -251,6 +251,7 @@ final class EditActions {
             + location
             + " as "
             + write.token());
+    run.model.transactional.add(write);
     Filter account = Filter.eq("_id", DocumentLocation.ACCOUNT);
     Update credit =
         Update.combine(Update.inc("balance", write.amount()), Update.set("padding", padding));

@@ -9,6 +9,7 @@ import dev.pleach.test.ScenarioFailure;
 import dev.pleach.test.TestDevice;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -18,6 +19,8 @@ import java.util.function.Predicate;
 
 /** Ends all faults of a run, syncs all devices, and checks the final state. */
 final class FinalChecks {
+  private static final String FRESH = "fresh";
+
   private final Run run;
   private final Model model;
 
@@ -44,7 +47,7 @@ final class FinalChecks {
       run.owner().device.pleach().syncThrough(SharingActions.FOLDER);
     }
     run.log("a fresh device joins");
-    run.join("fresh", Role.WRITE, "*");
+    run.join(FRESH, Role.WRITE, "*");
     run.network.settle();
     checkState(peer -> true, true);
   }
@@ -85,6 +88,9 @@ final class FinalChecks {
     for (Peer peer : compared) {
       DocumentLocation.COLLECTIONS.forEach(peer.database()::createCollection);
     }
+    if (model.hasLostData && run.has(Feature.TRANSACTIONS)) {
+      awaitLostParts(compared);
+    }
     checkConvergence(compared);
     run.checkSettled();
     if (run.mayPurge()) {
@@ -101,6 +107,23 @@ final class FinalChecks {
       if (areAllWritesAuthorized) {
         checkAttachments(peer);
       }
+    }
+  }
+
+  /**
+   * A document waits for a day if a part of a transaction is lost and no peer shows the document. A
+   * device that joins afterwards must not wait again.
+   */
+  private void awaitLostParts(List<Peer> compared) {
+    run.network.settle();
+    if (compared.stream()
+        .anyMatch(peer -> !peer.name().equals(FRESH) && Checks.hasHiddenChanges(run, peer))) {
+      compared.forEach(peer -> QueryChecks.checkStatus(run, peer));
+      run.log("25 hours pass");
+      run.network.disconnectAll();
+      run.network.pass(Duration.ofHours(25));
+      run.network.recover();
+      run.network.settle();
     }
   }
 
@@ -143,7 +166,7 @@ final class FinalChecks {
     long expected = (long) balances.size() * DocumentLocation.OPENING_BALANCE;
     run.check(
         !areAllPresent
-            || !model.restored.isEmpty()
+            || model.hasLostData
             || balances.stream().mapToLong(Long::longValue).sum() == expected,
         Invariant.ATOMICITY,
         () -> "the balances " + balances + " do not add up to " + expected);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Records what a scenario has done, and derives which writes must survive. The model does not
@@ -27,6 +28,9 @@ final class Model {
 
   /** Writes that were refused with an exception, and must not take effect on any device. */
   final Set<Write> refused = new HashSet<>();
+
+  /** Writes that are a part of a transaction. */
+  final Set<Write> transactional = new HashSet<>();
 
   /** Writes that a delete or an undo has removed. A concurrent edit may preserve such a write. */
   final Set<Write> removed = new HashSet<>();
@@ -63,8 +67,14 @@ final class Model {
   /** For each member that has lost the right to write, the writes that the owner had received. */
   final Map<String, Set<Write>> demoted = new HashMap<>();
 
+  /** For each device, the writes that a deferred eviction has promised to send first. */
+  final Map<String, Set<Write>> unsent = new TreeMap<>();
+
   /** Devices that were restored from a snapshot, and may have lost unsent work. */
   final Set<String> restored = new HashSet<>();
+
+  /** True if a device has discarded unsent work, so that a transaction may lack a part. */
+  boolean hasLostData;
 
   /**
    * The writes that were acknowledged or visible on each device, and that the device has not
@@ -110,12 +120,18 @@ final class Model {
 
   /** Returns the writes that some device has and that were neither removed nor erased. */
   List<Write> mustSurvive(Predicate<String> isParticipating) {
-    return writesByDevice.entrySet().stream()
+    return Stream.concat(writesByDevice.entrySet().stream(), unsent.entrySet().stream())
         .filter(entry -> isParticipating.test(entry.getKey()))
         .flatMap(entry -> entry.getValue().stream())
         .distinct()
         .filter(write -> !removed.contains(write) && !mayBeErased(write))
         .toList();
+  }
+
+  /** Records that a device has lost data, which may be the only copy of evicted writes. */
+  void onDataLoss() {
+    unsent.clear();
+    hasLostData = true;
   }
 
   private boolean mayBeErased(Write write) {

@@ -5,7 +5,9 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Database;
+import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.simulator.SeededRandom;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -55,13 +57,31 @@ final class RemovalActions {
     if (peer.find(name).isEmpty()) {
       return;
     }
-    run.log(peer + " drops " + name + (createsAgain ? " and creates it again" : ""));
+    UnsentChanges unsent = random.chance(0.3) ? UnsentChanges.DISCARD : UnsentChanges.KEEP;
+    run.log(
+        peer
+            + " evicts "
+            + name
+            + " with "
+            + unsent
+            + (createsAgain ? " and creates it again" : ""));
     Database database = peer.database();
-    // The Javadoc of dropCollection states that changes which no peer has received are lost.
-    run.model.writesOn(peer.name()).removeIf(write -> write.location().collection().equals(name));
+    List<Write> writes =
+        run.model.writesOn(peer.name()).stream()
+            .filter(write -> write.location().collection().equals(name))
+            .toList();
+    writes.forEach(run.model.writesOn(peer.name())::remove);
     run.model.discards.merge(peer.name(), 1, Integer::sum);
+    if (unsent == UnsentChanges.DISCARD) {
+      run.model.onDataLoss();
+    }
     peer.liveQueries.remove(name);
-    database.evictCollection(name);
+    boolean isDeleted = database.evictCollection(name, unsent);
+    if (!isDeleted && !run.has(Feature.FOLDER)) { // The final sync does not read the folder.
+      run.logResult("deferred");
+      run.model.unsent.computeIfAbsent(peer.name(), any -> new LinkedHashSet<>()).addAll(writes);
+    }
+
     if (createsAgain) {
       long count = database.createCollection(name).countDocuments();
       run.check(

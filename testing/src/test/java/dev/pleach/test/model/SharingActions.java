@@ -57,6 +57,12 @@ final class SharingActions {
     run.log(Run.OWNER + role.map(one -> " grants " + one + " to ").orElse(" removes ") + member);
     if (role.filter(Role::mayWrite).isEmpty()) {
       Set<Write> seen = new HashSet<>(run.model.writesOn(Run.OWNER));
+      if (run.has(Feature.PARTIAL_DEVICE)
+          || run.has(Feature.DROP_COLLECTION)
+          || run.has(Feature.DROP_EVERYWHERE)) {
+        // The owner may show a part of a transaction, which the removal revokes with the rest.
+        seen.removeAll(run.model.transactional);
+      }
       run.model.demoted.computeIfAbsent(member.name(), any -> seen).retainAll(seen);
     }
     role.ifPresentOrElse(

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Merges a register, which contains the writes that no other write dominates. A string in the
@@ -189,6 +190,13 @@ public final class RegisterContainer extends Container {
       return writes.outcomes(order, causality, this::isPresent);
     }
     List<Integer> ranked = writes.outcomes(order, causality, this::isComplete);
+    if (IntStream.range(0, writes.size()).anyMatch(i -> !isComplete(i))) {
+      // A bound might have won against the purged value, so a bound that loses is a conflict.
+      writes.ranked(causality).stream()
+          .filter(i -> isComplete(i) && !ranked.contains(i))
+          .toList()
+          .forEach(ranked::add);
+    }
     ranked.addAll(writes.outcomes(order, causality, i -> isPresent(i) && !isComplete(i)));
     return ranked;
   }

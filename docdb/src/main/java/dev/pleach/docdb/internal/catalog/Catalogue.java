@@ -8,8 +8,10 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.PendingRemoval;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.UnknownCollectionException;
+import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.SequentialRunner;
@@ -434,7 +436,7 @@ public final class Catalogue {
   private void leaveCollection(String name) {
     overLimit.remove(name);
     if (isLocalCollection(name)) {
-      JoinedCollections.logFailure("leave", joined.leave(name));
+      JoinedCollections.logFailure("leave", joined.leave(name, UnsentChanges.DISCARD));
     }
   }
 
@@ -511,7 +513,7 @@ public final class Catalogue {
     if (!knownSecrets.has(name)) {
       throw KnownSecrets.limitedReaderException();
     }
-    return joinWithinLimit(name, !selection.isSelected(name) && isInList(name))
+    return joinWithinLimit(name, isInList(name))
         .thenCompose(local -> addToList(name))
         .whenComplete(
             (done, failure) -> {
@@ -584,12 +586,17 @@ public final class Catalogue {
                     : replica.addReplicator(peer, scopes));
   }
 
-  public CompletionStage<Void> evict(String name) {
-    return onEngineThread(
-        () -> {
-          requireListed(name);
-          return joined.evict(name);
-        });
+  /** Evicts a collection. Completes with false if unsent changes defer the deletion. */
+  public CompletionStage<Boolean> evict(String name, UnsentChanges unsent) {
+    return new PendingRemovals(replica)
+        .list()
+        .thenCompose(
+            pending -> {
+              if (!pending.contains(new PendingRemoval(database(), Optional.of(name)))) {
+                requireListed(name);
+              }
+              return onEngineThread(() -> joined.evict(name, unsent));
+            });
   }
 
   public CompletionStage<Void> dropEverywhere(String name) {
@@ -643,17 +650,23 @@ public final class Catalogue {
    * Leaves every scope of the database. The list is left first, because it could otherwise cause
    * more collections to be joined.
    */
-  public CompletionStage<Void> leave() {
+  public CompletionStage<Void> leave(UnsentChanges unsent) {
     hasLeft = true;
-    return onEngineThread(() -> joined.runSerialized(LISTING, this::leaveListing))
+    return onEngineThread(() -> joined.runSerialized(LISTING, () -> leaveListing(unsent)))
         .thenCompose(
-            ignored -> onEngineThread(() -> SequentialRunner.run(localNames(), joined::leave)))
+            ignored ->
+                onEngineThread(
+                    () -> SequentialRunner.run(localNames(), name -> joined.leave(name, unsent))))
         .thenCompose(left -> selection.deleteRecords());
   }
 
-  private CompletionStage<Void> leaveListing() {
+  private CompletionStage<Void> leaveListing(UnsentChanges unsent) {
     return listing
-        .map(list -> list.scope().leave().thenCompose(left -> list.deleteDerivedData()))
+        .map(
+            list ->
+                new PendingRemovals(replica)
+                    .leave(database(), scope(), unsent)
+                    .thenCompose(left -> list.deleteDerivedData()))
         .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 }

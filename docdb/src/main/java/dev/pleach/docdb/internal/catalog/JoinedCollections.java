@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.store.CollectionScope;
@@ -151,7 +152,16 @@ final class JoinedCollections {
                 initialSyncs.put(scope.name(), awaitInSync(scope));
               }
               logFailure("open", openIfIndexed(collection));
-            });
+            })
+        .thenCompose(joined -> rebaseHiddenEdits(scope));
+  }
+
+  /** A failure does not prevent the join. The next start tries again. */
+  private CompletionStage<Void> rebaseHiddenEdits(CollectionScope scope) {
+    CompletionStage<Void> rebased =
+        new RestoredCollections(replica, secrets).rebaseHiddenEdits(scope);
+    logFailure("restore edits of", rebased);
+    return rebased.exceptionally(failure -> null);
   }
 
   private CompletableFuture<Void> awaitInSync(CollectionScope scope) {
@@ -216,7 +226,7 @@ final class JoinedCollections {
    * Leaves a collection and deletes the data that is derived from its documents. The documents stay
    * in the store.
    */
-  CompletionStage<Void> leave(String name) {
+  CompletionStage<Void> leave(String name, UnsentChanges unsent) {
     Supplier<CompletionStage<LocalCollection>> detached = detach(name);
     return runSerialized(
         name,
@@ -225,9 +235,8 @@ final class JoinedCollections {
                 .get()
                 .thenCompose(
                     collection ->
-                        collection
-                            .scope()
-                            .leave()
+                        new PendingRemovals(replica)
+                            .leave(secrets.database(), collection.scope().id(), unsent)
                             .thenCompose(left -> collection.deleteDerivedData())
                             .thenCompose(deleted -> finishLeave(name))));
   }
@@ -235,8 +244,9 @@ final class JoinedCollections {
   /**
    * Leaves a collection and deletes all its local data. The documents are deleted last, so after a
    * crash either the collection is still local with all its documents, or the deletion continues.
+   * Completes with false if unsent changes defer the deletion.
    */
-  CompletionStage<Void> evict(String name) {
+  CompletionStage<Boolean> evict(String name, UnsentChanges unsent) {
     Supplier<CompletionStage<LocalCollection>> detached = detach(name);
     return runSerialized(
         name,
@@ -248,8 +258,26 @@ final class JoinedCollections {
                         collection
                             .deleteDerivedData()
                             .thenCompose(deleted -> selection.recordEviction(name))
-                            .thenCompose(recorded -> replica.discard(collection.scope().id()))
-                            .thenCompose(deleted -> finishLeave(name))));
+                            .thenCompose(
+                                recorded ->
+                                    new PendingRemovals(replica)
+                                        .evict(
+                                            secrets.database(),
+                                            name,
+                                            collection.scope().id(),
+                                            unsent))
+                            .thenCompose(
+                                isDeleted -> finishLeave(name).thenApply(left -> isDeleted))
+                            .whenComplete(
+                                (isDeleted, failure) -> {
+                                  if (failure != null
+                                      && !selection.isEvicted(name)
+                                      && replica.hasJoined(collection.scope().id())) {
+                                    names.add(
+                                        name); // The collection still syncs, so the collection is
+                                    // still local.
+                                  }
+                                })));
   }
 
   /**

@@ -128,7 +128,7 @@ public final class LocalCollection {
   CompletionStage<LocalCollection> open() {
     CompletionStage<LocalCollection> opened =
         scope
-            .open(observers::changed)
+            .open(observers)
             .thenCompose(done -> indexes.open())
             .thenCompose(done -> schema.open())
             .thenApply(done -> this);

@@ -120,8 +120,11 @@ public final class DatabaseHost {
     return entry;
   }
 
-  /** Stops hosting a database that was left, and returns its share of the quota to its user. */
-  public void onDatabaseLeft(DatabaseId id) {
+  /**
+   * Stops hosting a database that was left, and gives its share of the quota back to its user.
+   * Returns false if the database was not hosted.
+   */
+  public boolean onDatabaseLeft(DatabaseId id) {
     HostedDatabase entry = hosted.remove(id);
     if (entry != null) {
       dirty.remove(entry);
@@ -131,6 +134,7 @@ public final class DatabaseHost {
         users.remove(entry.user.name);
       }
     }
+    return entry != null;
   }
 
   public static StateRecord removal(DatabaseId id) {

@@ -90,6 +90,20 @@ public final class CollectionScope {
   }
 
   /**
+   * Returns what queries return for a document, while the view is not updated for a change yet.
+   *
+   * @param state the state before the change, which is used if the document is too large for a row
+   */
+  public Optional<Document> inView(Value id, DocumentId document, DocumentSnapshot state) {
+    CollectionView opened = requireOpen();
+    return primaryIndex.hasRow(opened, id, document)
+        ? primaryIndex
+            .storedDocument(opened, id, document)
+            .or(() -> Optional.of(DocumentIdMapper.materialize(id, state)))
+        : Optional.empty();
+  }
+
+  /**
    * Returns the view of the documents.
    *
    * @throws UnknownCollectionException if the collection was evicted or dropped
@@ -122,10 +136,6 @@ public final class CollectionScope {
         .map(
             rule -> joined.thenCompose(scope -> replica.rule(scope, rule).thenApply(done -> scope)))
         .orElse(joined);
-  }
-
-  public CompletionStage<Void> leave() {
-    return replica.leave(id());
   }
 
   /** Joins the scope and opens the view of the documents, then subscribes a listener. */

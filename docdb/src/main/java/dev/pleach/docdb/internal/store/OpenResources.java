@@ -88,7 +88,11 @@ public final class OpenResources {
    */
   public void release(ScopeId scope) {
     Optional.ofNullable(byScope.remove(scope))
-        .ifPresent(resources -> resources.subscriptions().forEach(Subscription::close));
+        .ifPresent(
+            resources -> {
+              resources.subscriptions().forEach(Subscription::close);
+              resources.views().forEach(name -> replica.closeView(scope, name));
+            });
   }
 
   /**
@@ -96,8 +100,7 @@ public final class OpenResources {
    * is made after this call.
    */
   public void close() {
-    byScope.forEach(
-        (scope, resources) -> resources.views().forEach(name -> replica.closeView(scope, name)));
+
     scopes().forEach(this::release);
   }
 }

@@ -83,6 +83,20 @@ public final class PrimaryIndex implements ViewFunction {
         : view.get(key).stream().findFirst().flatMap(row -> read(row.document(), row.value()));
   }
 
+  /** Returns true if the view has a row for a document under an {@code _id}. */
+  boolean hasRow(CollectionView view, Value id, DocumentId document) {
+    return view.get(OrderedKey.of(id), document).isPresent();
+  }
+
+  /**
+   * Returns the document that is stored in its row, or empty if the row is missing or only refers
+   * to the document.
+   */
+  Optional<Document> storedDocument(CollectionView view, Value id, DocumentId document) {
+    return view.get(OrderedKey.of(id), document)
+        .flatMap(value -> RowValue.read(value, any -> Optional.empty()));
+  }
+
   private Optional<Document> read(DocumentId document, byte[] value) {
     return RowValue.read(
         value,

@@ -18,10 +18,13 @@ import dev.pleach.docdb.internal.store.RowCursor;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.port.CorruptDataException;
-import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.DocumentChange;
+import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.Replica;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,12 +33,19 @@ import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
 
 /** Notifies watches and other observers of the changes in one collection. Thread-safe. */
-public final class CollectionObservers {
+public final class CollectionObservers implements DocumentListener {
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
   private final CollectionScope scope;
   private final Replica replica;
   private final EngineInvoker executor;
   private final Executor events;
+
+  /**
+   * The documents as observers know them, for the changes that are not reported yet. An erasure or
+   * a change of rights can affect what an {@code _id} denotes, so such changes are read from the
+   * view. Used only on the engine thread.
+   */
+  private final Map<Value, Optional<Document>> lastReported = new LinkedHashMap<>();
 
   public CollectionObservers(
       CollectionScope scope, Replica replica, EngineInvoker executor, Executor events) {
@@ -59,41 +69,58 @@ public final class CollectionObservers {
     return !observations.isEmpty();
   }
 
+  @Override
+  public void beforeVisibilityChange(DocumentId document, DocumentSnapshot state) {
+    if (!observations.isEmpty()) {
+      DocumentIdMapper.idOfErased(state).ifPresent(id -> rememberLastReported(id, document, state));
+    }
+  }
+
+  private void rememberLastReported(Value id, DocumentId document, DocumentSnapshot state) {
+    Optional<Document> inView = scope.inView(id, document, state);
+    lastReported.merge(id, inView, (known, next) -> known.or(() -> next));
+  }
+
   /** Receives a change from the replica, on the engine thread. */
+  @Override
   public void changed(DocumentChange change) {
     if (observations.isEmpty()) {
+      lastReported.clear();
       return;
     }
     DocumentId document = change.document();
-    if (change.cause() == ChangeCause.ERASED) {
-      onErased(change);
-      return;
-    }
-    Optional<Document> after = materialize(document, change.after());
-    if (change.cause() != ChangeCause.REEVALUATED && change.cause() != ChangeCause.REPAIRED) {
-      notifyObservers(materialize(document, change.before()), after, change.isLocal());
-      return;
-    }
-    // The set of blocks that take effect has changed. The view contains the previous document until
-    // the view is updated, and observers must not be notified before that update.
-    Optional<Document> before =
-        after
-            .flatMap(Document::id)
+    switch (change.cause()) {
+      case ERASED, REPLACED -> reportFromView(change.isLocal());
+      case REEVALUATED, REPAIRED -> {
+        // The view contains the previous document until the view is updated, and observers must not
+        // be notified before that update.
+        scope
+            .idMapper()
+            .findIdInState(document, change.after())
             .or(() -> scope.idMapper().findIdInHistory(document, replica.historyOnLane(document)))
-            .flatMap(scope::get);
-    replica.scheduler().run(() -> notifyObservers(before, after, false));
+            .ifPresent(
+                id ->
+                    lastReported.computeIfAbsent(
+                        id, any -> scope.inView(id, document, change.before())));
+        replica.scheduler().run(() -> reportFromView(false));
+      }
+      default -> {
+        Optional<Document> before = materialize(document, change.before());
+        Optional<Document> after = materialize(document, change.after());
+        Optional<Document> known =
+            after.or(() -> before).flatMap(Document::id).map(lastReported::remove).orElse(before);
+        notifyObservers(known, after, change.isLocal());
+      }
+    }
   }
 
-  /**
-   * Reports an erased document as removed. If another document has replaced the erased document,
-   * the change to the replacement is reported instead.
-   */
-  private void onErased(DocumentChange change) {
-    DocumentIdMapper.idOfErased(change.before())
-        .filter(id -> scope.get(id).isEmpty())
-        .map(id -> DocumentIdMapper.materialize(id, change.before()))
-        .ifPresent(
-            before -> notifyObservers(Optional.of(before), Optional.empty(), change.isLocal()));
+  /** Reports the differences between the remembered documents and the view. */
+  private void reportFromView(boolean isLocal) {
+    while (!lastReported.isEmpty() && !scope.isClosed()) {
+      Value id = lastReported.keySet().iterator().next();
+      Optional<Document> after = scope.get(id);
+      notifyObservers(Objects.requireNonNull(lastReported.remove(id)), after, isLocal);
+    }
   }
 
   private Optional<Document> materialize(DocumentId document, DocumentSnapshot state) {
@@ -110,6 +137,7 @@ public final class CollectionObservers {
 
   /** Registers an observer. Must be called on the engine thread, between two commits. */
   private Observation observe(Observation.Observer observer) {
+    reportFromView(false);
     Observation observation = new Observation(observer);
     observations.add(observation);
     return observation;
@@ -157,6 +185,7 @@ public final class CollectionObservers {
   private void reportNextPage(
       Observation observation, RowCursor cursor, CompletableFuture<Observation> done) {
     try {
+      reportFromView(false);
       List<Document> next = cursor.nextPage();
       observation.reportPage(next);
       if (cursor

@@ -206,6 +206,7 @@ public final class AdminApi {
     ArrayNode damaged = json.putArray("damaged");
     status.damaged().forEach(document -> damaged.add(damaged(document)));
     erasures.addTo(json);
+    documents.addWaitingTo(json);
     return json;
   }
 

@@ -137,9 +137,20 @@ final class CollectionApi {
   }
 
   private void drop(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    ObjectNode before = status(in);
+    Database database = databases.apply(in);
     String name = AdminApi.requiredString(in, "collection");
-    databases.apply(in).evictCollection(name);
-    out.send(Json.node("dropped", name).setAll(before.retain("documents", "copies")));
+    ScopeId scope = database.scope(name).scopeId();
+    ObjectNode dropped =
+        Json.node(
+            "dropped",
+            name,
+            "documents",
+            AdminApi.await(node.replica().documentCount(scope)),
+            "copies",
+            copies(scope));
+    if (!database.evictCollection(name, DatabaseApi.unsentChanges(in))) {
+      dropped.put("pending", true);
+    }
+    out.send(dropped);
   }
 }

@@ -1,6 +1,7 @@
 package dev.pleach.node.internal.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
@@ -18,8 +19,10 @@ import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.NotAMemberException;
 import dev.pleach.docdb.NotHostedException;
+import dev.pleach.docdb.PendingRemoval;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.Revision;
+import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.Watch;
 import dev.pleach.docdb.WatchStart;
 import dev.pleach.node.internal.runtime.NamedDatabases;
@@ -128,9 +131,34 @@ final class DatabaseApi {
   }
 
   private void leave(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    Database database = database(in);
-    pleach.leaveDatabase(database.id());
-    out.send(Json.node("left", database.address()));
+    DatabaseId database =
+        pleach.pendingRemovals().stream()
+            .map(PendingRemoval::database)
+            .filter(id -> id.address().equals(in.path("database").asText()))
+            .findFirst()
+            .orElseGet(() -> database(in).id());
+    ObjectNode left = Json.node("left", database.address());
+    if (!pleach.leaveDatabase(database, unsentChanges(in))) {
+      left.put("pending", true);
+    }
+    out.send(left);
+  }
+
+  /** Reads the option that decides about changes that exist only on this node. */
+  static UnsentChanges unsentChanges(JsonNode in) {
+    return in.path("discardUnsent").asBoolean() ? UnsentChanges.DISCARD : UnsentChanges.KEEP;
+  }
+
+  /** Adds the pending removals and the documents that wait for a transaction to a status. */
+  void addWaitingTo(ObjectNode status) {
+    ArrayNode removals = status.putArray("pendingRemovals");
+    for (PendingRemoval removal : pleach.pendingRemovals()) {
+      ObjectNode json = removals.addObject().put("address", removal.database().address());
+      removal.collection().ifPresent(name -> json.put("collection", name));
+    }
+    status.put(
+        "awaitingTransactions",
+        AdminApi.await(pleach.replica().documentsAwaitingTransactions()).size());
   }
 
   private void host(JsonNode in, AdminServer.ResponseWriter out) throws IOException {

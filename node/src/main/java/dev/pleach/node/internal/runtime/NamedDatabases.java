@@ -4,6 +4,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.node.internal.text.Failures;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +59,7 @@ public final class NamedDatabases {
     try {
       return name.map(database::setName).orElse(database);
     } catch (IllegalArgumentException e) {
-      pleach.leaveDatabase(database.id());
+      pleach.leaveDatabase(database.id(), UnsentChanges.DISCARD);
       throw e;
     }
   }

@@ -56,6 +56,7 @@ public final class StatusFormatter {
     text.replicators();
     text.topics();
     text.storages();
+    text.waiting();
     text.erasures();
     text.purges();
     text.problems();
@@ -166,6 +167,31 @@ public final class StatusFormatter {
               + collection
               + " FILE --revoked'; the changes take effect again when an admin restores write"
               + " access");
+    }
+  }
+
+  private void waiting() {
+    JsonNode removals = status.path("pendingRemovals");
+    long hidden = status.path("awaitingTransactions").asLong();
+    if (!removals.isEmpty() || hidden > 0) {
+      title("Waiting");
+    }
+    if (hidden > 0) {
+      lines.add(
+          "  "
+              + count(hidden, "document")
+              + " in an earlier state, until the rest of a transaction arrives");
+      remedy("sync with a device that has the whole transaction; the wait ends after a day");
+    }
+    for (JsonNode removal : removals) {
+      lines.add(
+          (removal.has("collection")
+                  ? "  the dropped collection '" + sanitize(removal.path("collection")) + "'"
+                  : "  the left database " + sanitize(removal.path("address")))
+              + " has changes that exist only on this node");
+    }
+    if (!removals.isEmpty()) {
+      remedy("sync with a peer or a storage, or repeat the command with --discard-unsent");
     }
   }
 

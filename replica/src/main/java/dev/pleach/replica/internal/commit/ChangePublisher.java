@@ -127,10 +127,14 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
     events.notifyListeners(listener -> listener.beforeDocumentRemoved(name));
   }
 
-  /** Returns the state of a document that is watched and readable, without caching the document. */
+  /** Returns the visible state of a watched and readable document, without caching the document. */
   Optional<DocumentSnapshot> stateIfWatched(DocumentName name) {
     try {
-      return isWatched(name) ? Optional.of(documents.readWithoutCaching(name)) : Optional.empty();
+      return isWatched(name)
+          ? gate.visibleVersion(name.documentId())
+              .map(CachedDocument::snapshot)
+              .or(() -> Optional.of(documents.readWithoutCaching(name)))
+          : Optional.empty();
     } catch (CorruptDataException e) {
       LOG.debug(
           "subscribers get no change of the corrupt document {}: {}",
@@ -138,6 +142,11 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
           e.getMessage());
       return Optional.empty();
     }
+  }
+
+  /** Tells subscribers that an erasure or its revert may hide or reveal a stored document. */
+  void beforeVisibilityChange(DocumentName name, DocumentSnapshot state) {
+    subscriptions.beforeVisibilityChange(name.scope(), name.documentId(), state);
   }
 
   void afterErasure(DocumentName name, DocumentSnapshot before, boolean isLocal) {
@@ -169,10 +178,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
    * Returns the state that the subscribers of a document last received, or empty if there are none.
    */
   Optional<DocumentSnapshot> beforePurge(DocumentName name) {
-    DocumentId id = name.documentId();
-    return isWatchedAndReadable(name, id)
-        ? gate.visibleVersion(id).map(CachedDocument::snapshot).or(() -> stateIfWatched(name))
-        : Optional.empty();
+    return isWatchedAndReadable(name, name.documentId()) ? stateIfWatched(name) : Optional.empty();
   }
 
   /**

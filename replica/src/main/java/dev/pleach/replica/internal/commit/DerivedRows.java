@@ -33,6 +33,7 @@ public final class DerivedRows {
 
   private final DocumentCache documents;
   private final HistoryReader histories;
+  private final TransactionGate gate;
   private final IndexMaintainer indexes;
   private final Function<DocumentId, List<IndexRow>> snapshotDeletions;
 
@@ -44,10 +45,12 @@ public final class DerivedRows {
   public DerivedRows(
       DocumentCache documents,
       HistoryReader histories,
+      TransactionGate gate,
       IndexMaintainer indexes,
       Function<DocumentId, List<IndexRow>> snapshotDeletions) {
     this.documents = documents;
     this.histories = histories;
+    this.gate = gate;
     this.indexes = indexes;
     this.snapshotDeletions = snapshotDeletions;
   }
@@ -109,18 +112,18 @@ public final class DerivedRows {
     DocumentId id = name.documentId();
     return Optional.of(
         new PendingDocument(
-            name.scope(), id, true, state, () -> histories.read(id, write.blocks())));
+            name.scope(), id, true, state, () -> histories.read(name, write.blocks())));
   }
 
   /** Returns empty for an unreadable document. The document is indexed again after its repair. */
   private Optional<PendingDocument> pending(DocumentName name, List<Block> blocks) {
     DocumentId id = name.documentId();
     try {
-      CachedDocument document = documents.open(name);
+      CachedDocument document = gate.visibleVersion(id).orElseGet(() -> documents.open(name));
       document.merge(blocks);
       return Optional.of(
           new PendingDocument(
-              name.scope(), id, false, document.snapshot(), () -> histories.read(id, blocks)));
+              name.scope(), id, false, document.snapshot(), () -> histories.read(name, blocks)));
     } catch (CorruptDataException e) {
       LOG.error("document {} is left out of views: {}", id, e.getMessage());
       return Optional.empty();

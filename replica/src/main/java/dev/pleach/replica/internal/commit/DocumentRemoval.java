@@ -232,6 +232,14 @@ public final class DocumentRemoval {
             states.add(CorruptionTracker.deleteMark(id));
           }
         });
+    statesBefore.forEach(
+        (id, state) ->
+            publisher.beforeVisibilityChange(Objects.requireNonNull(removed.get(id)), state));
+    for (DocumentName name : replacements.keySet()) {
+      publisher
+          .stateIfWatched(name)
+          .ifPresent(state -> publisher.beforeVisibilityChange(name, state));
+    }
     deleteSignatureBlocks(parts);
     removals.forEach((scope, counters) -> states.add(Tombstones.record(scope, counters)));
     List<DocumentId> replacementIds =

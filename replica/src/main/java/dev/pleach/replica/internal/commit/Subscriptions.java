@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.commit;
 
+import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.replica.DocumentChange;
@@ -52,6 +53,16 @@ public final class Subscriptions {
 
     private List<DocumentListener> of(I id) {
       return byId.getOrDefault(id, List.of());
+    }
+  }
+
+  void beforeVisibilityChange(ScopeId scope, DocumentId document, DocumentSnapshot state) {
+    for (DocumentListener listener : List.copyOf(scopeListeners.of(scope))) {
+      try {
+        listener.beforeVisibilityChange(document, state);
+      } catch (RuntimeException e) {
+        LOG.error("a listener of {} failed", document, e);
+      }
     }
   }
 

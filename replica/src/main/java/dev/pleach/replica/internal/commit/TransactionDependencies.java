@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -63,6 +64,17 @@ final class TransactionDependencies {
       }
     }
     return found;
+  }
+
+  /** Returns the missing parts that a document refers to. */
+  List<Dependency> missing(DocumentId document) {
+    Node node = waiting.get(document);
+    return node == null ? List.of() : node.missing.values().stream().flatMap(List::stream).toList();
+  }
+
+  /** Ignores the missing parts of a document. The caller must then call {@link #takeReady}. */
+  void clearMissing(DocumentId document) {
+    Optional.ofNullable(waiting.get(document)).ifPresent(node -> node.missing.clear());
   }
 
   Set<DocumentId> referencedDocuments() {

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.commit;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
@@ -13,6 +14,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.WallClock;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -33,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,10 +72,14 @@ public final class TransactionGate {
   private final TransactionSequenceLock sequenceLock = new TransactionSequenceLock();
   private boolean isReleasing;
 
+  /** Caches the scopes of the waiting documents. */
+  private Optional<Set<ScopeId>> waitingScopes = Optional.empty();
+
   /** True until the state records are read, and after a batch whose write may have failed. */
   private boolean isStale = true;
 
-  private record WaitState(long sinceMillis, Frontier visibleVersion) {}
+  /** The scope is empty if the document has left the store. */
+  private record WaitState(Optional<ScopeId> scope, long sinceMillis, Frontier visibleVersion) {}
 
   /**
    * The effect of one batch on the waiting documents.
@@ -108,7 +115,7 @@ public final class TransactionGate {
     return sequenceLock;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return waiting().isEmpty();
   }
 
@@ -120,6 +127,50 @@ public final class TransactionGate {
   /** Returns the waiting documents, sorted. */
   public List<DocumentId> documents() {
     return waiting().keySet().stream().sorted().toList();
+  }
+
+  /** Returns the scopes that have a waiting document. */
+  public Set<ScopeId> scopes() {
+    if (isEmpty()) {
+      return Set.of();
+    }
+    if (waitingScopes.isEmpty()) {
+      waitingScopes =
+          Optional.of(
+              waiting.values().stream()
+                  .flatMap(wait -> wait.scope().stream())
+                  .collect(Collectors.toSet()));
+    }
+    return waitingScopes.get();
+  }
+
+  /** Returns the waiting documents that refer to a missing part themselves, sorted. */
+  public List<DocumentId> documentsLackingParts() {
+    return documents().stream().filter(one -> !dependencies.missing(one).isEmpty()).toList();
+  }
+
+  /** Returns the scopes of the missing parts that a document refers to. */
+  public List<ScopeId> scopesOfMissingParts(DocumentId document) {
+    return contains(document)
+        ? dependencies.missing(document).stream().map(one -> one.part().scope()).distinct().toList()
+        : List.of();
+  }
+
+  /**
+   * Returns the hidden blocks of an author in a document, from the author's first hidden part of a
+   * transaction on.
+   */
+  Set<Cid> hiddenTransactionBlocks(DocumentId document, AuthorId author) {
+    WaitState wait = waiting().get(document);
+    if (wait == null || wait.scope().isEmpty()) {
+      return Set.of();
+    }
+    BlockOpener opener = histories.opener(wait.scope().get());
+    return blocksAfter(document, wait.visibleVersion()).stream()
+        .filter(block -> block.author().equals(author))
+        .dropWhile(block -> TransactionMarker.partsIn(opener.open(block)).isEmpty())
+        .map(Block::cid)
+        .collect(Collectors.toSet());
   }
 
   /** Returns the documents that wait for a document, directly or through other documents. */
@@ -165,7 +216,13 @@ public final class TransactionGate {
           if (dependencies.contains(id) && !waiting.containsKey(id)) {
             change
                 .records()
-                .add(startWaiting(id, new WaitState(clock.millis(), write.headsBefore())));
+                .add(
+                    startWaiting(
+                        id,
+                        new WaitState(
+                            Optional.of(write.name().scope()),
+                            clock.millis(),
+                            write.headsBefore())));
           }
           if (waiting.containsKey(id) || change.released().containsKey(id)) {
             write.deferNotification();
@@ -176,6 +233,7 @@ public final class TransactionGate {
 
   private StateRecord startWaiting(DocumentId document, WaitState wait) {
     waiting.put(document, wait);
+    waitingScopes = Optional.empty();
     byte[] heads = wait.visibleVersion().digests();
     ByteBuffer value = ByteBuffer.allocate(Long.BYTES + heads.length);
     return StateRecord.put(
@@ -199,6 +257,7 @@ public final class TransactionGate {
     for (DocumentId document : ready) {
       WaitState wait = waiting.remove(document);
       if (wait != null) {
+        waitingScopes = Optional.empty();
         change.released().put(document, wait.visibleVersion());
         change.records().add(StateRecord.delete(RECORD + document.hex()));
       }
@@ -223,6 +282,17 @@ public final class TransactionGate {
   /** Plans the release of a document, and of all documents that wait only for this document. */
   Change planRelease(DocumentId document) {
     return planRelease(contains(document) ? List.of(document) : List.of(), List.of());
+  }
+
+  /** Plans that documents stop waiting for the missing parts that they refer to. */
+  Change planAbandonment(List<DocumentId> documents) {
+    documents.stream().filter(this::contains).forEach(one -> dependencies.clearMissing(one));
+    return planRelease(List.of(), documents);
+  }
+
+  /** Reads the dependencies again at the next use, because blocks have lost or gained effect. */
+  void invalidate() {
+    isStale = true;
   }
 
   /** Plans the release of the documents whose wait has expired or is no longer necessary. */
@@ -253,6 +323,7 @@ public final class TransactionGate {
   private Map<DocumentId, WaitState> waiting() {
     if (isStale) {
       waiting.clear();
+      waitingScopes = Optional.empty();
       dependencies = new TransactionDependencies();
       local.store().states().forEach(RECORD, this::readRecord);
       waiting.forEach(this::readDependencies);
@@ -266,9 +337,13 @@ public final class TransactionGate {
     for (int at = Long.BYTES; at + DIGEST_BYTES <= value.length; at += DIGEST_BYTES) {
       heads.add(Cid.ofBlock(Digest.of(Arrays.copyOfRange(value, at, at + DIGEST_BYTES))));
     }
+    DocumentId document = DocumentId.parse(record.substring(RECORD.length()));
     waiting.put(
-        DocumentId.parse(record.substring(RECORD.length())),
-        new WaitState(ByteBuffer.wrap(value).getLong(), Frontier.of(heads)));
+        document,
+        new WaitState(
+            local.name(document).map(DocumentName::scope),
+            ByteBuffer.wrap(value).getLong(),
+            Frontier.of(heads)));
   }
 
   private void readDependencies(DocumentId document, WaitState wait) {
@@ -290,12 +365,26 @@ public final class TransactionGate {
       DocumentName name, List<Block> blocks) {
     BlockOpener opener = histories.opener(name.scope());
     List<TransactionDependencies.Dependency> required = new ArrayList<>(0);
+    ScopeAccess access = histories.access(name.scope());
+    Optional<Set<Cid>> revoked = Optional.empty();
     for (Block block : blocks) {
-      for (TransactionMarker.Part part : TransactionMarker.partsIn(opener.open(block))) {
-        required.add(new TransactionDependencies.Dependency(part, block.author()));
+      List<TransactionMarker.Part> parts = TransactionMarker.partsIn(opener.open(block));
+      if (!parts.isEmpty() && revoked.isEmpty() && !access.isFullyAuthorized(block.author())) {
+        revoked = Optional.of(revokedBlocks(name, blocks));
+      }
+      if (!parts.isEmpty() && !revoked.orElse(Set.of()).contains(block.cid())) {
+        parts.forEach(
+            part -> required.add(new TransactionDependencies.Dependency(part, block.author())));
       }
     }
     return required;
+  }
+
+  /** Returns the blocks that have no effect, among the stored blocks and some latest blocks. */
+  private Set<Cid> revokedBlocks(DocumentName name, List<Block> latest) {
+    Set<Block> all = new LinkedHashSet<>(local.blocks().history(name.documentId()));
+    all.addAll(latest);
+    return histories.access(name.scope()).revokedBlocks(List.copyOf(all));
   }
 
   private static boolean isSatisfiedBy(
@@ -305,7 +394,7 @@ public final class TransactionGate {
     return write != null && write.seq(dependency.author()) >= dependency.part().seq();
   }
 
-  private boolean isMissing(TransactionDependencies.Dependency dependency) {
+  boolean isMissing(TransactionDependencies.Dependency dependency) {
     TransactionMarker.Part part = dependency.part();
     return scopes.find(part.scope()).isPresent()
         && !local.tombstones().isErased(part.scope(), part.document())

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -44,6 +45,9 @@ final class TransactionMarker {
    * document has reached {@code seq}.
    */
   record Part(ScopeId scope, DocumentId document, long seq) {}
+
+  /** A decoded marker. All markers of one transaction have the same nonce. */
+  record Marker(long nonce, List<Part> parts) {}
 
   /**
    * Returns the marker of each document. The map is empty if the transaction has only one document.
@@ -82,18 +86,26 @@ final class TransactionMarker {
    * blocks.
    */
   static List<Part> partsIn(Block decrypted) {
+    return read(decrypted).map(Marker::parts).orElse(List.of());
+  }
+
+  /** Returns the marker in a decrypted block, if the block has one. */
+  static Optional<Marker> read(Block decrypted) {
     if (!mayContainMarker(decrypted.payload())) {
-      return List.of();
+      return Optional.empty();
     }
     List<Part> parts = new ArrayList<>();
+    long nonce = 0;
     for (Op op : Payload.of(decrypted).ops()) {
       if (op.kind() == OpKind.REMOVE
           && op.container().parent().isEmpty()
           && op.values().get(0) instanceof Value.ByteString key) {
+        int known = parts.size();
         decode(key.bytes(), parts);
+        nonce = parts.size() > known ? ByteBuffer.wrap(key.bytes()).getLong(MAGIC.length) : nonce;
       }
     }
-    return parts;
+    return parts.isEmpty() ? Optional.empty() : Optional.of(new Marker(nonce, parts));
   }
 
   /**

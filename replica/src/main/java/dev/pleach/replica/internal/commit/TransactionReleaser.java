@@ -5,6 +5,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
@@ -33,6 +34,9 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
   private final ChangePublisher publisher;
   private final JobRunner.Handle expiryCheck;
 
+  /** Releases the documents whose part of a transaction was revoked. */
+  private final JobRunner.Handle rightsCheck;
+
   public TransactionReleaser(
       LocalStore local,
       TransactionGate gate,
@@ -45,6 +49,14 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
     this.pipeline = pipeline;
     this.derived = derived;
     this.publisher = publisher;
+    this.rightsCheck =
+        jobs.register(
+            JobRunner.Policy.CONTINUOUS,
+            () -> {
+              gate.invalidate();
+              releaseExpired();
+              return false;
+            });
     this.expiryCheck =
         jobs.register(
             JobRunner.Policy.CONTINUOUS,
@@ -76,10 +88,17 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
     }
   }
 
+  /** Stops waiting for the missing parts that documents refer to. */
+  public void abandonMissingParts(List<DocumentId> documents) {
+    commit(() -> gate.planAbandonment(documents));
+  }
+
   @Override
   public void changed(ChangeEvent change) {
     if (change.isRemoval()) {
       releaseExpired();
+    } else if (change.cause() == ChangeCause.REEVALUATED && gate.contains(change.document())) {
+      rightsCheck.start();
     }
   }
 

@@ -12,8 +12,11 @@ import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Seen;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
+import dev.pleach.port.StateStore;
+import dev.pleach.port.StoreException;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ReplicaClosedException;
+import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
@@ -26,10 +29,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -42,7 +43,8 @@ import org.slf4j.LoggerFactory;
  * have arrived. Must be used only on the engine thread.
  *
  * <p>A state record named {@code counted/} plus the id of the log's scope in hexadecimal contains
- * the heads of the log (32 bytes each) for which the reevaluation is complete.
+ * the heads of the log (32 bytes each) for which the reevaluation is complete. A scope that was
+ * left has such a record of its own, because the scope misses the later reevaluations.
  */
 final class AuthorizationReevaluator {
   private static final Logger LOG = LoggerFactory.getLogger(AuthorizationReevaluator.class);
@@ -123,7 +125,7 @@ final class AuthorizationReevaluator {
       reevaluate.accept(List.copyOf(undecrypted));
     }
     List<Cid> heads = log.log().heads();
-    List<Cid> evaluatedHeads = readEvaluatedHeads(log);
+    List<Cid> evaluatedHeads = readEvaluatedHeads(recordName(log));
     MissingKeys missingKeys =
         MissingKeys.of(log, log.isLimited() ? scopes(log) : List.of(), local.store());
     if (heads.equals(evaluatedHeads) && missingKeys.record().isEmpty()) {
@@ -143,6 +145,53 @@ final class AuthorizationReevaluator {
     start(new Run(log, all.knownAuthors(), before, now, heads, missingKeys, affected));
   }
 
+  /** Returns the record that lets a scope catch up with its member log when it is joined again. */
+  Optional<StateRecord> recordAtLeave(ScopeId scope) {
+    StateStore states = local.store().states();
+    return logOf(scope)
+        .filter(log -> states.get(RECORD + scope.hex()).isEmpty())
+        .filter(log -> !local.tombstones().isScopeErased(scope))
+        .map(
+            log ->
+                StateRecord.put(
+                    RECORD + scope.hex(), states.get(recordName(log)).orElse(new byte[0])));
+  }
+
+  private Optional<LocalMemberLog> logOf(ScopeId scope) {
+    return scopes
+        .find(scope)
+        .filter(membership -> !membership.isMemberLog())
+        .flatMap(ScopeMembership::closedDatabase)
+        .map(scopes.logs()::log);
+  }
+
+  /** Applies the changes of rights that a scope has missed while the scope was not joined. */
+  void catchUp(ScopeId scope) {
+    String record = RECORD + scope.hex();
+    Optional<LocalMemberLog> found =
+        local.store().states().get(record).flatMap(any -> logOf(scope));
+    if (found.isEmpty()) {
+      return;
+    }
+    LocalMemberLog log = found.get();
+    List<Cid> heads = readEvaluatedHeads(record);
+    MemberState before = log.log().at(log.log().knows(heads) ? heads : List.of());
+    MissingKeys none = MissingKeys.of(log, List.of(), local.store());
+    Run run = new Run(log, authors(before), before, log.state(), heads, none, List.of(scope));
+    BackgroundJob finish =
+        () -> {
+          if (scopes.find(scope).isPresent()) {
+            local.store().commit(Batch.ofStates(List.of(StateRecord.delete(record))));
+          }
+          return false;
+        };
+    boolean isAffected = authors(run.now()).stream().anyMatch(author -> run.differs(author, scope));
+    start(
+        isAffected
+            ? List.of(BackgroundJob.scanning(from -> step(run, scope, from)), finish)
+            : List.of(finish));
+  }
+
   /** Scans the scopes, and then records the heads. The next start repeats an unfinished run. */
   private void start(Run run) {
     List<BackgroundJob> parts = new ArrayList<>();
@@ -157,11 +206,18 @@ final class AuthorizationReevaluator {
           recordCompletion(run);
           return false;
         });
+    start(parts);
+  }
+
+  private void start(List<BackgroundJob> parts) {
     var unused =
-        jobs.runNow(JobRunner.Policy.CONTINUOUS, BackgroundJob.inOrder(parts))
+        jobs.runNow(JobRunner.Policy.RETRYING, BackgroundJob.inOrder(parts))
             .whenComplete(
                 (done, failure) -> {
-                  if (failure != null && !(failure instanceof ReplicaClosedException)) {
+                  // The job retries after a failure of the store.
+                  if (failure != null
+                      && !(failure instanceof ReplicaClosedException)
+                      && !(failure instanceof StoreException)) {
                     LOG.error(
                         "documents could not be merged again after a change of members", failure);
                   }
@@ -207,11 +263,8 @@ final class AuthorizationReevaluator {
         .forEach(document -> events.report(problem.withDocument(scope, document)));
   }
 
-  /**
-   * Returns the latest stored blocks of the selected members' devices, grouped by scope. A scope
-   * without such blocks maps to an empty list.
-   */
-  Map<ScopeId, List<Cid>> latestBlocks(
+  /** Returns the author keys of the selected members' selected devices. */
+  static Set<AuthorId> authorsOf(
       LocalMemberLog log, Predicate<Member> member, Predicate<Device> device) {
     Set<AuthorId> authors = new HashSet<>();
     log.state().members().stream()
@@ -219,17 +272,7 @@ final class AuthorizationReevaluator {
         .flatMap(one -> one.devices().stream())
         .filter(device)
         .forEach(one -> authors.addAll(one.authors()));
-    Map<ScopeId, List<Cid>> seen = new TreeMap<>();
-    for (ScopeId scope : scopes(log)) {
-      List<Cid> tips = new ArrayList<>();
-      for (DocumentId document : local.documentsOf(scope)) {
-        local.rows().tips(document).stream()
-            .filter(tip -> authors.contains(tip.author()))
-            .forEach(tip -> tips.add(tip.cid()));
-      }
-      seen.put(scope, tips);
-    }
-    return seen;
+    return authors;
   }
 
   /** Returns the collections of a database that this device has joined. */
@@ -239,12 +282,12 @@ final class AuthorizationReevaluator {
         .toList();
   }
 
-  private List<Cid> readEvaluatedHeads(LocalMemberLog log) {
+  private List<Cid> readEvaluatedHeads(String record) {
     List<Cid> heads = new ArrayList<>();
     local
         .store()
         .states()
-        .get(recordName(log))
+        .get(record)
         .ifPresent(
             bytes -> {
               for (int at = 0; at + ID_BYTES <= bytes.length; at += ID_BYTES) {

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.engine;
 
 import dev.pleach.crdt.DataType;
 import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
@@ -56,11 +57,14 @@ import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.commit.PinnedDocuments;
 import dev.pleach.replica.internal.commit.Reevaluator;
 import dev.pleach.replica.internal.commit.Subscriptions;
+import dev.pleach.replica.internal.commit.TransactionCutoff;
 import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.commit.TransactionReleaser;
 import dev.pleach.replica.internal.commit.TransactionWorkspace;
 import dev.pleach.replica.internal.erasure.ErasureApplier;
 import dev.pleach.replica.internal.erasure.ErasureWriter;
+import dev.pleach.replica.internal.erasure.LocalEditRebaser;
+import dev.pleach.replica.internal.erasure.ScopeRebase;
 import dev.pleach.replica.internal.erasure.UnseenEditFinder;
 import dev.pleach.replica.internal.ingest.BlockReceiver;
 import dev.pleach.replica.internal.ingest.OrphanBuffer;
@@ -86,6 +90,7 @@ import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.view.ViewManager;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -142,6 +147,7 @@ public final class Engine {
   private final MembershipChangeHandler members;
   private final ErasureApplier erasures;
   private final PurgeService purges;
+  private final DeferredLeaves leaves;
   private Optional<AttachmentGc> attachmentGc = Optional.empty();
 
   public Engine(ReplicaPorts ports, EngineExecutor executor, ReplicaOptions options) {
@@ -170,7 +176,8 @@ public final class Engine {
     // The commit pipeline.
     pipeline = new CommitPipeline(local.store(), jobs);
     stored = new StoredReplica(local, scopes, events, pipeline::isInDoubt);
-    var derived = new DerivedRows(documents, histories, views, compactor::snapshotCacheDeletes);
+    var derived =
+        new DerivedRows(documents, histories, gate, views, compactor::snapshotCacheDeletes);
     var publisher =
         new ChangePublisher(local, histories, documents, pins, gate, subscriptions, events);
     var reevaluator = new Reevaluator(local, documents, pipeline, derived, publisher);
@@ -192,22 +199,33 @@ public final class Engine {
     authorization =
         new AuthorizationReevaluator(
             jobs, local, scopes, events, reevaluator::reevaluate, purges::reauthorize);
-    members =
-        new MembershipChangeHandler(
-            executor,
-            ports.entropy(),
-            scopes,
-            authorization,
-            commits,
-            this::join,
-            links::readvertise);
+    members = newMembershipChangeHandler();
     erasures = newErasureApplier();
+    leaves = newDeferredLeaves();
 
     // Listeners are notified in this order.
     List.of(roots, publisher, releaser, links, quotas, changes, views).forEach(events::addListener);
     List.of(new ResyncTrigger(executor, links), compactor, members, erasures)
         .forEach(events::addListener);
     purges.listeners().forEach(events::addListener);
+    events.addListener(leaves);
+    events.addListener(new TransactionPeerCheck(jobs, local, histories, gate, releaser, links));
+  }
+
+  private MembershipChangeHandler newMembershipChangeHandler() {
+    return new MembershipChangeHandler(
+        executor,
+        ports.entropy(),
+        scopes,
+        authorization,
+        commits,
+        this::joinForMemberLog,
+        links::readvertise);
+  }
+
+  private DeferredLeaves newDeferredLeaves() {
+    return new DeferredLeaves(
+        executor, jobs, local, scopes, stored, author, links, this::leave, this::discard);
   }
 
   private PurgeService newPurgeService(WallClock clocks) {
@@ -240,14 +258,32 @@ public final class Engine {
 
   private ErasureApplier newErasureApplier() {
     var finder = new UnseenEditFinder(local, histories, author);
-    var generations = new GenerationApplier(executor, local, scopes, finder, commits);
+    var rebaser = new LocalEditRebaser(local, scopes, finder, commits);
+    var generations = new GenerationApplier(executor, local, scopes, rebaser);
     return new ErasureApplier(
-        jobs, local, scopes, committer, finder, ports.wallClock(), generations, this::leaveAndDrop);
+        jobs,
+        local,
+        scopes,
+        committer,
+        finder,
+        rebaser,
+        ports.wallClock(),
+        generations,
+        this::leaveAndDrop);
   }
 
   private PeerLinks newPeerLinks(PeerClocks clocks) {
     return new PeerLinks(
-        ports, executor, jobs, stored, quotas, replicators, receiver::removePeer, fetches, clocks);
+        ports,
+        executor,
+        jobs,
+        stored,
+        quotas,
+        replicators,
+        receiver::removePeer,
+        fetches,
+        clocks,
+        gate::scopes);
   }
 
   private BlockReceiver newBlockReceiver(ReplicaOptions options) {
@@ -304,15 +340,24 @@ public final class Engine {
         .thenCompose(edit -> submit(List.of(edit)));
   }
 
-  /** Returns the latest stored blocks of a member, grouped by scope. */
+  /** Returns the last blocks of a member that a revocation leaves in effect, grouped by scope. */
   public Map<ScopeId, List<Cid>> latestBlocksOfMember(LocalMemberLog log, Cid member) {
-    return authorization.latestBlocks(
-        log, candidate -> candidate.id().equals(member), device -> true);
+    return latestBlocks(
+        log,
+        AuthorizationReevaluator.authorsOf(log, one -> one.id().equals(member), device -> true));
   }
 
-  /** Returns the latest stored blocks of a device, grouped by scope. */
+  /** Returns the last blocks of a device that a revocation leaves in effect, grouped by scope. */
   public Map<ScopeId, List<Cid>> latestBlocksOfDevice(LocalMemberLog log, PublicKey key) {
-    return authorization.latestBlocks(log, member -> true, device -> device.key().equals(key));
+    return latestBlocks(
+        log,
+        AuthorizationReevaluator.authorsOf(
+            log, member -> true, device -> device.key().equals(key)));
+  }
+
+  private Map<ScopeId, List<Cid>> latestBlocks(LocalMemberLog log, Set<AuthorId> authors) {
+    return new TransactionCutoff(local, histories, gate)
+        .lastBlocks(authorization.scopes(log), authors);
   }
 
   private boolean isLinked(PeerId peer) {
@@ -409,6 +454,7 @@ public final class Engine {
   /** Restores the persisted state of all components. Must be called before any other task runs. */
   public void resume() {
     scopes.resume(ports.store());
+    leaves.resume();
     stored.resume();
     scopes.all().forEach(stored::join);
     receiver.resume(new PeerId(ports.keys().peerKey().publicKey()));
@@ -470,13 +516,29 @@ public final class Engine {
     return wasPinned;
   }
 
+  /** Joins a scope that a member log lists, unless this device is leaving the scope or the log. */
+  private void joinForMemberLog(ScopeMembership membership) {
+    ScopeId log = ScopeMembership.memberLog(membership.closedDatabase().orElseThrow()).scopeId();
+    if (!leaves.isLeaving(membership.scopeId())
+        && !leaves.isLeaving(log)
+        && scopes.find(log).isPresent()) {
+      join(membership);
+    }
+  }
+
+  public DeferredLeaves leaves() {
+    return leaves;
+  }
+
   public ScopeId join(ScopeMembership membership) {
     ScopeId id = membership.scopeId();
+    leaves.cancel(id);
     if (scopes.find(id).isEmpty() && !local.tombstones().isScopeErased(id)) {
       write(Scopes.record(membership));
       scopes.add(membership);
       stored.join(membership);
       membership.closedDatabase().ifPresent(members::onLogChanged);
+      authorization.catchUp(id);
       links.scopeChanged(id);
       events.notifyListeners(listener -> listener.scopeJoined(id));
     }
@@ -485,11 +547,15 @@ public final class Engine {
 
   public void leave(ScopeId scope) {
     if (scopes.find(scope).isPresent()) {
-      write(Scopes.removal(scope));
+      List<StateRecord> records = new ArrayList<>(DeferredLeaves.deletions(scope));
+      records.add(Scopes.removal(scope));
+      authorization.recordAtLeave(scope).ifPresent(records::add);
+      ports.store().commit(Batch.ofStates(records));
       scopes.remove(scope);
       stored.leave(scope);
       releaser.releaseExpired();
       links.scopeChanged(scope);
+      leaves.onLeft(scope);
     }
   }
 
@@ -508,6 +574,16 @@ public final class Engine {
   /** Returns the purge service. May be called from any thread. */
   public PurgeService purges() {
     return purges;
+  }
+
+  /** Joins a hidden scope for the time that the rebase of its local edits takes. */
+  public CompletionStage<Void> rebaseScope(ScopeMembership hidden, ScopeRebase rebase) {
+    if (!rebase.isDue() || local.tombstones().isScopeErased(hidden.scopeId())) {
+      return CompletableFuture.completedFuture(null);
+    }
+    join(hidden);
+    return jobs.run(JobRunner.Policy.CONTINUOUS, rebase)
+        .whenComplete((done, failure) -> leave(hidden.scopeId()));
   }
 
   public ErasureApplier erasures() {

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.erasure;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
@@ -28,11 +29,14 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +72,8 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
   private final LostEditsReporter lostEdits;
   private final GenerationHandler generations;
   private final ScopeDiscarder discarder;
+  private final LocalEditRebaser rebaser;
+  private final RevertedErasures reverted;
 
   /**
    * The scopes whose lists have unapplied blocks, each with the predicate that selects the
@@ -89,6 +95,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
       Scopes scopes,
       Committer committer,
       UnseenEditFinder finder,
+      LocalEditRebaser rebaser,
       WallClock clock,
       GenerationHandler generations,
       Consumer<ScopeId> leave) {
@@ -102,6 +109,20 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
     this.lostEdits = new LostEditsReporter(local, finder, clock);
     this.generations = generations;
     this.discarder = new ScopeDiscarder(local, committer);
+    this.rebaser = rebaser;
+    this.reverted = new RevertedErasures(local, scopes, finder, rebaser);
+  }
+
+  /**
+   * Returns the job that rebases the local edits of a hidden scope.
+   *
+   * @param targetOf returns the name in the restored scope for a hidden document and its history
+   */
+  public ScopeRebase newScopeRebase(
+      ScopeId hidden,
+      ScopeId restored,
+      BiFunction<DocumentId, List<Block>, Optional<DocumentName>> targetOf) {
+    return new ScopeRebase(local, finder, rebaser, hidden, restored, targetOf);
   }
 
   public LostEditsReporter lostEditsReporter() {
@@ -116,6 +137,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
   /** Resumes the work that was unfinished when the process ended. */
   public void resume() {
     generations.resume();
+    reverted.reload();
     discarder.unfinished().forEach(this::beginDiscard);
     // Uses a copy, because a scope id caches the last document id derived from it, and the
     // originals stay in memory permanently.
@@ -129,6 +151,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
     discarder.cancel(scope);
     enqueueList(scope);
     if (hasList(scope) || local.tombstones().mayHaveTombstones(scope)) {
+      reverted.reload();
       generations.requestValidation(scope);
       startIfNeeded();
     }
@@ -188,16 +211,24 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
     try {
       ErasureBatch batch = newBatch();
       Predicate<Block> isAuthorized = erasureFilter(scope);
-      for (Block block : local.blocks().history(document)) {
-        if (!isAuthorized.test(block)) {
-          Erasure.of(block).ifPresent(one -> batch.undo(one, one.scope(membership.get())));
-        }
-      }
+      Map<Boolean, List<Erasure>> byAuthorization =
+          local.blocks().history(document).stream()
+              .collect(
+                  Collectors.partitioningBy(
+                      isAuthorized,
+                      Collectors.flatMapping(
+                          block -> Erasure.of(block).stream(), Collectors.toList())));
+      batch.undo(
+          Objects.requireNonNull(byAuthorization.get(false)),
+          Objects.requireNonNull(byAuthorization.get(true)),
+          membership.get(),
+          reverted);
       batch.removal().put(StateRecord.delete(APPLIED_PREFIX + scope.hex()));
       batch.commit(false);
     } finally {
       local.tombstones().clearPending();
     }
+    reverted.reload();
     generations.requestValidation(scope);
     enqueueList(scope);
   }
@@ -230,7 +261,10 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
   }
 
   private boolean isIdle() {
-    return pendingLists.isEmpty() && generations.isIdle() && discarder.isIdle();
+    return pendingLists.isEmpty()
+        && generations.isIdle()
+        && discarder.isIdle()
+        && reverted.isIdle();
   }
 
   private void startIfNeeded() {
@@ -260,6 +294,8 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
       }
     } else if (!discarder.isIdle()) {
       discarder.step();
+    } else if (!reverted.isIdle()) {
+      reverted.step();
     } else if (!generations.isIdle()) {
       generations.step(newBatch());
     }

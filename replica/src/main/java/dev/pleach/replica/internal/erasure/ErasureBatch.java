@@ -3,11 +3,14 @@ package dev.pleach.replica.internal.erasure;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
 import dev.pleach.replica.internal.store.Tombstones;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -96,24 +99,52 @@ public final class ErasureBatch {
   }
 
   /**
-   * Undoes the effects of an unauthorized erasure. Peers then send the documents that they still
-   * have.
+   * Undoes the effects of unauthorized erasures, except where an authorized erasure has the same
+   * effect. Peers then send the documents that they still have.
+   *
+   * @param list the scope whose list contains the erasures
    */
-  void undo(Erasure erasure, ScopeId scope) {
-    if (erasure.isEntireScope() && tombstones.isScopeErased(scope)) {
-      removal.updateRemovals(scope, lost -> lost.withDiscard().withErasedScope(Optional.empty()));
+  void undo(
+      List<Erasure> unauthorized,
+      List<Erasure> authorized,
+      ScopeMembership list,
+      RevertedErasures reverted) {
+    Set<ScopeId> scopesToKeep = new HashSet<>();
+    Set<DocumentName> namesToKeep = new HashSet<>();
+    for (Erasure erasure : unauthorized.isEmpty() ? List.<Erasure>of() : authorized) {
+      ScopeId scope = erasure.scope(list);
+      if (erasure.isEntireScope()) {
+        scopesToKeep.add(scope);
+      }
+      erasure.entries().stream()
+          .filter(entry -> entry.nextGenerationBlock().isEmpty())
+          .forEach(entry -> namesToKeep.add(entry.name(scope)));
     }
-    for (Erasure.Entry entry : erasure.entries()) {
-      DocumentName name = entry.name(scope);
-      boolean hasTombstone = tombstones.find(name).isPresent();
-      if (hasTombstone) {
-        // The current document is no longer visible.
-        removal.addReplacement(tombstones.current(name), name);
+    for (Erasure erasure : unauthorized) {
+      ScopeId scope = erasure.scope(list);
+      if (erasure.isEntireScope()
+          && tombstones.isScopeErased(scope)
+          && !scopesToKeep.contains(scope)) {
+        removal.updateRemovals(scope, lost -> lost.withDiscard().withErasedScope(Optional.empty()));
       }
-      generations.undo(name, entry, removal);
-      if (hasTombstone) {
-        removal.setTombstone(name, Optional.empty());
+      erasure.entries().stream()
+          .filter(entry -> !namesToKeep.contains(entry.name(scope)))
+          .forEach(entry -> undo(entry.name(scope), entry, reverted));
+    }
+  }
+
+  private void undo(DocumentName name, Erasure.Entry entry, RevertedErasures reverted) {
+    Optional<Tombstones.Tombstone> tombstone = tombstones.find(name);
+    if (tombstone.isPresent()) {
+      DocumentName hidden = tombstones.current(name);
+      removal.addReplacement(hidden, name); // The document's rows leave the views.
+      if (tombstone.equals(ERASED)) {
+        reverted.add(hidden, name, removal);
       }
+    }
+    generations.undo(name, entry, removal);
+    if (tombstone.isPresent()) {
+      removal.setTombstone(name, Optional.empty());
     }
   }
 

@@ -79,11 +79,7 @@ public final class ErasureWriter {
     for (DocumentName name : names) {
       DocumentName first = tombstones.currentIncarnation(name);
       List<Tip> tips = local.rows().tips(tombstones.current(first).documentId());
-      // A repeated call must not erase a new document that another device has created under the
-      // same key.
-      if (!tips.isEmpty() || first.equals(name)) {
-        entries.add(new Erasure.Entry(first, observedBlocks(tips), Optional.empty()));
-      }
+      entries.add(new Erasure.Entry(first, observedBlocks(tips), Optional.empty()));
       storedCount += tips.isEmpty() ? 0 : 1;
     }
     return storedCount;

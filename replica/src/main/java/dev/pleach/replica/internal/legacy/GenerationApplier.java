@@ -7,12 +7,11 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
-import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.erasure.Erasure;
 import dev.pleach.replica.internal.erasure.ErasureBatch;
 import dev.pleach.replica.internal.erasure.GenerationHandler;
+import dev.pleach.replica.internal.erasure.LocalEditRebaser;
 import dev.pleach.replica.internal.erasure.SeenBlockSet;
-import dev.pleach.replica.internal.erasure.UnseenEditFinder;
 import dev.pleach.replica.internal.legacy.PendingPurges.PendingPurge;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -53,16 +52,12 @@ public final class GenerationApplier implements GenerationHandler {
   private final Set<DocumentId> generationsToCheck = new LinkedHashSet<>();
 
   public GenerationApplier(
-      EngineExecutor executor,
-      LocalStore local,
-      Scopes scopes,
-      UnseenEditFinder finder,
-      LocalCommitQueue commits) {
+      EngineExecutor executor, LocalStore local, Scopes scopes, LocalEditRebaser rebaser) {
     this.executor = executor;
     this.local = local;
     this.tombstones = local.tombstones();
     this.pendingPurges = new PendingPurges(local.store().indexes());
-    this.rebaser = new LocalEditRebaser(local, scopes, finder, commits);
+    this.rebaser = rebaser;
     this.validator = new ReplacementValidator(local, scopes, pendingPurges);
   }
 

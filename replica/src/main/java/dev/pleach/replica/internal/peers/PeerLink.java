@@ -100,6 +100,9 @@ public final class PeerLink {
     /** Called before the link is closed for a protocol violation. */
     void expelled();
 
+    /** Returns true if a document in one of the scopes waits for the rest of a transaction. */
+    boolean hidesChanges(Set<ScopeId> scopes);
+
     /** Called once, after the link has closed. */
     void closed(PeerLink link);
   }
@@ -404,7 +407,16 @@ public final class PeerLink {
     return inSync.contains(scope) && session.isConfirmed(scope);
   }
 
+  /** Returns true if the peer reads {@link PeerNotices}, which came with the support for stubs. */
+  boolean readsNotices() {
+    return session.isPeerAcceptingStubs();
+  }
+
   private boolean isInSync() {
+    return hasNothingToTransfer() && !listener.hidesChanges(session.sharedScopesView());
+  }
+
+  boolean hasNothingToTransfer() {
     Set<ScopeId> shared = session.sharedScopesView();
     return session.isIdle() && inSync.size() >= shared.size() && inSync.containsAll(shared);
   }

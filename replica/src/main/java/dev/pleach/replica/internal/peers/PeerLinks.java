@@ -35,9 +35,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,8 +70,14 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   private final ReplicationAcks acks;
   private final ScopeAdvertiser advertiser;
   private final RequestExchange requests;
+  private final PeerNotices notices;
+
+  /** Supplies the scopes in which documents wait for the rest of a transaction. */
+  private final Supplier<Set<ScopeId>> waitingScopes;
+
   private final SyncWaits awaitSync = new SyncWaits();
   private final ScopeWaits awaitScopes = new ScopeWaits();
+  private boolean isRecheckQueued;
   private boolean closed;
 
   public PeerLinks(
@@ -81,7 +89,10 @@ public final class PeerLinks implements ReplicaEvents.Listener {
       Replicators replicators,
       Consumer<PeerId> onPeerRemoved,
       ChunkFetcher fetcher,
-      PeerClocks clocks) {
+      PeerClocks clocks,
+      Supplier<Set<ScopeId>> waitingScopes) {
+    this.waitingScopes = waitingScopes;
+    this.notices = new PeerNotices(executor, links);
     this.ports = ports;
     this.executor = executor;
     this.replica = replica;
@@ -114,6 +125,30 @@ public final class PeerLinks implements ReplicaEvents.Listener {
 
   public RequestExchange requests() {
     return requests;
+  }
+
+  public PeerNotices notices() {
+    return notices;
+  }
+
+  /** Returns true if a peer is connected and syncs a scope with this replica. */
+  public boolean shares(PeerId peer, ScopeId scope) {
+    PeerLink link = links.get(peer);
+    return link != null && link.shares(scope);
+  }
+
+  /** Returns the connected peers that have the same blocks in a scope as this replica. */
+  public List<PeerId> peersInSync(ScopeId scope) {
+    return linksSharing(scope).stream()
+        .filter(link -> link.isInSync(scope))
+        .map(PeerLink::peer)
+        .toList();
+  }
+
+  /** Returns true if a peer is connected, and is in sync in all shared scopes. */
+  public boolean hasNothingToTransfer(PeerId peer) {
+    PeerLink link = links.get(peer);
+    return link != null && link.hasNothingToTransfer();
   }
 
   private void sendOnSideChannel(PeerId peer, byte[] frame) {
@@ -250,12 +285,13 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   }
 
   private boolean isMoreComing(ScopeId scope, long sinceNanos) {
-    return linksSharing(scope).stream()
-        .anyMatch(
-            link ->
-                link.flow(scope).takes()
-                    && !link.isInSync(scope)
-                    && link.isWorthAwaiting(sinceNanos));
+    return waitingScopes.get().contains(scope)
+        || linksSharing(scope).stream()
+            .anyMatch(
+                link ->
+                    link.flow(scope).takes()
+                        && !link.isInSync(scope)
+                        && link.isWorthAwaiting(sinceNanos));
   }
 
   @Override
@@ -279,7 +315,9 @@ public final class PeerLinks implements ReplicaEvents.Listener {
       }
       isAny |= state == PoolPeer.State.IN_SYNC;
     }
-    return isAny && !replicators.isFirstDial();
+    return isAny
+        && !replicators.isFirstDial()
+        && waitingScopes.get().stream().allMatch(scope -> replica.scope(scope).isEmpty());
   }
 
   public List<PeerStatus> status() {
@@ -307,6 +345,18 @@ public final class PeerLinks implements ReplicaEvents.Listener {
       committed(change.scope(), change.document(), change.added(), change.from());
     } else if (change.isRemoval() && !change.documents().isEmpty()) {
       linksSharing(change.scope()).forEach(link -> link.removed(change.scope()));
+    } else if (change.cause() == ChangeCause.RELEASED && !isRecheckQueued) {
+      isRecheckQueued = true;
+      executor.run(this::recheckLinks);
+    }
+  }
+
+  /** Reports the links that are in sync now that documents have stopped waiting. */
+  private void recheckLinks() {
+    isRecheckQueued = false;
+    if (!closed) {
+      List.copyOf(links.keySet()).forEach(pools::onLinkStateChanged);
+      checkSync();
     }
   }
 
@@ -453,6 +503,12 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     @Override
     public void requestReceived(PeerLink link, byte[] frame) {
       requests.receive(link.peer(), frame);
+      notices.receive(link.peer(), frame);
+    }
+
+    @Override
+    public boolean hidesChanges(Set<ScopeId> scopes) {
+      return waitingScopes.get().stream().anyMatch(scopes::contains);
     }
 
     @Override

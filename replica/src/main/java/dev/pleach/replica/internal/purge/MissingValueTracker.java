@@ -17,6 +17,7 @@ import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.CommitSequence;
@@ -59,6 +60,7 @@ final class MissingValueTracker implements ReplicaEvents.Listener {
 
   private final EngineExecutor executor;
   private final LocalStore local;
+  private final Scopes scopes;
   private final HistoryReader histories;
   private final DocumentCache documents;
   private final JobRunner.Handle checks;
@@ -80,8 +82,10 @@ final class MissingValueTracker implements ReplicaEvents.Listener {
       EngineExecutor executor,
       JobRunner jobs,
       LocalStore local,
+      Scopes scopes,
       HistoryReader histories,
       DocumentCache documents) {
+    this.scopes = scopes;
     this.executor = executor;
     this.local = local;
     this.histories = histories;
@@ -129,10 +133,11 @@ final class MissingValueTracker implements ReplicaEvents.Listener {
     return hasWork() || !unsaved.isEmpty() ? List.of() : progressRecords(joined);
   }
 
-  private List<StateRecord> progressRecords(Set<ScopeId> scopes) {
+  private List<StateRecord> progressRecords(Set<ScopeId> checked) {
     long sequence = commitSequence();
     byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(sequence).array();
-    return scopes.stream()
+    return checked.stream()
+        .filter(scope -> scopes.find(scope).isPresent())
         .filter(scope -> hasPurges(scope) && checkedUpTo(scope) != sequence)
         .map(scope -> StateRecord.put(recordName(scope), value))
         .toList();
@@ -208,6 +213,9 @@ final class MissingValueTracker implements ReplicaEvents.Listener {
         hasTime = !executor.isTimeUp()) {
       Target target = next.next();
       next.remove();
+      if (scopes.find(target.scope()).isEmpty()) {
+        continue; // The document cannot be decrypted now, and is checked when the scope is joined.
+      }
       boolean lacksValue = lacksValue(target);
       if (lacksValue ? listed.add(target) : listed.remove(target)) {
         unsaved.put(target, lacksValue);

@@ -103,7 +103,7 @@ public final class PurgeService implements ReplicaEvents.Listener {
         new PurgeApplier(
             executor, jobs, local, scopes, committer, gate, compactor, this::onExamined);
     fetcher = new OriginalFetcher(executor, local, histories, links, applier::isQueued);
-    missingValues = new MissingValueTracker(executor, jobs, local, histories, documents);
+    missingValues = new MissingValueTracker(executor, jobs, local, scopes, histories, documents);
     retentions =
         new RetentionScheduler(executor, clock, entropy, local, scopes, this::writeAndApply);
     catalog = new RecordCatalog(jobs, local, applier);

@@ -5,6 +5,7 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
+import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.Scheduler;
@@ -27,6 +28,7 @@ import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.Workers;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.Tombstones;
@@ -283,6 +285,11 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   }
 
   @Override
+  public void scopeLeaving(ScopeId scope) {
+    thread.run(() -> scheduleFullSync(JOIN_DELAY));
+  }
+
+  @Override
   public void changed(ChangeEvent change) {
     if (change.cause() == ChangeCause.COMMITTED) {
       onCommitted(change.scope(), change.document(), change.from());
@@ -343,6 +350,10 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     boolean isFull = isFullRequested || status.trouble().isPresent();
     updateStatus(true, status.lastSync(), status.trouble());
     try {
+      if (status.trouble().isPresent()) {
+        // An upload whose progress cannot be stored would leave unused objects at each attempt.
+        engineThread.call(() -> local.store().commit(Batch.ofStates(List.of())));
+      }
       if (isFull && !isFinishing) {
         watch();
       }
@@ -457,7 +468,14 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       }
       Set<Digest> missing = new HashSet<>(scopeSync.reader().missingObjects());
       missing.addAll(chunks.missingChunks());
+      long sequence =
+          engineThread.call(() -> CommitSequence.read(local.store().indexes()).current());
       out = scopeSync.log().writeAll(scopeSync.reader().logs(), missing);
+      ports
+          .scheduler()
+          .run(
+              () ->
+                  events.notifyListeners(any -> any.scopeUploaded(membership.scopeId(), sequence)));
       scopeSync.reader().discardProgress(scopeSync.sweep().finish(scopeSync.reader().logs()));
       if (membership.isMemberLog()) {
         acknowledgeMemberLog(scopeSync, membership.scopeId(), in > 0 && out == 0);

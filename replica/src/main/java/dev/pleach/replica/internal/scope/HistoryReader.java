@@ -9,7 +9,6 @@ import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.store.LocalStore;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -32,17 +31,16 @@ public final class HistoryReader {
 
   /** Returns all stored blocks in causal order. A block stays encrypted if its key is missing. */
   public List<Block> read(DocumentId document) {
-    return read(document, List.of());
+    return local.name(document).map(name -> read(name, List.<Block>of())).orElse(List.of());
   }
 
   /**
    * Returns the result of {@link #read(DocumentId)}, followed by blocks that are not stored yet.
    */
-  public List<Block> read(DocumentId document, List<Block> pending) {
-    Stream<Block> blocks =
-        Stream.concat(local.blocks().history(document).stream(), pending.stream());
-    Optional<BlockOpener> opener = local.name(document).map(name -> opener(name.scope()));
-    return (opener.isPresent() ? blocks.map(opener.get()::open) : blocks).toList();
+  public List<Block> read(DocumentName name, List<Block> pending) {
+    return Stream.concat(local.blocks().history(name.documentId()).stream(), pending.stream())
+        .map(opener(name.scope())::open)
+        .toList();
   }
 
   /** Returns the access rules of a scope. */

@@ -87,6 +87,11 @@ public final class LastAgreements {
         .toList();
   }
 
+  /** Returns the time of the latest agreement on a scope with any peer. */
+  Optional<Long> latest(ScopeId scope) {
+    return byScope.getOrDefault(scope.hex(), Map.of()).values().stream().max(Long::compare);
+  }
+
   public Optional<Long> find(PublicKey peer, ScopeId scope) {
     return Optional.ofNullable(times.get(name(peer, scope)));
   }

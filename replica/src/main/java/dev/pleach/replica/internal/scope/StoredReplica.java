@@ -150,6 +150,16 @@ public final class StoredReplica implements ReplicaView {
     return agreements.peersAgreedSince(scope, time).stream().map(PeerId::new).toList();
   }
 
+  /** Returns the last commit sequence number at which any peer had all local data of a scope. */
+  public Optional<Long> lastAgreement(ScopeId scope) {
+    return agreements.latest(scope);
+  }
+
+  /** Returns the last commit sequence number at which a peer had all local data of a scope. */
+  public Optional<Long> lastAgreement(PeerId peer, ScopeId scope) {
+    return agreements.find(peer.key(), scope);
+  }
+
   /**
    * Returns true if a scope is a member log, whose blocks are needed to validate the blocks of
    * other scopes.

@@ -42,6 +42,12 @@ public final class ReplicaEvents {
     /** Called when this replica has joined a scope. */
     default void scopeJoined(ScopeId scope) {}
 
+    /** Called when this replica will leave a scope as soon as the scope's changes are sent. */
+    default void scopeLeaving(ScopeId scope) {}
+
+    /** Called when a remote storage has all that this replica had of a scope after a commit. */
+    default void scopeUploaded(ScopeId scope, long commitSequence) {}
+
     /**
      * Called when a peer durably stores everything that this replica has in a scope, except for
      * corrupt documents.

@@ -152,7 +152,21 @@ public final class StoreSchema {
     /** Scopes whose documents are being deleted from this device. */
     public static final String PENDING_DISCARDS = "discard/";
 
-    /** Local blocks that were already rebased after a history purge. */
+    /** Scopes that this device leaves as soon as their changes are sent. */
+    public static final String LEAVING_SCOPES = "leaving/";
+
+    /**
+     * Scopes in which this device may have the only copy of the changes of a peer that has left.
+     */
+    public static final String HANDED_OVER_SCOPES = "handed-over/";
+
+    /** Documents that a reverted erasure has hidden, and whose local edits are not rebased yet. */
+    public static final String PENDING_REBASES = "rebase-due/";
+
+    /** Scopes that a reverted erasure has hidden, and whose local edits are rebased. */
+    public static final String REBASED_SCOPES = "rebased-scope/";
+
+    /** Local blocks that were already rebased onto another document. */
     public static final String REBASED_EDITS = "carried/";
 
     /** The latest erased documents with local edits that no peer had received. */

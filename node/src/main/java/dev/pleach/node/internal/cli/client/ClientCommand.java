@@ -1,6 +1,5 @@
 package dev.pleach.node.internal.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.node.internal.cli.Subcommands;
 import dev.pleach.node.internal.cli.console.DropWarning;
 import dev.pleach.node.internal.http.AdminServer;
@@ -10,7 +9,6 @@ import dev.pleach.node.internal.text.Terminal;
 import dev.pleach.node.internal.text.TextDecoder;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -164,24 +162,27 @@ public final class ClientCommand extends CommandGroup {
         name = "drop",
         description = {
           "Deletes a collection from this node only, with its indexes and its schema.",
-          "Changes that no other device has are lost. On a terminal, the command asks for"
-              + " confirmation unless a peer or a remote storage is known to have a complete"
-              + " copy."
+          "If changes exist only on this node, the documents are deleted after a peer or a remote"
+              + " storage has received the changes."
         })
     void drop(
         @Parameters(paramLabel = "COLLECTION") String name,
         @Option(
                 names = {"--yes", "-y"},
                 description = "Does not ask for confirmation.")
-            boolean isConfirmed) {
-      if (!isConfirmed && Terminal.isAvailable()) {
-        List<JsonNode> status = new ArrayList<>();
-        client().stream("collection/status", Json.node("collection", name), status::add);
-        DropWarning.confirm(status.get(0), Terminal::confirm);
+            boolean isConfirmed,
+        @Option(
+                names = "--discard-unsent",
+                description =
+                    "Deletes the documents now, although changes may exist only on this node."
+                        + " On a terminal, the command asks for confirmation.")
+            boolean discardsUnsent) {
+      if (discardsUnsent && !isConfirmed && Terminal.isAvailable()) {
+        DropWarning.confirm(name, Terminal::confirm);
       }
       client().stream(
           "collection/drop",
-          Json.node("collection", name),
+          Json.node("collection", name, "discardUnsent", discardsUnsent),
           dropped -> {
             Json.print(dropped);
             if (dropped.has("documents")) { // nodes of earlier releases delete nothing

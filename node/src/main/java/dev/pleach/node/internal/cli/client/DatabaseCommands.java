@@ -311,10 +311,14 @@ final class DatabaseCommands extends CommandGroup {
       description = {
         "Stops syncing a database, and prints its address.",
         "The documents stay on the disk, and are available again if the node rejoins"
-            + " the database."
+            + " the database. Changes that exist only on this node are sent first."
       })
-  void leave() {
-    call("database/leave");
+  void leave(
+      @Option(
+              names = "--discard-unsent",
+              description = "Stops syncing now, although changes may exist only on this node.")
+          boolean discardsUnsent) {
+    call("database/leave", "discardUnsent", discardsUnsent);
   }
 
   @Command(name = "address", description = "Prints the address with which others can join.")

@@ -4,35 +4,32 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.node.internal.text.Failures;
 import java.util.function.Predicate;
 
-/**
- * Describes what dropping a collection deletes, and asks for confirmation if this node may have the
- * only copy.
- */
+/** Describes what dropping a collection deletes, and asks before unsent changes are discarded. */
 public final class DropWarning {
   private DropWarning() {}
 
   /**
-   * Returns normally if the collection may be dropped.
+   * Returns normally if the user agrees to lose the unsent changes of a collection.
    *
-   * @param status the status of the collection, as reported by the node
    * @param prompt asks the user a question, and returns true if the answer is yes
    * @throws Failures.FailedException if the user does not confirm
    */
-  public static void confirm(JsonNode status, Predicate<String> prompt) {
-    if (isAtRisk(status)) {
-      String question =
-          ("This deletes %s of '%s' from this node. No peer or storage is known to have a"
-                  + " complete copy:%nchanges that only this node has are lost permanently. Drop"
-                  + " the collection?")
-              .formatted(documents(status), status.path("name").asText());
-      if (!prompt.test(question)) {
-        throw new Failures.FailedException("nothing was dropped");
-      }
+  public static void confirm(String collection, Predicate<String> prompt) {
+    String question =
+        "Changes of '%s' that only this node has are lost permanently. Drop the collection?"
+            .formatted(collection);
+    if (!prompt.test(question)) {
+      throw new Failures.FailedException("nothing was dropped");
     }
   }
 
   /** Returns a message that describes what was deleted. */
   public static String describeResult(JsonNode dropped) {
+    if (dropped.path("pending").asBoolean()) {
+      return "nothing is deleted yet, because changes exist only on this node: "
+          + documents(dropped)
+          + " will be deleted when a peer or a storage has the changes, or now with --discard-unsent";
+    }
     String summary = "deleted " + documents(dropped) + " from this node";
     if (isAtRisk(dropped)) {
       return summary + "; no peer or storage was known to have a complete copy";

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.node.CommandRun;
 import dev.pleach.node.internal.cli.console.DropWarning;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.text.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +77,10 @@ class CollectionCommandsTest {
       run(phone, "database", "keep", "h*");
       assertThat(states(phone)).containsExactly("h5/a here", "h6/a arriving", "jobs arriving");
       assertThat(run(phone, "collection", "drop", "jobs").messages())
-          .contains("no peer or storage");
+          .contains("nothing is deleted yet", "--discard-unsent");
+      assertThat(run(phone, "status").output()).contains("pendingRemovals", "jobs");
+      assertThat(run(phone, "collection", "drop", "jobs", "--discard-unsent").messages())
+          .contains("deleted 1 document", "no peer or storage");
       assertThat(run(phone, "database", "keep", "--none").output()).contains("[]");
       assertThat(runUnchecked(phone, "doc", "find", "h5/a", "--wait", "-1").exitCode())
           .isEqualTo(2);
@@ -93,18 +94,11 @@ class CollectionCommandsTest {
   }
 
   @Test
-  void drop_noKnownCopy_requiresConfirmation() {
-    JsonNode withoutCopies = Json.node("name", "jobs", "documents", 3, "copies", List.of());
+  void confirm_answerIsNo_dropsNothing() {
     List<String> questions = new ArrayList<>();
-    assertThatThrownBy(() -> DropWarning.confirm(withoutCopies, question -> false))
+    assertThatThrownBy(() -> DropWarning.confirm("jobs", question -> false))
         .hasMessage("nothing was dropped");
-    JsonNode copied = Json.node("name", "jobs", "documents", 3, "copies", List.of("folder:x"));
-    for (JsonNode status : List.of(withoutCopies, copied, Json.node("documents", 0))) {
-      DropWarning.confirm(status, questions::add);
-    }
-    assertThat(questions)
-        .singleElement()
-        .asString()
-        .contains("3 documents of 'jobs'", "lost permanently");
+    DropWarning.confirm("jobs", questions::add);
+    assertThat(questions).singleElement().asString().contains("'jobs'", "lost permanently");
   }
 }

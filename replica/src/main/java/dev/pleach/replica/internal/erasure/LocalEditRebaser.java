@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.legacy;
+package dev.pleach.replica.internal.erasure;
 
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Crdt;
@@ -15,11 +15,10 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
-import dev.pleach.replica.internal.erasure.SeenBlockSet;
-import dev.pleach.replica.internal.erasure.UnseenEditFinder;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.StoreSchema;
@@ -32,17 +31,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rebases the local edits that the purging device had not received onto the next history generation
- * of the document.
+ * Repeats the local edits of a document in another document, because the first document is about to
+ * be deleted or hidden.
  *
  * <p>A state record named {@code carried/} and a document id in hexadecimal contains the {@link
- * SeenBlockSet} of the edits that are already in the next generation. The record is written with
- * those edits. The record remains after the replacement, because the edits must not be rebased
- * twice if the replacement is reverted and the document is received again.
+ * SeenBlockSet} of the edits that are already rebased. The record is written with those edits. The
+ * record outlives its document, because the edits must not be rebased twice if the document is
+ * received again.
  *
  * <p>Must be used only on the engine thread.
  */
-final class LocalEditRebaser {
+public final class LocalEditRebaser {
   private static final Logger LOG = LoggerFactory.getLogger(LocalEditRebaser.class);
   private static final String REBASED_PREFIX = StoreSchema.Records.REBASED_EDITS;
 
@@ -51,7 +50,7 @@ final class LocalEditRebaser {
   private final UnseenEditFinder finder;
   private final LocalCommitQueue commits;
 
-  LocalEditRebaser(
+  public LocalEditRebaser(
       LocalStore local, Scopes scopes, UnseenEditFinder finder, LocalCommitQueue commits) {
     this.local = local;
     this.scopes = scopes;
@@ -64,12 +63,37 @@ final class LocalEditRebaser {
    *
    * @throws RuntimeException if the edits cannot be rebased now; the document must then be retained
    */
-  void rebase(DocumentName name, SeenBlockSet seen) {
+  public void rebase(DocumentName name, SeenBlockSet seen) {
+    rebase(name, Tombstones.nextGeneration(name), seen, true);
+  }
+
+  /**
+   * Rebases all local edits onto a document whose erasure was reverted, in a separate durable
+   * commit. Does nothing if this device may not write, or if the target is erased again.
+   */
+  void rebaseAfterRevert(DocumentName hidden, DocumentName target) {
+    if (local.tombstones().find(target).equals(Optional.of(Tombstones.Tombstone.ERASED))) {
+      return;
+    }
+    // An earlier rebase was lost if the erasure has taken effect again in the meantime.
+    boolean hasEarlierRebase =
+        local.rows().tips(local.tombstones().current(target).documentId()).stream()
+            .anyMatch(tip -> finder.isLocalAuthor(tip.author()));
+    try {
+      rebase(hidden, target, SeenBlockSet.NONE, hasEarlierRebase);
+    } catch (NotAllowedException e) {
+      LOG.debug(
+          "the edits of {} stay hidden, because this device may not write", hidden.documentId(), e);
+    }
+  }
+
+  private void rebase(
+      DocumentName name, DocumentName target, SeenBlockSet seen, boolean skipsRebased) {
     DocumentId id = name.documentId();
     List<Block> history = finder.historyIfUnseen(id, seen);
     Set<Cid> unseen = finder.unseenLocalBlocks(history, seen);
     String record = REBASED_PREFIX + id.hex();
-    Optional<byte[]> rebased = local.store().states().get(record);
+    Optional<byte[]> rebased = local.store().states().get(record).filter(any -> skipsRebased);
     rebased.ifPresent(before -> unseen.retainAll(new SeenBlockSet(before).unseen(history)));
     if (unseen.isEmpty()) {
       return;
@@ -77,28 +101,24 @@ final class LocalEditRebaser {
     List<Tip> localTips =
         local.rows().tips(id).stream().filter(tip -> finder.isLocalAuthor(tip.author())).toList();
     StateRecord done = StateRecord.put(record, SeenBlockSet.of(localTips, history).bytes());
-    commits.commitNow(List.of(rebaseEdit(name, history, unseen)), List.of(done));
-    LOG.info(
-        "the history of {} was purged; local edits that the purging device had not seen"
-            + " were rebased",
-        id);
+    commits.commitNow(List.of(rebaseEdit(name, target, history, unseen)), List.of(done));
+    LOG.info("local edits of {} were rebased onto {}", id, target.documentId());
   }
 
   /** Returns the deletion of the state record of a document that is erased. */
-  static StateRecord deleteRecord(DocumentName name) {
+  public static StateRecord deleteRecord(DocumentName name) {
     return StateRecord.delete(REBASED_PREFIX + name.documentId().hex());
   }
 
-  private LocalEdit<?> rebaseEdit(DocumentName name, List<Block> history, Set<Cid> unseen) {
+  private LocalEdit<?> rebaseEdit(
+      DocumentName name, DocumentName target, List<Block> history, Set<Cid> unseen) {
     ScopeAccess access = scopes.access(name.scope());
     Set<Cid> excluded = access.excludedBlocks(local.blocks().history(name.documentId()));
     DocumentSnapshot with = mergeHistory(name, history, excluded::contains);
     DocumentSnapshot without =
         mergeHistory(name, history, cid -> excluded.contains(cid) || unseen.contains(cid));
     return LocalEdit.withCommitsOnly(
-        new DocumentEdit(
-            Tombstones.nextGeneration(name),
-            (editor, now) -> Transcript.redo(without, with, now, editor)));
+        new DocumentEdit(target, (editor, now) -> Transcript.redo(without, with, now, editor)));
   }
 
   private static DocumentSnapshot mergeHistory(

@@ -1,0 +1,60 @@
+package dev.pleach.adapter.sqlite;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.pleach.port.StoreException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the store on a small file system that runs out of space. */
+@Tag("integration")
+class FullDiskTest {
+  @TempDir private Path folder;
+
+  @Test
+  void commit_afterSpaceIsFreed_succeedsWithoutReopening() throws Exception {
+    assumeTrue(
+        run("mount", "-t", "tmpfs", "-o", "size=3m", "pleach", folder.toString()),
+        "a full disk skipped: no disk can be mounted here, which needs Linux and root");
+    try {
+      Path file = folder.resolve("pleach.db");
+      Path otherFile = Files.write(folder.resolve("video"), new byte[2 << 20]);
+      AtomicInteger acknowledged = new AtomicInteger();
+      try (SqliteStore store = SqliteStore.open(file, UpdateSequence.NO_BACKGROUND_WORK)) {
+        assertThatThrownBy(
+                () -> {
+                  for (; acknowledged.get() < 10_000; acknowledged.incrementAndGet()) {
+                    UpdateSequence.commitUpdates(store, 1);
+                  }
+                })
+            .isInstanceOf(StoreException.class)
+            .hasMessageContaining("is full");
+        Files.delete(otherFile);
+        UpdateSequence.commitUpdates(store, 2);
+      }
+      assertThat(UpdateSequence.verifiedCount(file)).isEqualTo(acknowledged.get() + 2);
+    } finally {
+      assertThat(run("umount", folder.toString())).isTrue();
+    }
+  }
+
+  private static boolean run(String... command) throws InterruptedException {
+    try {
+      return new ProcessBuilder(command)
+              .redirectErrorStream(true)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .start()
+              .waitFor()
+          == 0;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,17 @@
+package dev.pleach.docdb;
+
+/**
+ * Decides what {@link Database#evictCollection(String, UnsentChanges)} and {@link
+ * Pleach#leaveDatabase(dev.pleach.dag.DatabaseId, UnsentChanges)} do with changes that exist only
+ * on this device.
+ */
+public enum UnsentChanges {
+  /**
+   * The affected collections stay in the store and continue to sync, until a peer or a remote
+   * storage has the changes. {@link Pleach#pendingRemovals} lists these collections.
+   */
+  KEEP,
+
+  /** The call takes full effect at once, and no other device receives the changes. */
+  DISCARD
+}

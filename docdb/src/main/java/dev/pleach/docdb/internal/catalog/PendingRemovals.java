@@ -1,0 +1,95 @@
+package dev.pleach.docdb.internal.catalog;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.docdb.PendingRemoval;
+import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.docdb.internal.executor.SequentialRunner;
+import dev.pleach.replica.Replica;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Evicts collections and leaves databases in the replica, and lists the requests that wait for
+ * unsent changes. The label of a request is the address of the database, followed for an eviction
+ * by a space and the name of the collection. Thread-safe.
+ */
+public final class PendingRemovals {
+  private final Replica replica;
+
+  public PendingRemovals(Replica replica) {
+    this.replica = replica;
+  }
+
+  /** Deletes the documents of a collection. Completes with true unless the deletion is deferred. */
+  CompletionStage<Boolean> evict(
+      DatabaseId database, String collection, ScopeId scope, UnsentChanges unsent) {
+    return unsent == UnsentChanges.KEEP
+        ? replica.leaves().discardWhenSent(scope, database.address() + " " + collection)
+        : replica.discard(scope).thenApply(done -> true);
+  }
+
+  /** Leaves a scope of a database. Does not change an earlier request for the same scope. */
+  CompletionStage<Void> leave(DatabaseId database, ScopeId scope, UnsentChanges unsent) {
+    if (!replica.hasJoined(scope)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return unsent == UnsentChanges.KEEP
+        ? replica.leaves().leaveWhenSent(scope, database.address()).thenAccept(hasLeft -> {})
+        : replica.leave(scope);
+  }
+
+  /** Leaves the remaining scopes of a private database, including those that a relay stores. */
+  public CompletionStage<Void> leavePrivate(DatabaseId database, UnsentChanges unsent) {
+    return replica
+        .leaves()
+        .scopesOf(database)
+        .thenCompose(all -> SequentialRunner.run(all, scope -> leave(database, scope, unsent)));
+  }
+
+  public CompletionStage<List<PendingRemoval>> list() {
+    return replica
+        .leaves()
+        .labels()
+        .thenApply(
+            all -> all.values().stream().distinct().sorted().map(PendingRemovals::parse).toList());
+  }
+
+  private static PendingRemoval parse(String label) {
+    String[] parts = label.split(" ", 2);
+    return new PendingRemoval(
+        DatabaseId.parse(parts[0]), parts.length == 2 ? Optional.of(parts[1]) : Optional.empty());
+  }
+
+  private CompletionStage<List<ScopeId>> scopesOf(DatabaseId database) {
+    return replica
+        .leaves()
+        .labels()
+        .thenApply(
+            all ->
+                all.entrySet().stream()
+                    .filter(entry -> parse(entry.getValue()).database().equals(database))
+                    .map(Map.Entry::getKey)
+                    .toList());
+  }
+
+  /** Carries out all requests of a database now. */
+  public CompletionStage<Void> discardUnsent(DatabaseId database) {
+    return scopesOf(database)
+        .thenCompose(all -> SequentialRunner.run(all, replica.leaves()::leaveNow));
+  }
+
+  /** Completes when the current requests of a database have been carried out or cancelled. */
+  public CompletionStage<Void> whenEnded(DatabaseId database) {
+    return scopesOf(database)
+        .thenCompose(all -> SequentialRunner.run(all, replica.leaves()::whenEnded));
+  }
+
+  /** Completes with true if a database has a request that waits. */
+  public CompletionStage<Boolean> hasAny(DatabaseId database) {
+    return scopesOf(database).thenApply(all -> !all.isEmpty());
+  }
+}

@@ -1,0 +1,109 @@
+package dev.pleach.docdb.internal.network;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
+import dev.pleach.docdb.internal.catalog.JoinedDatabase;
+import dev.pleach.docdb.internal.catalog.PendingRemovals;
+import dev.pleach.docdb.internal.catalog.UnloadCheckpoint;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.executor.SequentialRunner;
+import dev.pleach.docdb.internal.store.CollectionPatterns;
+import dev.pleach.docdb.internal.store.MetadataRecords;
+import dev.pleach.replica.Replica;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Leaves databases, and looks for their peers until their unsent changes are sent. Thread-safe. */
+public final class DatabaseLeaver {
+  private final Replica replica;
+  private final EngineInvoker executor;
+  private final DatabaseRegistry databases;
+  private final PeerDiscovery discovery;
+  private final PendingRemovals removals;
+
+  public DatabaseLeaver(
+      Replica replica,
+      EngineInvoker executor,
+      DatabaseRegistry databases,
+      PeerDiscovery discovery) {
+    this.replica = replica;
+    this.executor = executor;
+    this.databases = databases;
+    this.discovery = discovery;
+    this.removals = new PendingRemovals(replica);
+  }
+
+  /** Leaves a database. Completes with false if scopes with unsent changes continue to sync. */
+  public CompletionStage<Boolean> leave(
+      DatabaseId database, UnsentChanges unsent, Optional<DatabaseHost> host) {
+    return removals
+        .hasAny(database)
+        .thenCompose(
+            isPending ->
+                isPending && !databases.contains(database)
+                    ? CompletableFuture.completedFuture(unsent)
+                    : leaveJoined(database, unsent, host))
+        .thenCompose(
+            chosen ->
+                chosen == UnsentChanges.DISCARD
+                    ? removals.discardUnsent(database)
+                    : CompletableFuture.completedFuture(null))
+        .thenRun(() -> stopDiscoveryWhenLeft(database))
+        .thenCompose(left -> removals.hasAny(database))
+        .thenApply(isPending -> !isPending);
+  }
+
+  /**
+   * Completes with the choice that was applied. A hosted database must stop syncing at once,
+   * because its quota ends.
+   */
+  private CompletionStage<UnsentChanges> leaveJoined(
+      DatabaseId database, UnsentChanges unsent, Optional<DatabaseHost> host) {
+    CompletionStage<JoinedDatabase> open = databases.remove(database);
+    return executor
+        .call(() -> host.filter(one -> one.onDatabaseLeft(database)).isPresent())
+        .thenApply(wasHosted -> wasHosted ? UnsentChanges.DISCARD : unsent)
+        .thenCompose(
+            chosen ->
+                open.thenCompose(joined -> leaveScopes(joined, chosen))
+                    .thenCompose(left -> deleteRecords(database))
+                    .thenApply(deleted -> chosen));
+  }
+
+  private CompletionStage<Void> leaveScopes(JoinedDatabase joined, UnsentChanges unsent) {
+    CompletionStage<Void> left =
+        joined
+            .catalogueIfReadable()
+            .map(catalogue -> catalogue.leave(unsent))
+            .orElseGet(() -> CompletableFuture.completedFuture(null));
+    return joined.members().isEmpty()
+        ? left
+        : left.thenCompose(done -> removals.leavePrivate(joined.id(), unsent));
+  }
+
+  private CompletionStage<Void> deleteRecords(DatabaseId database) {
+    return SequentialRunner.run(
+        List.of(
+            MetadataRecords.databaseRemoval(database),
+            UnloadCheckpoint.removal(database),
+            DatabaseHost.removal(database),
+            MetadataRecords.syncPatterns(database, CollectionPatterns.ALL)),
+        replica::putState);
+  }
+
+  /** Stops looking for the peers of a left database once the database has stopped syncing. */
+  public void stopDiscoveryWhenLeft(DatabaseId database) {
+    var unused =
+        removals
+            .whenEnded(database)
+            .thenRun(
+                () -> {
+                  if (!databases.contains(database)) {
+                    discovery.leave(database);
+                  }
+                });
+  }
+}

@@ -1,0 +1,75 @@
+package dev.pleach.replica;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.replica.internal.engine.Engine;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Leaves scopes without losing the changes that exist only on this device. Such a scope is
+ * <i>leaving</i>: the scope syncs, also after restarts, until a peer or a remote storage has the
+ * changes. Joining the scope again cancels the request.
+ *
+ * <p>Thread-safe. Results complete on the engine thread.
+ *
+ * @hidden
+ */
+@InternalApi
+public final class Leaves {
+  private final EngineExecutor executor;
+  private final Engine engine;
+
+  Leaves(EngineExecutor executor, Engine engine) {
+    this.executor = executor;
+    this.engine = engine;
+  }
+
+  /**
+   * Does what {@link Replica#leave} does, now or later.
+   *
+   * @param label describes the scope in {@link #labels}
+   * @return true if the scope was left now
+   */
+  public CompletionStage<Boolean> leaveWhenSent(ScopeId scope, String label) {
+    return executor
+        .call(() -> engine.leaves().request(scope, false, label))
+        .thenCompose(left -> left);
+  }
+
+  /** Does what {@link Replica#discard} does, now or later. See {@link #leaveWhenSent}. */
+  public CompletionStage<Boolean> discardWhenSent(ScopeId scope, String label) {
+    return executor
+        .call(() -> engine.leaves().request(scope, true, label))
+        .thenCompose(left -> left);
+  }
+
+  /** Returns the joined scopes of a private database, with the member log last. */
+  public CompletionStage<List<ScopeId>> scopesOf(DatabaseId database) {
+    ScopeId log = ScopeMembership.memberLog(database).scopeId();
+    return executor.call(
+        () ->
+            engine.scopes().scopesOf(database).stream()
+                .sorted(Comparator.comparing(log::equals))
+                .toList());
+  }
+
+  /** Returns the label of each leaving scope. */
+  public CompletionStage<Map<ScopeId, String>> labels() {
+    return executor.call(() -> engine.leaves().labels());
+  }
+
+  /** Gives up the unsent changes of a leaving scope, and carries out the request now. */
+  public CompletionStage<Void> leaveNow(ScopeId scope) {
+    return executor.call(() -> engine.leaves().leaveNow(scope)).thenCompose(left -> left);
+  }
+
+  /** Completes when a scope is not leaving, which may be at once. */
+  public CompletionStage<Void> whenEnded(ScopeId scope) {
+    return executor.call(() -> engine.leaves().whenEnded(scope)).thenCompose(ended -> ended);
+  }
+}

@@ -1,0 +1,151 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.commit.TransactionReleaser;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.peers.PeerNotices;
+import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Ends the wait for the rest of a transaction if a peer has the same blocks and shows the document.
+ * That peer has stopped waiting, so the rest is probably lost. Without this check, each new device
+ * would hide the document for a day. Must be used only on the engine thread.
+ *
+ * <p>The payload of both notices is a list of document id (32 bytes) and SHA-256 of the digests of
+ * its heads (32 bytes).
+ */
+final class TransactionPeerCheck implements ReplicaEvents.Listener {
+  private static final int ID_BYTES = 32;
+  private static final int ENTRY_BYTES = 2 * ID_BYTES;
+  private static final int ENTRIES_PER_NOTICE = PeerNotices.BYTES_MAX / ENTRY_BYTES;
+
+  /** Combines the events of many scopes, and lets a rest that is on its way arrive first. */
+  private static final Duration CHECK_DELAY = Duration.ofMillis(200);
+
+  private final LocalStore local;
+  private final HistoryReader histories;
+  private final TransactionGate gate;
+  private final TransactionReleaser releaser;
+  private final PeerLinks links;
+  private final JobRunner.Handle check;
+
+  TransactionPeerCheck(
+      JobRunner jobs,
+      LocalStore local,
+      HistoryReader histories,
+      TransactionGate gate,
+      TransactionReleaser releaser,
+      PeerLinks links) {
+    this.local = local;
+    this.histories = histories;
+    this.gate = gate;
+    this.releaser = releaser;
+    this.links = links;
+    this.check = jobs.register(JobRunner.Policy.CONTINUOUS, this::askPeers);
+    links.notices().setHandler(PeerNotices.Kind.WAITING, this::onPeerWaiting);
+    links.notices().setHandler(PeerNotices.Kind.VISIBLE, this::onVisibleOnPeer);
+  }
+
+  @Override
+  public void scopeInSync(ScopeId scope) {
+    if (!gate.isEmpty()) {
+      check.startAfter(CHECK_DELAY);
+    }
+  }
+
+  private boolean askPeers() {
+    Map<PeerId, List<DocumentId>> questions = new TreeMap<>();
+    for (DocumentId document : gate.documentsLackingParts()) {
+      decidingPeers(document)
+          .forEach(peer -> questions.computeIfAbsent(peer, any -> new ArrayList<>()).add(document));
+    }
+    questions.forEach((peer, documents) -> send(peer, PeerNotices.Kind.WAITING, documents));
+    return false;
+  }
+
+  /**
+   * Returns the peers that are in sync in the scopes of a document and of its missing parts. A peer
+   * that lacks one of these scopes never waits, so its state proves nothing.
+   */
+  private List<PeerId> decidingPeers(DocumentId document) {
+    List<PeerId> peers = new ArrayList<>();
+    local.name(document).ifPresent(name -> peers.addAll(links.peersInSync(name.scope())));
+    gate.scopesOfMissingParts(document).forEach(scope -> peers.retainAll(links.peersInSync(scope)));
+    return peers;
+  }
+
+  /** Answers only an idle peer, because the rest may otherwise be on its way to the peer. */
+  private void onPeerWaiting(PeerId peer, byte[] payload) {
+    if (links.hasNothingToTransfer(peer)) {
+      send(
+          peer,
+          PeerNotices.Kind.VISIBLE,
+          unchangedDocuments(payload).stream().filter(one -> isVisible(one, peer)).toList());
+    }
+  }
+
+  /** A relay cannot read transaction markers, so no document is visible on a relay. */
+  private boolean isVisible(DocumentId document, PeerId peer) {
+    return !gate.contains(document)
+        && local
+            .name(document)
+            .filter(name -> links.shares(peer, name.scope()))
+            .map(name -> histories.read(name, local.heads(document).heads().get(0)))
+            .filter(head -> head.payloadType() != Block.TYPE_SEALED)
+            .isPresent();
+  }
+
+  private void onVisibleOnPeer(PeerId peer, byte[] payload) {
+    List<DocumentId> documents =
+        unchangedDocuments(payload).stream()
+            .filter(one -> !gate.scopesOfMissingParts(one).isEmpty())
+            .filter(one -> decidingPeers(one).contains(peer))
+            .toList();
+    if (!documents.isEmpty()) {
+      releaser.abandonMissingParts(documents);
+      check.startAfter(CHECK_DELAY); // More documents may wait than fit into the notices.
+    }
+  }
+
+  private void send(PeerId peer, PeerNotices.Kind kind, List<DocumentId> documents) {
+    int count = Math.min(documents.size(), PeerNotices.QUEUED_MAX * ENTRIES_PER_NOTICE);
+    for (int from = 0; from < count; from += ENTRIES_PER_NOTICE) {
+      List<DocumentId> part = documents.subList(from, Math.min(count, from + ENTRIES_PER_NOTICE));
+      ByteBuffer payload = ByteBuffer.allocate(part.size() * ENTRY_BYTES);
+      part.forEach(document -> payload.put(document.bytes()).put(hashOfHeads(document)));
+      links.notices().send(peer, kind, payload.array());
+    }
+  }
+
+  /** Returns the listed documents that have the listed heads on this device. */
+  private List<DocumentId> unchangedDocuments(byte[] payload) {
+    List<DocumentId> documents = new ArrayList<>();
+    for (int at = 0; at + ENTRY_BYTES <= payload.length; at += ENTRY_BYTES) {
+      DocumentId document = DocumentId.of(Arrays.copyOfRange(payload, at, at + ID_BYTES));
+      byte[] hash = Arrays.copyOfRange(payload, at + ID_BYTES, at + ENTRY_BYTES);
+      if (!local.heads(document).isEmpty() && Arrays.equals(hash, hashOfHeads(document))) {
+        documents.add(document);
+      }
+    }
+    return documents;
+  }
+
+  private byte[] hashOfHeads(DocumentId document) {
+    return Digest.sha256(local.heads(document).digests()).bytes();
+  }
+}

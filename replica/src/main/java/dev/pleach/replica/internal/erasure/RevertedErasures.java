@@ -1,0 +1,92 @@
+package dev.pleach.replica.internal.erasure;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.port.Batch;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.StateRecord;
+import dev.pleach.replica.internal.commit.DocumentRemoval;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.StoreSchema;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Saves the local edits that a reverted erasure would hide. After an erasure, edits go to the next
+ * incarnation of a document. If the erasure loses its effect, the erased name is current again, so
+ * each device rebases its own edits onto that name. Must be used only on the engine thread.
+ *
+ * <p>The state record {@code rebase-due/<id of the hidden document>} contains the idHash (32 bytes)
+ * of the restored name. The record is written with the revert, and deleted with the rebase.
+ */
+final class RevertedErasures {
+  private static final Logger LOG = LoggerFactory.getLogger(RevertedErasures.class);
+  private static final String RECORD = StoreSchema.Records.PENDING_REBASES;
+
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final UnseenEditFinder finder;
+  private final LocalEditRebaser rebaser;
+
+  /** Maps each hidden document to the idHash of its restored name. */
+  private final Map<DocumentId, Digest> pending = new LinkedHashMap<>();
+
+  RevertedErasures(
+      LocalStore local, Scopes scopes, UnseenEditFinder finder, LocalEditRebaser rebaser) {
+    this.local = local;
+    this.scopes = scopes;
+    this.finder = finder;
+    this.rebaser = rebaser;
+  }
+
+  /** Reads the stored records. */
+  void reload() {
+    local
+        .store()
+        .states()
+        .forEach(
+            RECORD,
+            (name, value) ->
+                pending.put(DocumentId.parse(name.substring(RECORD.length())), Digest.of(value)));
+  }
+
+  /** Adds the record for a document that a revert hides, if this device has edited the document. */
+  void add(DocumentName hidden, DocumentName restored, DocumentRemoval revert) {
+    if (local.rows().tips(hidden.documentId()).stream()
+        .anyMatch(tip -> finder.isLocalAuthor(tip.author()))) {
+      revert.put(StateRecord.put(RECORD + hidden.documentId().hex(), restored.idHash().bytes()));
+    }
+  }
+
+  boolean isIdle() {
+    return pending.isEmpty();
+  }
+
+  /** Rebases one document. The record of a scope that is not joined waits for the next reload. */
+  void step() {
+    DocumentId document = pending.keySet().iterator().next();
+    Optional<DocumentName> hidden = local.name(document);
+    if (hidden.isEmpty() || scopes.find(hidden.get().scope()).isPresent()) {
+      finder.refreshAuthors();
+      hidden.ifPresent(name -> rebase(name, Objects.requireNonNull(pending.get(document))));
+      local.store().commit(Batch.ofStates(List.of(StateRecord.delete(RECORD + document.hex()))));
+    }
+    pending.remove(document);
+  }
+
+  private void rebase(DocumentName hidden, Digest restored) {
+    try {
+      rebaser.rebaseAfterRevert(
+          hidden, new DocumentName(hidden.scope(), hidden.rootType(), restored));
+    } catch (CorruptDataException | IllegalArgumentException e) {
+      LOG.error("the edits in the hidden document {} cannot be rebased", hidden.documentId(), e);
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package dev.pleach.replica.internal.peers;
+
+import dev.pleach.dag.sync.FrameCodec;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.StoreException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends and receives short messages between the engines of two peers (docs/spec/wire.md#notices). A
+ * notice is not acknowledged, so its sender must repeat the notice at a later sync. Must be used
+ * only on the engine thread.
+ */
+public final class PeerNotices {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerNotices.class);
+
+  /** The maximum size of a payload in bytes. A frame of this size fits the smallest frame limit. */
+  public static final int BYTES_MAX = 1_000;
+
+  /** The maximum number of unhandled notices of one peer. Further notices are dropped. */
+  public static final int QUEUED_MAX = 128;
+
+  private static final int HEADER_BYTES = 2;
+
+  /** The lower types belong to chunks and to the requests of applications. */
+  private static final int FIRST_TYPE = 5;
+
+  /** The kind of a notice. The order of the constants is a part of the protocol. */
+  public enum Kind {
+    /** The sender is about to leave a scope. */
+    LEAVING,
+    /** The sender stores a scope and is not about to leave the scope. */
+    STAYING,
+    /** Documents wait for a transaction on the sender. */
+    WAITING,
+    /** Documents are visible on the sender. */
+    VISIBLE
+  }
+
+  private final Scheduler scheduler;
+  private final Map<PeerId, PeerLink> links;
+  private final Map<Kind, BiConsumer<PeerId, byte[]>> handlers = new EnumMap<>(Kind.class);
+  private final Map<PeerId, Integer> queued = new HashMap<>();
+
+  PeerNotices(Scheduler scheduler, Map<PeerId, PeerLink> links) {
+    this.scheduler = scheduler;
+    this.links = links;
+  }
+
+  /** Sets the handler that receives the untrusted payloads of one kind, each in its own task. */
+  public void setHandler(Kind kind, BiConsumer<PeerId, byte[]> handler) {
+    handlers.put(kind, handler);
+  }
+
+  /** Returns true if a peer is connected, and runs a release that ignores notices. */
+  public boolean ignoresNotices(PeerId peer) {
+    PeerLink link = links.get(peer);
+    return link != null && !link.readsNotices();
+  }
+
+  /** Sends a notice if the peer is connected and reads notices. */
+  public void send(PeerId peer, Kind kind, byte[] payload) {
+    byte[] frame =
+        ByteBuffer.allocate(HEADER_BYTES + payload.length)
+            .put((byte) FrameCodec.KIND_CHUNK)
+            .put((byte) (FIRST_TYPE + kind.ordinal()))
+            .put(payload)
+            .array();
+    Optional.ofNullable(links.get(peer))
+        .filter(PeerLink::readsNotices)
+        .flatMap(PeerLink::sideChannel)
+        .ifPresent(channel -> channel.sendOther(frame));
+  }
+
+  /** Handles a frame of kind 3 that is not about a chunk. Ignores a frame that is no notice. */
+  void receive(PeerId peer, byte[] frame) {
+    int ordinal = frame.length < HEADER_BYTES ? -1 : frame[1] - FIRST_TYPE;
+    if (ordinal < 0
+        || ordinal >= Kind.values().length
+        || frame.length > HEADER_BYTES + BYTES_MAX
+        || queued.getOrDefault(peer, 0) >= QUEUED_MAX) {
+      return;
+    }
+    Kind kind = Kind.values()[ordinal];
+    byte[] payload = Arrays.copyOfRange(frame, HEADER_BYTES, frame.length);
+    queued.merge(peer, 1, Integer::sum);
+    scheduler.run(() -> handle(peer, kind, payload));
+  }
+
+  private void handle(PeerId peer, Kind kind, byte[] payload) {
+    queued.computeIfPresent(peer, (key, count) -> count == 1 ? null : count - 1);
+    try {
+      if (links.containsKey(peer)) {
+        Objects.requireNonNull(handlers.get(kind)).accept(peer, payload);
+      }
+    } catch (StoreException e) {
+      LOG.debug("a notice from {} is ignored, because the store fails", peer, e);
+    }
+  }
+}
