@@ -654,8 +654,8 @@ public final class Database {
    * previous file, only once it is complete and on disk.
    *
    * <p><b>Anyone who has the backup can read and write the database.</b> In a private database, a
-   * device that restores the backup becomes another device of the same member as this device. Local
-   * settings are not included: the database name, indexes and schemas.
+   * device that restores the backup becomes another device of the same member as this device. The
+   * name of the database is included, but the local indexes and schemas are not.
    *
    * @throws IOException if the file cannot be written, or if the temporary file that buffers
    *     histories beyond 8 MB fails

@@ -9,8 +9,8 @@ import java.util.List;
  * @param documents the number of documents in the backup, counted as in {@link BackupResult}
  * @param blocks the number of commits of those documents
  * @param added the number of commits that this node did not have before
- * @param warnings one message for each private database of which this device is not a member after
- *     the restore, with the reason
+ * @param warnings what was not restored, with the reason: the membership in a private database, the
+ *     name of a database, and erased documents
  */
 public record RestoreResult(
     List<Database> databases, long documents, long blocks, long added, List<String> warnings) {

@@ -97,6 +97,13 @@ public final class Archives {
    */
   public StoreExport.Report write(Content content, OutputStream out, TransferProgress progress)
       throws IOException {
+    return write(content, Map.of(), out, progress);
+  }
+
+  /** Writes an archive that also contains the local names of its databases. */
+  public StoreExport.Report write(
+      Content content, Map<DatabaseId, String> names, OutputStream out, TransferProgress progress)
+      throws IOException {
     try (ArchiveSnapshot snapshot = engine.newSnapshot(engineCalls)) {
       snapshot.copyScopes(content.scopes(), content.chunks().orElse(bytes -> List.of()));
       boolean includesAllChunks = content.includesAllChunks();
@@ -105,6 +112,7 @@ public final class Archives {
       List<ChunkSet> sets = snapshot.sets();
       ArchiveFormat.Manifest written =
           new ArchiveWriter(snapshot, progress)
+              .withNames(names)
               .write(
                   content.databases(),
                   content.invites(),
@@ -231,7 +239,9 @@ public final class Archives {
           importer.added(),
           manifest.documents(),
           manifest.databases(),
-          manifest.invites());
+          manifest.invites(),
+          manifest.names(),
+          importer.erasedDocuments());
     }
   }
 

@@ -112,17 +112,32 @@ public final class StoreImport {
    * @param documents the number of documents in the archive
    * @param databases the database ids in the archive
    * @param invites the invite secrets of the private databases among {@code databases}
+   * @param names the names that the databases had on the device that wrote the archive
+   * @param erased the number of documents that were skipped, because they are erased on this device
    */
   public record Report(
       long blocks,
       long added,
       long documents,
       List<DatabaseId> databases,
-      Map<DatabaseId, InviteSecret> invites) {
-    /** Copies the list and the map. */
+      Map<DatabaseId, InviteSecret> invites,
+      Map<DatabaseId, String> names,
+      long erased) {
+    /** Copies the list and the maps. */
     public Report {
       databases = List.copyOf(databases);
       invites = Map.copyOf(invites);
+      names = Map.copyOf(names);
+    }
+
+    /** Creates the report for an archive without names, of which nothing was skipped. */
+    public Report(
+        long blocks,
+        long added,
+        long documents,
+        List<DatabaseId> databases,
+        Map<DatabaseId, InviteSecret> invites) {
+      this(blocks, added, documents, databases, invites, Map.of(), 0);
     }
 
     /** Creates the report for an archive without invites. */

@@ -59,6 +59,7 @@ final class KeyFiles {
     try {
       createDirectories();
       if (!isUsable(role, file)) {
+        warnIfCopy(role, file);
         writeKey(role, file, false, () -> generateSeed(role, file));
       }
       byte[] seed = read(role, file);
@@ -86,6 +87,19 @@ final class KeyFiles {
       return !KeyCopyDetector.of(file).isCopy(file);
     } catch (CorruptDataException e) {
       return false;
+    }
+  }
+
+  /** The peer key is not replaced, because a restored backup must remain the same device. */
+  private void warnIfCopy(KeyRole role, Path file) throws IOException {
+    if (role == KeyRole.AUTHOR
+        && has(role)
+        && has(KeyRole.PEER)
+        && KeyCopyDetector.of(file).isCopy(file)) {
+      LOG.warn(
+          "{} is a copy or a restored backup, and has the same peer id as its original; if both stay in use,"
+              + " they disconnect each other: then delete keys/peer.key in one of the folders",
+          directory);
     }
   }
 

@@ -97,9 +97,12 @@ public final class BackupManager {
             scopes,
             options.hasAttachments() ? Optional.of(new AttachmentFinder()) : Optional.empty(),
             includesAllChunks);
+    Map<DatabaseId, String> names = new HashMap<>();
+    databases.forEach(
+        database -> database.name().ifPresent(name -> names.put(database.id(), name)));
     StoreExport.Report report =
         new Archives(replica)
-            .write(content, new BufferedOutputStream(out, BUFFER_BYTES), options.progress());
+            .write(content, names, new BufferedOutputStream(out, BUFFER_BYTES), options.progress());
     BackupWarnings checks = new BackupWarnings(replica, executor);
     databases.forEach(
         database ->
@@ -132,11 +135,34 @@ public final class BackupManager {
       databases.add(join.apply(id, Optional.ofNullable(report.invites().get(id))));
     }
     executor.await(replica.erasures()::obeyed); // The archive may contain erasures of local data.
+    List<String> warnings = new ArrayList<>();
+    for (Database database : databases) {
+      BackupWarnings.missingMembership(database).ifPresent(warnings::add);
+      Optional.ofNullable(report.names().get(database.id()))
+          .filter(name -> database.name().isEmpty())
+          .flatMap(name -> restoreName(database, name))
+          .ifPresent(warnings::add);
+    }
+    if (report.erased() > 0) {
+      warnings.add(
+          report.erased()
+              + " of the archive's documents were not restored, because they were erased after the backup");
+    }
     return new RestoreResult(
-        databases,
-        report.documents(),
-        report.blocks(),
-        report.added(),
-        databases.stream().flatMap(one -> BackupWarnings.missingMembership(one).stream()).toList());
+        databases, report.documents(), report.blocks(), report.added(), warnings);
+  }
+
+  /** Returns a warning if the name cannot be used on this device. */
+  private static Optional<String> restoreName(Database database, String name) {
+    try {
+      database.setName(name);
+      return Optional.empty();
+    } catch (IllegalArgumentException e) {
+      return Optional.of(
+          "the database "
+              + database.address()
+              + " is restored without its name: "
+              + e.getMessage());
+    }
   }
 }

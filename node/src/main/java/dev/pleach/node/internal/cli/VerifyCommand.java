@@ -1,28 +1,31 @@
 package dev.pleach.node.internal.cli;
 
 import dev.pleach.node.internal.cli.options.PasswordOptions;
+import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.port.Store;
 import dev.pleach.replica.StoreCheck;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Implements {@code pleach verify}, which checks the integrity of a data directory. */
+/** Implements {@code pleach verify}, which checks a data directory or an archive. */
 @Command(
     name = "verify",
-    description =
-        "Checks every hash, signature and invariant of a data directory. No node may be"
-            + " using the directory.")
+    description = {
+      "Checks every hash, signature and invariant of a data directory. No node may be using the directory.",
+      "With --archive, restores a backup into a temporary directory instead, and lists what the backup contains and lacks."
+    })
 public final class VerifyCommand implements Callable<Integer> {
-  @Option(
-      names = "--data",
-      required = true,
-      paramLabel = "DIR",
-      description = "The data directory.")
-  private Path data = Path.of("");
+  @Option(names = "--data", paramLabel = "DIR", description = "The data directory.")
+  private @Nullable Path data;
+
+  @Option(names = "--archive", paramLabel = "FILE", description = "The backup to check.")
+  private @Nullable Path archive;
 
   @Mixin private PasswordOptions passwordOptions = new PasswordOptions();
 
@@ -36,7 +39,13 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
+    if (archive != null && data == null) {
+      return ArchiveCheck.run(archive);
+    }
+    if (data == null || archive != null) {
+      throw new Failures.BadInputException("give either --data DIR or --archive FILE");
+    }
     try (Store store = passwordOptions.open(data).openExistingStore()) {
       StoreCheck.Report report = StoreCheck.run(store, this::printProgress);
       Json.print(

@@ -80,6 +80,19 @@ class ExportImportTest {
   }
 
   @Test
+  void verifyArchive_countsTheDocuments_andRejectsATruncatedFile() throws IOException {
+    Path file = archive();
+    CommandRun run = CommandRun.of("verify", "--archive", file.toString());
+    assertThat(run.exitCode()).as(run.messages()).isZero();
+    assertThat(run.values().get(0).findValue("todos").asLong()).isPositive();
+
+    byte[] bytes = Files.readAllBytes(file);
+    Path truncated =
+        Files.write(folder.resolve("truncated"), Arrays.copyOf(bytes, bytes.length - 10));
+    assertThat(CommandRun.of("verify", "--archive", truncated.toString()).exitCode()).isNotZero();
+  }
+
+  @Test
   void import_onceOrTwice_restoresEqualRoots() {
     Path file = archive();
     for (int round = 0; round < 2; round++) {

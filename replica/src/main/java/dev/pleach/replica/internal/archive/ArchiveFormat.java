@@ -54,6 +54,8 @@ public final class ArchiveFormat {
   private static final int NESTING_MAX = 6;
   private static final int DATABASES_MAX = 16_384;
   private static final int ID_BYTES = 32;
+  private static final String NAMES = "databaseNames";
+  private static final int NAME_BYTES_MAX = 1_024;
   private static final byte PRIVATE_DATABASE = 2;
 
   private ArchiveFormat() {}
@@ -69,7 +71,9 @@ public final class ArchiveFormat {
   /**
    * The summary of an archive's contents, stored in its first block.
    *
-   * @param hasStubs true for version 2, which earlier releases reject
+   * @param hasStubs true if the archive may contain stubs
+   * @param names the local names of databases. Stubs and names need version 2, which earlier
+   *     releases reject
    */
   public record Manifest(
       Optional<Cid> last,
@@ -78,28 +82,45 @@ public final class ArchiveFormat {
       List<DatabaseId> databases,
       long documents,
       Map<DatabaseId, InviteSecret> invites,
-      boolean hasStubs) {
+      boolean hasStubs,
+      Map<DatabaseId, String> names) {
     public Manifest {
       databases = List.copyOf(databases);
       invites = Map.copyOf(invites);
+      names = Map.copyOf(names);
     }
 
     public Manifest(
         Optional<Cid> last, long blocks, long lists, List<DatabaseId> databases, long documents) {
-      this(last, blocks, lists, databases, documents, Map.of(), false);
+      this(last, blocks, lists, databases, documents, Map.of(), false, Map.of());
+    }
+
+    /** Returns a copy with names of databases, unless the names make the manifest too long. */
+    Manifest withNames(Map<DatabaseId, String> newNames) {
+      Manifest named =
+          new Manifest(last, blocks, lists, databases, documents, invites, hasStubs, newNames);
+      return named.encode().length <= BYTES_MAX ? named : this;
     }
 
     public byte[] encode() {
       return CborWriter.write(
           256,
           writer -> {
-            writer.startMap(7).key("kind").text(KIND).key("last");
+            writer.startMap(names.isEmpty() ? 7 : 8).key("kind").text(KIND).key("last");
             last.ifPresentOrElse(writer::link, writer::nil);
             writer.key("blocks").int64(blocks).key("chunks").int64(lists);
-            writer.key("version").int64(hasStubs ? VERSION_WITH_STUBS : VERSION);
+            writer
+                .key("version")
+                .int64(hasStubs || !names.isEmpty() ? VERSION_WITH_STUBS : VERSION);
             writer.key("databases").startList(databases.size());
             databases.forEach(id -> writer.bytes(encodeDatabase(id)));
-            writer.endList().key("documents").int64(documents).endMap();
+            writer.endList().key("documents").int64(documents);
+            if (!names.isEmpty()) {
+              writer.key(NAMES).startList(databases.size());
+              databases.forEach(id -> writer.text(names.getOrDefault(id, "")));
+              writer.endList();
+            }
+            writer.endMap();
           });
     }
 
@@ -163,9 +184,21 @@ public final class ArchiveFormat {
       reader.endList();
       reader.key("documents");
       long documents = reader.int64("documents", 0, Long.MAX_VALUE);
+      Map<DatabaseId, String> names = reader.atKey(NAMES) ? readNames(reader, databases) : Map.of();
       reader.endMap();
       return new Manifest(
-          last, blocks, lists, databases, documents, invites, version == VERSION_WITH_STUBS);
+          last, blocks, lists, databases, documents, invites, version == VERSION_WITH_STUBS, names);
+    }
+
+    private static Map<DatabaseId, String> readNames(
+        CborReader reader, List<DatabaseId> databases) {
+      Map<DatabaseId, String> names = new HashMap<>();
+      reader.key(NAMES);
+      reader.startList();
+      databases.forEach(id -> names.put(id, reader.text("database name", NAME_BYTES_MAX)));
+      reader.endList();
+      names.values().removeIf(String::isEmpty);
+      return names;
     }
   }
 

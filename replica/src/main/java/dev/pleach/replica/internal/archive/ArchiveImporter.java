@@ -26,6 +26,7 @@ import dev.pleach.replica.internal.ingest.UnsignedBlockBuffer;
 import dev.pleach.replica.internal.remote.BlockingEngineCalls;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -72,6 +73,7 @@ public final class ArchiveImporter implements AutoCloseable {
   private Optional<DocumentId> lastDocument = Optional.empty();
   private boolean isLastDeferred;
   private long added;
+  private long erasedDocuments;
 
   /**
    * Creates an importer.
@@ -123,6 +125,11 @@ public final class ArchiveImporter implements AutoCloseable {
     return added;
   }
 
+  /** Returns the number of documents that were skipped, because they are erased on this device. */
+  public long erasedDocuments() {
+    return erasedDocuments;
+  }
+
   /** Imports the block runs of one list of the archive. */
   public void importRuns(List<BlockRun> runs) {
     Set<ScopeId> scopesNeedingLog = engineCalls.call(() -> scopesNeedingLog(runs));
@@ -130,6 +137,10 @@ public final class ArchiveImporter implements AutoCloseable {
       if (!lastDocument.equals(Optional.of(run.document()))) {
         lastDocument = Optional.of(run.document());
         isLastDeferred = scopesNeedingLog.contains(run.name().scope());
+        if (run.name().rootType() != PurgeRecord.ROOT_TYPE
+            && local.tombstones().isErased(run.name().scope(), run.document())) {
+          erasedDocuments++;
+        }
       }
       if (isLastDeferred) {
         deferred.add(run);

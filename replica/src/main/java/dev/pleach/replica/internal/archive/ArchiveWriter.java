@@ -35,6 +35,7 @@ public final class ArchiveWriter {
 
   private final BlockSource source;
   private final TransferProgress progress;
+  private Map<DatabaseId, String> names = Map.of();
 
   public ArchiveWriter(BlockSource source, TransferProgress progress) {
     this.source = source;
@@ -61,13 +62,15 @@ public final class ArchiveWriter {
       dryRun.run();
       ArchiveFormat.Manifest manifest =
           new ArchiveFormat.Manifest(
-              dryRun.previous,
-              dryRun.blocks,
-              dryRun.lists,
-              databases,
-              dryRun.documents,
-              invites,
-              dryRun.hasStubs);
+                  dryRun.previous,
+                  dryRun.blocks,
+                  dryRun.lists,
+                  databases,
+                  dryRun.documents,
+                  invites,
+                  dryRun.hasStubs,
+                  Map.of())
+              .withNames(names);
       byte[] root = manifest.encode();
       CarWriter car = CarWriter.begin(out, List.of(Cid.ofDagCbor(root)));
       car.add(Cid.ofDagCbor(root), root);
@@ -86,6 +89,12 @@ public final class ArchiveWriter {
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
+  }
+
+  /** Sets the local names of the databases, and returns this writer. */
+  public ArchiveWriter withNames(Map<DatabaseId, String> databaseNames) {
+    names = Map.copyOf(databaseNames);
+    return this;
   }
 
   private static void write(CarWriter car, Cid cid, byte[] section) {

@@ -166,11 +166,14 @@ public final class TransactionGate {
       return Set.of();
     }
     BlockOpener opener = histories.opener(wait.scope().get());
-    return blocksAfter(document, wait.visibleVersion()).stream()
-        .filter(block -> block.author().equals(author))
-        .dropWhile(block -> TransactionMarker.partsIn(opener.open(block)).isEmpty())
-        .map(Block::cid)
-        .collect(Collectors.toSet());
+    Set<Cid> hidden = new HashSet<>();
+    for (Block block : blocksAfter(document, wait.visibleVersion())) {
+      if (block.author().equals(author)
+          && (!hidden.isEmpty() || TransactionMarker.read(opener.open(block)).isPresent())) {
+        hidden.add(block.cid());
+      }
+    }
+    return hidden;
   }
 
   /** Returns the documents that wait for a document, directly or through other documents. */

@@ -11,9 +11,11 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportListener;
 import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.Direction;
 import dev.pleach.replica.Offender;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.PoolPeer;
+import dev.pleach.replica.Problem;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Replicator;
@@ -65,6 +67,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   private final ChunkFetcher fetcher;
   private final Map<PeerId, PeerLink> links = new TreeMap<>();
   private final PeerFaultLog faultLog = new PeerFaultLog();
+  private final DuplicatePeerDetector duplicates = new DuplicatePeerDetector();
   private final PoolManager pools;
   private final FairScheduler fairScheduler;
   private final ReplicationAcks acks;
@@ -534,13 +537,27 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     }
     PeerLink older = links.put(link.peer(), link);
     if (older != null) {
+      duplicates.onDisconnected(link.peer(), ports.ticker().nanos());
       older.close("replaced by a newer connection");
+    }
+    if (!connection.isDialler() && duplicates.onConnected(link.peer(), ports.ticker().nanos())) {
+      reportDuplicate(link.peer());
     }
     logConnectionEvent("connected to {}", link.peer());
     advertiser.add(link);
     pools.connected(link.peer());
     link.start();
     replicators.connected(link.peer());
+  }
+
+  private void reportDuplicate(PeerId peer) {
+    String message =
+        "two devices seem to use the same peer key, and displace each other; if a folder was copied,"
+            + " delete keys/peer.key in one of the folders";
+    LOG.warn("{}: {}", peer, message);
+    replica
+        .events()
+        .report(Problem.of(Problem.Kind.RULE_BROKEN, message).withPeer(peer, Direction.BOTH));
   }
 
   /**
@@ -564,6 +581,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     link.onEnded();
     if (links.get(link.peer()) == link) {
       logConnectionEvent("connection to {} ended: {}", link.peer(), reason);
+      duplicates.onDisconnected(link.peer(), ports.ticker().nanos());
       remove(link, reason);
     }
   }

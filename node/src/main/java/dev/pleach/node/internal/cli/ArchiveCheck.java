@@ -1,0 +1,81 @@
+package dev.pleach.node.internal.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pleach.docdb.BackupOptions;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.PleachOptions;
+import dev.pleach.docdb.RestoreResult;
+import dev.pleach.node.internal.cli.console.ProgressLine;
+import dev.pleach.node.internal.cli.options.EncryptOptions;
+import dev.pleach.node.internal.runtime.DataDirectory;
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.Json;
+import dev.pleach.port.Store;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Proves that a backup restores, by restoring the backup into a temporary directory. */
+final class ArchiveCheck {
+  private ArchiveCheck() {}
+
+  /** Prints the result as JSON. Returns the exit code, which is 1 if something is missing. */
+  static int run(Path archive) throws IOException {
+    if (!Files.isRegularFile(archive)) {
+      throw new Failures.BadInputException("no file '" + archive + "'");
+    }
+    Path temporary = Files.createTempDirectory("pleach-verify-");
+    try {
+      DataDirectory directory = new EncryptOptions().open(temporary.resolve("data"));
+      try (Store store = directory.openStore();
+          Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build());
+          InputStream in = Files.newInputStream(archive)) {
+        return report(pleach, pleach.restore(in, new ProgressLine("restored")));
+      }
+    } finally {
+      try (Stream<Path> files = Files.walk(temporary)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+
+  private static int report(Pleach pleach, RestoreResult restored) throws IOException {
+    List<String> findings = new ArrayList<>(restored.warnings());
+    List<JsonNode> databases = new ArrayList<>();
+    for (Database database : restored.databases()) {
+      Map<String, Long> counts = new TreeMap<>();
+      database
+          .localCollections()
+          .forEach(name -> counts.put(name, database.collection(name).countDocuments()));
+      databases.add(Json.node("name", database.name().orElse(""), "collections", counts));
+    }
+    if (findings.isEmpty()) { // A backup of the restored data reports the missing attachments.
+      findings.addAll(
+          pleach.backup(OutputStream.nullOutputStream(), BackupOptions.defaults()).warnings());
+    }
+    Json.print(
+        Json.object(
+            "ok",
+            findings.isEmpty(),
+            "blocks",
+            restored.blocks(),
+            "documents",
+            restored.documents(),
+            "databases",
+            databases,
+            "findings",
+            findings));
+    return findings.isEmpty() ? 0 : 1;
+  }
+}

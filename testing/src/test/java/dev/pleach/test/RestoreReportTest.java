@@ -1,0 +1,56 @@
+package dev.pleach.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.docdb.RestoreResult;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests that a restore brings back the names of databases, and reports what it leaves out. */
+class RestoreReportTest {
+  private final Team team = new Team(false);
+  private final ByteArrayOutputStream archive = new ByteArrayOutputStream();
+
+  @BeforeEach
+  void backUp() throws IOException {
+    team.database(team.ann).setName("shop").backup(archive);
+  }
+
+  @AfterEach
+  void close() {
+    team.close();
+  }
+
+  private RestoreResult restore(TestDevice device) throws IOException {
+    return device.pleach().restore(new ByteArrayInputStream(archive.toByteArray()));
+  }
+
+  @Test
+  void restore_onANewDevice_restoresTheName() throws IOException {
+    TestDevice phone = team.network.device("phone");
+    assertThat(restore(phone).warnings()).isEmpty();
+    assertThat(phone.pleach().database("shop").id()).isEqualTo(team.id);
+  }
+
+  @Test
+  void restore_nameIsTaken_warns() throws IOException {
+    TestDevice phone = team.network.device("phone");
+    DatabaseId other = phone.pleach().database("shop").id();
+    assertThat(restore(phone).warnings()).singleElement().asString().contains("'shop'");
+    assertThat(phone.pleach().database("shop").id()).isEqualTo(other);
+  }
+
+  @Test
+  void restore_documentIsErased_warns() throws IOException {
+    team.collection(team.ann, "till").eraseById("x");
+    assertThat(restore(team.ann).warnings())
+        .singleElement()
+        .asString()
+        .startsWith("1 of the archive's documents");
+  }
+}
