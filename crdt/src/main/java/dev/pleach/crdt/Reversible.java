@@ -22,7 +22,12 @@ public final class Reversible {
   private final Cid first;
   private final Cid last;
 
-  private Reversible(DocumentSnapshot before, DocumentSnapshot after, Cid first, Cid last) {
+  /** True if the edit reverted another edit, so that reverting this edit is a redo. */
+  private final boolean isUndo;
+
+  private Reversible(
+      DocumentSnapshot before, DocumentSnapshot after, Cid first, Cid last, boolean isUndo) {
+    this.isUndo = isUndo;
     this.before = before;
     this.after = after;
     this.first = first;
@@ -34,6 +39,7 @@ public final class Reversible {
     private final DocumentSnapshot before;
     private final int eventCount;
     private Consumer<Causality> onMerged = any -> {};
+    private boolean isUndo;
 
     private Start(DocumentEditor editor) {
       before = editor.state().snapshot();
@@ -56,7 +62,7 @@ public final class Reversible {
       onMerged.accept(editor.state().causality());
       DocumentSnapshot after = editor.state().snapshot();
       return Optional.of(
-          new Reversible(before, after, events.id(eventCount), events.id(count - 1)));
+          new Reversible(before, after, events.id(eventCount), events.id(count - 1), isUndo));
     }
   }
 
@@ -94,7 +100,7 @@ public final class Reversible {
   @SuppressWarnings("ReferenceEquality") // snapshots share the root until a change
   public Optional<Reversible> joined(Reversible next) {
     return after.root() == next.before.root()
-        ? Optional.of(new Reversible(before, next.after, first, next.last))
+        ? Optional.of(new Reversible(before, next.after, first, next.last, isUndo && next.isUndo))
         : Optional.empty();
   }
 
@@ -123,12 +129,13 @@ public final class Reversible {
    */
   public Start undo(DocumentEditor editor, Copies copies) {
     Start start = new Start(editor);
+    start.isUndo = true;
     OptionalInt from = editor.events().find(first);
     OptionalInt to = editor.events().find(last);
     if (from.isPresent() && to.isPresent()) {
       OpWriter out = new OpWriter(editor);
       UndoContext context = new UndoContext(editor.state(), from.getAsInt(), to.getAsInt(), copies);
-      new UndoMerge(out, context).mergeDocument(after, before, start.before);
+      new UndoMerge(out, context, isUndo).mergeDocument(after, before, start.before);
       start.onMerged =
           causality -> {
             int event = causality.events().size() - 1;

@@ -19,13 +19,15 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ReferenceEquality") // snapshots share unchanged nodes
 final class UndoMerge extends ThreeWayMerge {
   private final UndoContext context;
+  private final boolean isRedo;
 
-  UndoMerge(OpWriter out, UndoContext context) {
+  UndoMerge(OpWriter out, UndoContext context, boolean isRedo) {
     // A text is restored as a string. Restored characters would otherwise be merged with those that
     // another undo restores, or with the originals if a concurrent edit overrides the delete.
     super(
         out, new SnapshotWriter(out, true, (op, number) -> context.recordCopy(op, number.write())));
     this.context = context;
+    this.isRedo = isRedo;
   }
 
   @Override
@@ -96,7 +98,9 @@ final class UndoMerge extends ThreeWayMerge {
       return;
     }
     Node current = place.nodes().isEmpty() ? null : place.nodes().get(0);
-    if (current == null) {
+    if (after == null && repeatsIncrement(place, before, current)) {
+      SnapshotWriter.add(place.target(ContainerType.NUMBER), exact(before), false);
+    } else if (current == null) {
       if (after == null) {
         replace(place, before);
       }
@@ -111,6 +115,22 @@ final class UndoMerge extends ThreeWayMerge {
     } else if (before.type() != after.type() || !isSame(before, after)) {
       restore(place, after, before, current);
     }
+  }
+
+  /**
+   * Returns true for the redo of an increment that had created its number. The redo must add,
+   * because setting the number would replace the increments of other authors.
+   */
+  private boolean repeatsIncrement(Location place, Node before, @Nullable Node current) {
+    return isRedo
+        && !place.isElement()
+        && isSumOfIncrements(before)
+        && exact(before).signum() != 0
+        && (current == null || isSumOfIncrements(current));
+  }
+
+  private static boolean isSumOfIncrements(Node node) {
+    return node instanceof Node.OfNumber number && number.write() == 0;
   }
 
   private static boolean hasParts(Node node) {

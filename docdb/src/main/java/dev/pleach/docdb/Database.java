@@ -694,7 +694,7 @@ public final class Database {
    * @return true if the documents are deleted, or false if the collection is among the {@linkplain
    *     Pleach#pendingRemovals pending removals}
    * @throws UnknownCollectionException if the collection is unknown on this device, or was already
-   *     deleted from this device or dropped
+   *     evicted or dropped. {@link UnsentChanges#DISCARD} is also accepted for a pending removal
    */
   public boolean evictCollection(String name, UnsentChanges unsent) {
     return executor.awaitWrite(() -> catalogue().evict(name, unsent));

@@ -17,11 +17,13 @@ import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /**
  * Tests that the result of a watched query equals the result of the plain query, and that the
  * reported changes transform each result into the next.
  */
+@Tag("long")
 class LiveResultProperties {
   private static final int IDS = 120;
 

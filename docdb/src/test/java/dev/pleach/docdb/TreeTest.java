@@ -8,11 +8,13 @@ import dev.pleach.crdt.TreePlace;
 import dev.pleach.dag.Value;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests trees in documents, including concurrent edits of one tree by two peers. */
+@Tag("long")
 class TreeTest {
   private final NodePair pair = new NodePair();
   private final Collection boards = pair.aliceCollection();

@@ -21,11 +21,13 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterProperty;
 
 /**
  * Tests that exported documents are imported unchanged in every format, without any import options.
  */
+@Tag("long")
 class RoundTripTest {
   private static final List<String> TRICKY_STRINGS =
       List.of(

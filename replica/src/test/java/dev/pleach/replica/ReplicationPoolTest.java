@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * rx} or {@code ywebrtc} cover bugs that other projects had. The number identifies the report in
  * RxDB, such as pull request 9125, or the issue in y-webrtc.
  */
+@Tag("long")
 class ReplicationPoolTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
   private static final Topic TOPIC = new Topic("hedge");

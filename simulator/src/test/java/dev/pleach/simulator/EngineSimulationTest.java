@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests that Pleach engines converge under random faults. */
+@Tag("long")
 class EngineSimulationTest {
   private static final int PEERS_MAX = 5;
 
@@ -45,7 +46,6 @@ class EngineSimulationTest {
   }
 
   @Test
-  @Tag("long")
   void manyScenarios_convergeUnderAllFaults() {
     assertConverged(
         runSeeds(Seeds.scaled(400), Seeds.scaled(100)),
@@ -54,7 +54,6 @@ class EngineSimulationTest {
   }
 
   @Test
-  @Tag("long")
   void regressionSeeds_pass() {
     ScenarioTotals totals = new ScenarioTotals();
     RandomScenarios.runAll(LongStream.of(REGRESSION_SEEDS), seed -> 2, totals::add);
@@ -64,7 +63,6 @@ class EngineSimulationTest {
   }
 
   @Test
-  @Tag("long")
   void sameSeed_givesTheSameTrace() {
     for (long seed = 0; seed < 2; seed++) {
       assertThat(RandomScenarios.run(seed, PEERS_MAX))

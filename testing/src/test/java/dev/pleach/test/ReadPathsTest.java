@@ -13,6 +13,7 @@ import dev.pleach.crdt.Path;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.Update;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
@@ -52,11 +53,16 @@ class ReadPathsTest {
               tx.collection("orders").insertOne(Document.EMPTY);
             });
     DeviceSnapshot complete = ann.snapshot();
-    shop(ann).evictCollection("orders"); // Bob gets only one part of the transaction.
+    shop(ann).evictCollection("orders", UnsentChanges.DISCARD); // Bob gets only one part.
     shop(ann).createCollection("orders");
-    network.meet(ann, bob);
+    Replica replica = bob.pleach().replica();
+    for (int frames = 1;
+        network.await(replica.documentsAwaitingTransactions()).isEmpty();
+        frames++) {
+      assertThat(frames).isLessThan(100);
+      network.meet(ann, bob, frames); // The meeting ends before Bob can ask Ann about the rest.
+    }
 
-    assertThat(network.await(bob.pleach().replica().documentsAwaitingTransactions())).hasSize(1);
     assertAllReadsGive(Optional.of(Value.of(10)));
     ann.restore(complete);
     network.meet(ann, bob);

@@ -49,6 +49,8 @@ class PageEngineTest {
     assertThat(answers).allMatch(CompletableFuture::isDone);
     assertThat(call("dropCollection", "")).isEqualTo("true");
     assertThat(call("dropCollection", "")).isEqualTo("false");
+    assertThat(call("find", "")).as("the unsent document is kept").contains("6");
+    assertThat(call("dropCollection", "'discardUnsent': true")).isEqualTo("true");
     assertThat(call("find", "")).as("no peer has the documents").isEqualTo("[]");
   }
 

@@ -7,10 +7,12 @@ import dev.pleach.node.internal.process.NodeProcess;
 import dev.pleach.node.internal.text.Json;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the status that a node gives to its web page. Needs neither WebRTC nor a browser. */
+@Tag("long")
 class PageStatusTest {
   private static final String TOPIC = "secret topic";
 

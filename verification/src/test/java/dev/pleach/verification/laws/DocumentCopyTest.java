@@ -24,9 +24,11 @@ import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 
 /** Tests that a copy of a document state equals the original and is independent of it. */
+@Tag("long")
 class DocumentCopyTest {
   /**
    * A history with its root type. If the root itself is a list or a text, concurrent edits collide

@@ -592,7 +592,8 @@ public final class Catalogue {
         .list()
         .thenCompose(
             pending -> {
-              if (!pending.contains(new PendingRemoval(database(), Optional.of(name)))) {
+              if (unsent == UnsentChanges.KEEP
+                  || !pending.contains(new PendingRemoval(database(), Optional.of(name)))) {
                 requireListed(name);
               }
               return onEngineThread(() -> joined.evict(name, unsent));

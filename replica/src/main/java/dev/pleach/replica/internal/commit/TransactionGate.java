@@ -115,7 +115,7 @@ public final class TransactionGate {
     return sequenceLock;
   }
 
-  public boolean isEmpty() {
+  boolean isEmpty() {
     return waiting().isEmpty();
   }
 
@@ -129,11 +129,11 @@ public final class TransactionGate {
     return waiting().keySet().stream().sorted().toList();
   }
 
-  /** Returns the scopes that have a waiting document. */
+  /**
+   * Returns the scopes that have a waiting document. The method never reads the store, so after a
+   * failed write the result may be outdated until that write is recovered.
+   */
   public Set<ScopeId> scopes() {
-    if (isEmpty()) {
-      return Set.of();
-    }
     if (waitingScopes.isEmpty()) {
       waitingScopes =
           Optional.of(

@@ -63,7 +63,7 @@ final class TransactionPeerCheck implements ReplicaEvents.Listener {
 
   @Override
   public void scopeInSync(ScopeId scope) {
-    if (!gate.isEmpty()) {
+    if (!gate.scopes().isEmpty()) {
       check.startAfter(CHECK_DELAY);
     }
   }

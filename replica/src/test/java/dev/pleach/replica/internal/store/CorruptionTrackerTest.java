@@ -40,11 +40,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the detection and repair of corrupt blocks in the store of one of several replicas. */
+@Tag("long")
 class CorruptionTrackerTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
