@@ -11,8 +11,9 @@ import java.util.function.BiFunction;
  *
  * @param users authenticates a request. The function receives the verified peer id and the token
  *     that the peer presented. The returned stage completes with the user name, of up to 255 bytes,
- *     or with empty to refuse the request. The function is called on the engine thread, so it must
- *     return immediately and complete the stage later
+ *     or with empty to refuse the request. The function is called on one worker thread for all
+ *     requests, so it should complete a slow stage later. A stage that takes more than 20 seconds
+ *     is ignored
  * @param bytesMax the maximum total size in bytes of the edits and attachments in one user's
  *     databases
  * @param databasesMax the maximum number of databases per user

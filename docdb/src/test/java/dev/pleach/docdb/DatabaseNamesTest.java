@@ -40,6 +40,13 @@ class DatabaseNamesTest {
   }
 
   @Test
+  void name_withComposedOrDecomposedAccents_opensTheSameDatabase() {
+    Pleach pleach = node.pleach();
+    assertThat(pleach.database("caf\u00e9").id()).isEqualTo(pleach.database("cafe\u0301").id());
+    assertThat(pleach.database("the\u0301").id()).isEqualTo(pleach.database("th\u00e9").id());
+  }
+
+  @Test
   void privateDatabase_canBeNamedAndRenamed() {
     Database privateDatabase = node.pleach().createPrivateDatabase("ann");
     assertThat(privateDatabase.name()).isEmpty();

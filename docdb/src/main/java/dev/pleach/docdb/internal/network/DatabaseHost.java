@@ -10,10 +10,12 @@ import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.store.StoreSchema;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
@@ -33,6 +35,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,11 +61,14 @@ public final class DatabaseHost {
    */
   private static final long RESERVE_BYTES = 16 << 20;
 
+  private static final Duration AUTHENTICATION_TIMEOUT = Duration.ofSeconds(20);
+
   private final Replica replica;
   private final EngineInvoker executor;
   private final Store store;
   private final DatabaseRegistry databases;
   private final HostTerms terms;
+  private final Scheduler authenticator;
   private final Map<String, User> users = new TreeMap<>();
   private final Map<DatabaseId, HostedDatabase> hosted = new HashMap<>();
   private final Set<HostedDatabase> dirty = new HashSet<>();
@@ -89,6 +95,7 @@ public final class DatabaseHost {
     this.store = store;
     this.databases = databases;
     this.terms = terms;
+    this.authenticator = Tasks.newWorker(replica.scheduler(), "pleach-host-users");
   }
 
   public CompletionStage<Void> start() {
@@ -156,11 +163,31 @@ public final class DatabaseHost {
     if (request.isEmpty()) {
       return refusal("it cannot read the request, and may be of an earlier release");
     }
-    return terms
-        .users()
-        .apply(peer, request.get().token())
+    return authenticate(peer, request.get().token())
         .thenCompose(name -> executor.call(() -> acceptDatabase(name, request.get().invite())))
         .thenCompose(response -> response);
+  }
+
+  /**
+   * Calls the application's function on a worker, so that the function cannot block the engine. The
+   * timeout lets the peer send further requests if the function never answers.
+   */
+  private CompletionStage<Optional<String>> authenticate(PeerId peer, String token) {
+    CompletableFuture<Optional<String>> user =
+        CompletableFuture.supplyAsync(() -> terms.users().apply(peer, token), authenticator::run)
+            .thenCompose(answer -> answer);
+    Scheduler.Cancellation timer =
+        replica
+            .scheduler()
+            .runAfter(
+                AUTHENTICATION_TIMEOUT,
+                () ->
+                    user.completeExceptionally(
+                        new TimeoutException(
+                            "HostTerms.users did not answer within "
+                                + AUTHENTICATION_TIMEOUT.toSeconds()
+                                + " s")));
+    return user.whenComplete((name, failure) -> replica.scheduler().run(timer::cancel));
   }
 
   private static CompletionStage<byte[]> refusal(String reason) {

@@ -16,6 +16,7 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StateStore;
 import java.nio.charset.StandardCharsets;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -103,6 +104,13 @@ public final class MetadataRecords {
   }
 
   public static Optional<DatabaseId> databaseName(StateStore states, String name) {
+    // File systems and keyboards differ in how they compose accents. Names are stored as given.
+    return exactDatabaseName(states, name)
+        .or(() -> exactDatabaseName(states, Normalizer.normalize(name, Normalizer.Form.NFC)))
+        .or(() -> exactDatabaseName(states, Normalizer.normalize(name, Normalizer.Form.NFD)));
+  }
+
+  private static Optional<DatabaseId> exactDatabaseName(StateStore states, String name) {
     String record = DATABASE_NAMES + hash(name);
     return states.get(record).map(value -> DatabaseId.parse(stringAt(record, value, 1)));
   }
