@@ -141,7 +141,7 @@ public final class TransactionGate {
                   .flatMap(wait -> wait.scope().stream())
                   .collect(Collectors.toSet()));
     }
-    return waitingScopes.get();
+    return waitingScopes.orElseThrow();
   }
 
   /** Returns the waiting documents that refer to a missing part themselves, sorted. */
@@ -165,7 +165,7 @@ public final class TransactionGate {
     if (wait == null || wait.scope().isEmpty()) {
       return Set.of();
     }
-    BlockOpener opener = histories.opener(wait.scope().get());
+    BlockOpener opener = histories.opener(wait.scope().orElseThrow());
     Set<Cid> hidden = new HashSet<>();
     for (Block block : blocksAfter(document, wait.visibleVersion())) {
       if (block.author().equals(author)
