@@ -61,14 +61,13 @@ class PurgeLawTest {
     assertThat(history.hasRevocation() || history.hasEditConcurrentWithPurge())
         .withFailMessage(() -> "content is missing without a cause in " + history)
         .isTrue();
-    Set<Integer> remaining = new HashSet<>();
-    for (Cid block : history.blocks.keySet()) {
-      remaining.addAll(UniqueEdits.itemsOf(history.payload(block, masks)));
-    }
+    Set<Integer> remaining = remainingItems(history, masks);
+    // A later mask may blank the key of a value that only an omitted, earlier mask blanks.
+    Set<Integer> neverPurged = remainingItems(history, history.allMasks());
     List<String> shown = editedStrings(purged.snapshot());
     for (String string : editedStrings(twin)) {
       String expected = replacePurgedLetters(string, remaining);
-      if (expected.codePoints().filter(UniqueEdits::isLetter).findAny().isPresent()) {
+      if (expected.codePoints().anyMatch(neverPurged::contains)) {
         assertThat(shown)
             .withFailMessage(
                 () -> expected + " is not in " + describe(purged.snapshot(), twin, history))
@@ -78,6 +77,14 @@ class PurgeLawTest {
     nodesOf(purged.snapshot().root())
         .forEach(node -> assertIncompleteStringsAreLast(node, history));
     return true;
+  }
+
+  private static Set<Integer> remainingItems(PurgeHistory history, Map<Cid, PurgeMask> masks) {
+    Set<Integer> remaining = new HashSet<>();
+    for (Cid block : history.blocks.keySet()) {
+      remaining.addAll(UniqueEdits.itemsOf(history.payload(block, masks)));
+    }
+    return remaining;
   }
 
   /** Returns the texts and strings, except for those that can occur in several places. */

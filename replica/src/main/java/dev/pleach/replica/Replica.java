@@ -777,6 +777,7 @@ public final class Replica implements AutoCloseable {
    *   <li>At least one connected peer is in sync.
    *   <li>All connected peers that share a scope are in sync.
    *   <li>No replicator is dialling for the first time.
+   *   <li>No document {@linkplain #documentsAwaitingTransactions waits for a transaction}.
    * </ul>
    *
    * <p>A peer does not delay the result if it is unreachable, if it has violated the protocol and
