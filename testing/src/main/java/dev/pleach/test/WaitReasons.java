@@ -19,11 +19,11 @@ final class WaitReasons {
   private final Replica replica;
   private final List<String> reasons = new ArrayList<>();
 
-  WaitReasons(Environment environment, TestDevice device, boolean isReadOnly) {
+  WaitReasons(Environment environment, TestDevice device, boolean isDiskFull) {
     this.environment = environment;
     this.device = device;
     this.replica = device.pleach().replica();
-    if (isReadOnly) {
+    if (isDiskFull) {
       reasons.add("cannot write, because its disk is full");
     }
   }

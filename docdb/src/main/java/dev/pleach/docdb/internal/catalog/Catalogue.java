@@ -436,6 +436,7 @@ public final class Catalogue {
   private void leaveCollection(String name) {
     overLimit.remove(name);
     if (isLocalCollection(name)) {
+      // Peers leave the collection too, so no peer would accept its unsent changes.
       JoinedCollections.logFailure("leave", joined.leave(name, UnsentChanges.DISCARD));
     }
   }

@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.catalog;
 
+import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
@@ -270,14 +271,17 @@ final class JoinedCollections {
                                 isDeleted -> finishLeave(name).thenApply(left -> isDeleted))
                             .whenComplete(
                                 (isDeleted, failure) -> {
-                                  if (failure != null
-                                      && !selection.isEvicted(name)
-                                      && replica.hasJoined(collection.scope().id())) {
-                                    names.add(
-                                        name); // The collection still syncs, so the collection is
-                                    // still local.
+                                  if (failure != null) {
+                                    keepIfStillJoined(name, collection.scope().id());
                                   }
                                 })));
+  }
+
+  /** A collection that still syncs after a failed eviction is still local. */
+  private void keepIfStillJoined(String name, ScopeId scope) {
+    if (!selection.isEvicted(name) && replica.hasJoined(scope)) {
+      names.add(name);
+    }
   }
 
   /**

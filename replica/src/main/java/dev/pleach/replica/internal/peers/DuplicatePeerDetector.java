@@ -11,7 +11,7 @@ import java.util.Map;
  * used only on the engine thread.
  */
 final class DuplicatePeerDetector {
-  /** A new connection this soon after the end of the old one has caused that end. */
+  /** A connection that opens within this time after the old one ended has displaced the old one. */
   private static final long DISPLACEMENT_NANOS = Duration.ofMillis(20).toNanos();
 
   private static final long WINDOW_NANOS = Duration.ofMinutes(2).toNanos();
