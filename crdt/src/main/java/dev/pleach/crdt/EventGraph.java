@@ -117,14 +117,18 @@ public final class EventGraph<O> implements Events<O> {
   }
 
   /**
-   * Releases the content of all current events, so that memory does not grow with the size of the
-   * history. The loader must be able to read all these blocks from now on. Does nothing if the
-   * graph has no loader.
+   * Releases the content of all current events, so that memory depends only on the number of
+   * events. The loader must be able to read all these blocks from now on. Does nothing if the graph
+   * has no loader.
    */
   public void releaseOps() {
-    for (; loader != null && releasedEnd < size; releasedEnd++) {
+    if (loader == null) {
+      return;
+    }
+    for (; releasedEnd < size; releasedEnd++) {
       ops.clear(releasedEnd);
     }
+    cids.compact();
   }
 
   /**

@@ -24,7 +24,7 @@ final class UndoContext {
   private final int first;
   private final int last;
 
-  /** The paths of all texts and strings, which are computed on first use. */
+  /** The paths of all texts, strings and numbers, which are computed on first use. */
   private final Map<Node, Path> paths = new IdentityHashMap<>();
 
   UndoContext(DocumentState state, int first, int last, Reversible.Copies copies) {
@@ -60,20 +60,43 @@ final class UndoContext {
     copied.put(op, original(originalFingerprint));
   }
 
-  /** Returns the characters of a currently visible text or string. */
-  Optional<TextCharacters> characters(Node text) {
+  /**
+   * Returns true if an increment of the step is a part of a currently visible number. A delete
+   * removes the increments that its author has seen. Returns empty if the number has no path.
+   */
+  Optional<Boolean> hasIncrementOfStep(Node number) {
+    return pathOf(number)
+        .flatMap(state::visibleContainer)
+        .filter(container -> container.node() instanceof Node.OfNumber)
+        .map(
+            container ->
+                container.hasIncrement(
+                    op ->
+                        Causality.event(op) >= first
+                            && Causality.event(op) <= last
+                            && events.author(Causality.event(op)).equals(events.author(last))));
+  }
+
+  private Optional<Path> pathOf(Node node) {
     if (paths.isEmpty()) {
       collectPaths(Path.ROOT, root);
     }
+    return Optional.ofNullable(paths.get(node));
+  }
+
+  /** Returns the characters of a currently visible text or string. */
+  Optional<TextCharacters> characters(Node text) {
     // An edit that spans several blocks has advanced the state, so the path may have another value
     // now.
-    return Optional.ofNullable(paths.get(text))
+    return pathOf(text)
         .flatMap(path -> TextCharacters.at(state, path))
         .filter(characters -> characters.value().equals(text.value()));
   }
 
   private void collectPaths(Path path, Node node) {
-    if (node instanceof Node.OfText || node instanceof Node.OfRegister) {
+    if (node instanceof Node.OfNumber) {
+      paths.put(node, path);
+    } else if (node instanceof Node.OfText || node instanceof Node.OfRegister) {
       if (node.value() instanceof Value.Text) {
         paths.put(node, path);
       }

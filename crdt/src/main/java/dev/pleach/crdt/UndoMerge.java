@@ -218,11 +218,13 @@ final class UndoMerge extends ThreeWayMerge {
     if (exact(before).compareTo(exact(after)) == 0) {
       return;
     }
-    if (isCounter || hasSameBaseWrite(after, current)) {
+    Optional<Boolean> isLive =
+        isSumOfIncrements(current) ? context.hasIncrementOfStep(current) : Optional.empty();
+    if (isLive.orElseGet(() -> isCounter || hasSameBaseWrite(after, current))) {
       // A restored number has the rounded value that was visible.
       BigDecimal from = exact(isSame(after, current) ? current : after);
       SnapshotWriter.add(place.target(current.type()), exact(before).subtract(from), isCounter);
-    } else if (isUntouched(after, current)) {
+    } else if (isLive.isEmpty() && isUntouched(after, current)) {
       replace(place, before);
     }
   }

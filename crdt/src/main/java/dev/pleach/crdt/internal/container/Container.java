@@ -6,6 +6,7 @@ import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.internal.graph.Causality;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -209,6 +210,11 @@ public abstract class Container {
 
   /** Adds the live content of this container and its descendants. */
   public abstract void collectLive(LiveContent live);
+
+  /** Returns true if this container is a number with a live increment whose op matches. */
+  public boolean hasIncrement(LongPredicate ops) {
+    return false;
+  }
 
   /** Returns the visible child container at a path step, or an empty optional if there is none. */
   public Optional<Container> visibleChild(String step) {

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 
 /**
  * Stores the increments of a counter or number. An op dominates a prefix of every chain, so the
@@ -42,6 +43,11 @@ final class IncrementLog {
         .values()
         .forEach(increments -> increments.first = increments.firstNotDominatedBy(op, causality));
     byChain.values().removeIf(ChainIncrements::isEmpty);
+  }
+
+  boolean anyMatch(LongPredicate ops) {
+    return byChain.values().stream()
+        .anyMatch(chain -> Arrays.stream(chain.ops, chain.first, chain.end).anyMatch(ops));
   }
 
   void forEachOp(LongConsumer action) {
@@ -113,7 +119,7 @@ final class IncrementLog {
    */
   private static final class ChainIncrements {
     private long[] ops = new long[2];
-    private BigDecimal[] sums = new BigDecimal[2];
+    private DecimalList sums = new DecimalList();
     private int first;
     private int end;
 
@@ -127,7 +133,7 @@ final class IncrementLog {
     ChainIncrements copy() {
       ChainIncrements copy = new ChainIncrements();
       copy.ops = ops.clone();
-      copy.sums = sums.clone();
+      copy.sums = sums.copy();
       copy.first = first;
       copy.end = end;
       copy.purgedEnd = purgedEnd;
@@ -136,10 +142,9 @@ final class IncrementLog {
 
     void add(long op, BigDecimal delta) {
       if (end == ops.length) {
-        ops = Arrays.copyOf(ops, 2 * end);
-        sums = Arrays.copyOf(sums, 2 * end);
+        ops = Arrays.copyOf(ops, end + Math.max(2, end / 2));
       }
-      sums[end] = end == 0 ? delta : sums[end - 1].add(delta);
+      sums.add(end == 0 ? delta : sums.get(end - 1).add(delta));
       ops[end++] = op;
     }
 
@@ -151,7 +156,8 @@ final class IncrementLog {
       if (index == end) {
         return BigDecimal.ZERO;
       }
-      return index == 0 ? sums[end - 1] : sums[end - 1].subtract(sums[index - 1]);
+      BigDecimal total = sums.get(end - 1);
+      return index == 0 ? total : total.subtract(sums.get(index - 1));
     }
 
     /** Returns the index of the first increment that the op does not dominate. */

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 
 /**
  * Merges a number. The value is the undominated write with the greatest order key (0 if there is
@@ -136,6 +137,11 @@ final class NumberContainer extends Container {
 
   private BigDecimal totalAfter(int write) {
     return writes.content(write).add(adds.totalNotDominatedBy(writes.op(write)));
+  }
+
+  @Override
+  public boolean hasIncrement(LongPredicate ops) {
+    return adds.anyMatch(ops);
   }
 
   @Override

@@ -10,13 +10,13 @@ public final class CidIndex {
   /** The number of CIDs that a linear scan checks in the time that it takes to index one CID. */
   private static final int SCAN_STEPS_PER_ENTRY = 32;
 
-  private PagedList<Cid> cids = new PagedList<>();
+  private CidList cids = new CidList();
 
   /**
-   * The open-addressing hash table. The lower half of a slot is the number plus 1. The upper half
-   * is the hash, which avoids most comparisons.
+   * The open-addressing hash table. The low bits of a slot, as many as an index of the table has,
+   * are the number plus 1. The other bits are those of the hash, which avoids most comparisons.
    */
-  private long[] slots = new long[8];
+  private int[] slots = new int[8];
 
   private int indexed;
 
@@ -33,6 +33,11 @@ public final class CidIndex {
     cids.add(cid);
   }
 
+  /** Reduces the memory of the older CIDs, which makes reading them slower. */
+  public void compact() {
+    cids.compact();
+  }
+
   public Cid get(int number) {
     return cids.get(number);
   }
@@ -45,7 +50,7 @@ public final class CidIndex {
   @SuppressWarnings("ReferenceEquality")
   public int findLink(Cid cid) {
     long allowed = (long) SCAN_STEPS_PER_ENTRY * cids.size() - scanned;
-    int lowest = (int) Math.max(indexed, cids.size() - allowed);
+    int lowest = (int) Math.max(Math.max(indexed, cids.compactedEnd()), cids.size() - allowed);
     int number = cids.size() - 1;
     while (number >= lowest && cids.get(number) != cid) {
       number--;
@@ -58,9 +63,10 @@ public final class CidIndex {
   public int find(Cid cid) {
     index();
     int hash = cid.hashCode();
-    for (int slot = hash & (slots.length - 1); slots[slot] != 0; slot = next(slot)) {
-      int number = (int) slots[slot] - 1;
-      if ((int) (slots[slot] >>> 32) == hash && cids.get(number).equals(cid)) {
+    int mask = slots.length - 1;
+    for (int slot = hash & mask; slots[slot] != 0; slot = next(slot)) {
+      int number = (slots[slot] & mask) - 1;
+      if (((slots[slot] ^ hash) & ~mask) == 0 && cids.get(number).equals(cid)) {
         return number;
       }
     }
@@ -69,7 +75,7 @@ public final class CidIndex {
 
   private void index() {
     if (2 * cids.size() > slots.length) {
-      slots = new long[4 * Integer.highestOneBit(cids.size())];
+      slots = new int[4 * Integer.highestOneBit(cids.size())];
       indexed = 0;
     }
     for (; indexed < cids.size(); indexed++) {
@@ -78,7 +84,7 @@ public final class CidIndex {
       while (slots[slot] != 0) {
         slot = next(slot);
       }
-      slots[slot] = ((long) hash << 32) | (indexed + 1);
+      slots[slot] = (hash & ~(slots.length - 1)) | (indexed + 1);
     }
   }
 

@@ -9,7 +9,8 @@ import java.util.Arrays;
  */
 public final class PagedList<T> {
   private static final int BITS = 10;
-  private static final int LENGTH = 1 << BITS;
+  static final int PAGE_LENGTH = 1 << BITS;
+  private static final Object[] RELEASED = {};
 
   private Object[][] pages = {new Object[4]};
   private Object[] last = pages[0];
@@ -34,17 +35,25 @@ public final class PagedList<T> {
     if (index >= size) {
       throw new IndexOutOfBoundsException(index + " of " + size);
     }
-    return (T) pages[index >>> BITS][index & (LENGTH - 1)];
+    return (T) pages[index >>> BITS][index & (PAGE_LENGTH - 1)];
   }
 
   /** Sets an element to null, also in the copies that share its page. */
   @SuppressWarnings("NullAway")
   public void clear(int index) {
-    pages[index >>> BITS][index & (LENGTH - 1)] = null;
+    pages[index >>> BITS][index & (PAGE_LENGTH - 1)] = null;
+  }
+
+  /**
+   * Releases a page other than the last one. Its elements must not be read from this list again,
+   * but remain in existing copies.
+   */
+  void releasePage(int page) {
+    pages[page] = RELEASED;
   }
 
   public void add(T value) {
-    int at = size & (LENGTH - 1);
+    int at = size & (PAGE_LENGTH - 1);
     if (at == last.length || (at == 0 && size > 0)) {
       grow();
     }
@@ -57,7 +66,7 @@ public final class PagedList<T> {
     if (page == pages.length) {
       pages = Arrays.copyOf(pages, 2 * page);
     }
-    last = page == 0 ? Arrays.copyOf(last, 2 * size) : new Object[LENGTH];
+    last = page == 0 ? Arrays.copyOf(last, 2 * size) : new Object[PAGE_LENGTH];
     pages[page] = last;
   }
 }

@@ -98,8 +98,12 @@ final class Packer {
     current = null;
     isBuilding = false;
     steps.remove().run();
-    current = steps.isEmpty() ? null : document;
-    return current != null;
+    if (steps.isEmpty()) {
+      unpacked = List.of(); // Even an empty sublist retains the whole list.
+      return false;
+    }
+    current = document;
+    return true;
   }
 
   /**
