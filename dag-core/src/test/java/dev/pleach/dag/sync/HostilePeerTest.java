@@ -139,6 +139,18 @@ class HostilePeerTest {
     assertThat(deliveries).isEmpty();
   }
 
+  @Test
+  void push_unknownDocumentRepeatedly_isDeniedOncePerSecond() {
+    handshake(true);
+    for (int i = 0; i < 200; i++) {
+      receive(
+          new Message.Push(
+              doc.documentId(), Optional.empty(), 0, new byte[0], new byte[0], Optional.empty()));
+      now += SECOND / 100;
+    }
+    assertThat(sent(Message.Err.class)).hasSize(2);
+  }
+
   private static ScopeItems emptyItems() {
     return new ScopeItems(Optional.empty(), PackedItems.none(16));
   }

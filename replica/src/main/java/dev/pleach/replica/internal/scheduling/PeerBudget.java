@@ -6,7 +6,7 @@ package dev.pleach.replica.internal.scheduling;
  * thread.
  *
  * <p>Work is measured in nanoseconds. Work that yields new blocks or newly agreed states reduces
- * the penalty. Preparing blocks that the peer lacks is free. Other sent bytes offset their own
+ * the penalty, and so does preparing blocks that the peer lacks. Other sent bytes offset their own
  * cost, because they use up the peer's flow control credit. All remaining work adds to the penalty.
  * The penalty decays slowly, so a peer is not penalized for long because of heavy message loss, or
  * because other peers always deliver its blocks first.
@@ -110,9 +110,9 @@ public final class PeerBudget {
       virtualTime += spent;
     }
     double usefulFraction = result.usefulFraction();
-    long useful = hasViolation ? 0 : result.servingNanos();
-    long wasted = Math.round(Math.max(0, spent - useful) * (1 - Math.min(1, usefulFraction)));
-    long credit = 0;
+    long servingNanos = hasViolation ? 0 : result.servingNanos();
+    long wasted = Math.round(Math.max(0, spent - servingNanos) * (1 - Math.min(1, usefulFraction)));
+    long credit = USEFUL_WORK_FACTOR * Math.min(PENALTY_MAX, servingNanos);
     if (result.madeProgress()) {
       hasViolation = false;
       banCount = 0;

@@ -57,6 +57,18 @@ class PeerBudgetTest {
     assertThat(budget.isPenalized()).isFalse();
   }
 
+  /** In a JVM that has just started, the handshake of an honest peer takes this long. */
+  @Test
+  void charge_peerFetchesAfterSlowHandshake_penaltyEnds() {
+    chargeSlices(1, 60 * MS);
+    assertThat(budget.isPenalized()).isTrue();
+    for (int i = 0; i < 4; i++) {
+      sliceResult.recordServingTime(4 * MS);
+      chargeSlices(1, 5 * MS);
+    }
+    assertThat(budget.isPenalized()).isFalse();
+  }
+
   @Test
   void charge_afterViolation_sentBytesEarnNoCreditUntilProgress() {
     sliceResult.recordViolation();

@@ -7,6 +7,7 @@ import dev.pleach.dag.sync.ErrorCode;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.PackRecord;
 import dev.pleach.dag.sync.internal.pack.PackBody;
+import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import dev.pleach.dag.sync.internal.session.SharedScopes;
@@ -17,6 +18,7 @@ import java.util.Optional;
 final class PackResolver {
   private final SessionContext context;
   private final SharedScopes scopes;
+  private long nextPushErrorNanos = Long.MIN_VALUE;
 
   PackResolver(SessionContext context, SharedScopes scopes) {
     this.context = context;
@@ -47,7 +49,7 @@ final class PackResolver {
     }
     Optional<SharedScope> scope = intro.flatMap(given -> scopes.byTheirTag8(given.scopeTag8()));
     if (scope.isEmpty()) {
-      context.sendError(ErrorCode.DENIED, xid, "");
+      sendDenied(xid);
       return Optional.empty();
     }
     Message.Intro given = intro.orElseThrow();
@@ -59,6 +61,21 @@ final class PackResolver {
       return Optional.empty();
     }
     return Optional.of(new Destination(scope.get(), Optional.of(name)));
+  }
+
+  /**
+   * Reports at most one denied push per second. A peer pushes every write to a document, also
+   * before the document has arrived here. An error for each push would take so much of the peer's
+   * time that the peer would delay sending the document.
+   */
+  private void sendDenied(long xid) {
+    if (xid == 0) {
+      if (context.now() < nextPushErrorNanos) {
+        return;
+      }
+      nextPushErrorNanos = context.now() + ExchangeTimers.SECOND;
+    }
+    context.sendError(ErrorCode.DENIED, xid, "");
   }
 
   /** Decodes the records. If they cannot be decoded, notifies the peer and returns empty. */
