@@ -291,7 +291,8 @@ class JsInteropTest {
       assertThat(other.events.poll(1, TimeUnit.SECONDS)).isNull();
       assertThat(TestNode.get(ours.ping(jsPeerId()))).isPositive();
       assertThat(TestNode.get(ours.ping(PeerId.parse(other.id())))).isPositive();
-      assertThat(ours.host.link(jsPeerId()).orElseThrow().openStreams()).isLessThanOrEqualTo(1);
+      // The stream of a ping may still be open, but the streams of earlier pings must not remain.
+      await().until(() -> ours.host.link(jsPeerId()).orElseThrow().openStreams() <= 1);
     }
   }
 
