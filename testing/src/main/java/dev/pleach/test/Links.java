@@ -129,11 +129,14 @@ final class Links {
         && other.isRunning()
         && canReach(one, other)
         && !network.isConnected(one.peerId(), other.peerId())) {
+      Duration start = timeline.elapsed();
       var unused =
           one.dial(other)
               .whenComplete(
                   (peer, failure) -> {
-                    if (failure != null) {
+                    // A dial that takes no time has found an existing connection, which the other
+                    // device may have closed already in a restart.
+                    if (failure != null || timeline.elapsed().equals(start)) {
                       timeline.after(REDIAL_DELAY, () -> connect(one, other));
                     }
                   });

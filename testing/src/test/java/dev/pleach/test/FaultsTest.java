@@ -57,6 +57,20 @@ class FaultsTest {
     network.assertConverged();
   }
 
+  @ParameterizedTest
+  @CsvSource({"ann,bob,false", "ann,bob,true", "bob,ann,false", "bob,ann,true"})
+  void start_beforeThePeerNoticesTheStop_connectsAgain(
+      String writer, String restarted, boolean crashes) {
+    add(network.device(writer), 1);
+    if (crashes) {
+      network.device(restarted).crash();
+    }
+    network.device(restarted).restart();
+
+    network.assertConverged();
+    assertThat(count(network.device(restarted))).isEqualTo(11);
+  }
+
   @Test
   void meet_syncsOnlyThePair_andDisconnectsThePairAgain() {
     network.disconnectAll();
