@@ -157,6 +157,8 @@
     <pleach.test.forksWhileWaiting>1</pleach.test.forksWhileWaiting>
     <!-- A test JVM lives for a minute or two, which is too short for the C2 compiler to pay off. -->
     <pleach.test.shortLife>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</pleach.test.shortLife>
+    <!-- The value of pleach.test.shortLife in modules whose long tests compute for minutes. -->
+    <pleach.test.simulating>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</pleach.test.simulating>
     <pleach.test.jvmArgs>-Xmx2g -Dpleach.signatures.remembered=${pleach.signatures.remembered} ${pleach.test.shortLife} --enable-native-access=ALL-UNNAMED</pleach.test.jvmArgs>
   </properties>
 
@@ -1119,6 +1121,7 @@
         <module>dist</module>
       </modules>
       <properties>
+        <pleach.test.simulating>-XX:+UseSerialGC</pleach.test.simulating>
         <pleach.test.excludedGroups>soak,fuzz</pleach.test.excludedGroups>
         <pleach.test.forksWhileWaiting>2</pleach.test.forksWhileWaiting>
         <pleach.test.triesPercent>100</pleach.test.triesPercent>
@@ -1186,6 +1189,7 @@
       <!-- Runs only the tests tagged "long", and all examples. -->
       <id>long</id>
       <properties>
+        <pleach.test.simulating>-XX:+UseSerialGC</pleach.test.simulating>
         <pleach.test.groups>long</pleach.test.groups>
         <pleach.test.forksWhileWaiting>2</pleach.test.forksWhileWaiting>
         <pleach.test.excludedGroups>soak</pleach.test.excludedGroups>
@@ -1200,6 +1204,7 @@
         <pleach.test.groups>soak</pleach.test.groups>
         <!-- Much garbage, little that lives: a quarter less processor time than with G1. -->
         <pleach.test.shortLife>-XX:+UseSerialGC -Xmn1g</pleach.test.shortLife>
+        <pleach.test.simulating>-XX:+UseSerialGC -Xmn1g</pleach.test.simulating>
         <pleach.test.excludedGroups/>
         <pleach.test.triesPercent>100</pleach.test.triesPercent>
       </properties>

@@ -15,6 +15,7 @@
   <description>Simulates a network of replicas deterministically, in one thread and from one seed.</description>
 
   <properties>
+    <pleach.test.shortLife>${pleach.test.simulating}</pleach.test.shortLife>
     <pleach.test.forks>${pleach.test.forksWhileWaiting}</pleach.test.forks>
     <pleach.coverage.includes>dev.pleach.simulator.*</pleach.coverage.includes>
   </properties>

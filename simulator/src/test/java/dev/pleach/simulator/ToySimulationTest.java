@@ -24,7 +24,7 @@ class ToySimulationTest {
   @Test
   void thirdPartyEngine_convergesUnderAllFaults() {
     Faults faults = Faults.NONE;
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed = 0; seed < Seeds.scaled(SEEDS); seed++) {
       faults = faults.plus(run(ToyEngine.InjectedBug.NONE, seed).faults());
     }
     assertThat(faults.lost()).isPositive();
