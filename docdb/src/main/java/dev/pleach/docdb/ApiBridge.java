@@ -8,6 +8,7 @@ import dev.pleach.docdb.internal.aggregate.AccumulatorState;
 import dev.pleach.docdb.internal.aggregate.Expression;
 import dev.pleach.docdb.internal.aggregate.StageExecutor;
 import dev.pleach.docdb.internal.attachment.AttachmentReference;
+import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.filter.SortOrder;
 import dev.pleach.docdb.internal.update.PositionalResolver;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -238,7 +240,15 @@ public final class ApiBridge {
   }
 
   public static List<String> incompleteCollections(Database database) {
-    return database.incompleteCollections();
+    return database.catalogueIfReadable().map(Catalogue::incompleteNames).orElse(List.of());
+  }
+
+  public static List<String> listedCollections(Database database) {
+    return database.catalogueIfReadable().map(Catalogue::names).orElse(List.of());
+  }
+
+  public static CompletionStage<Void> markArriving(Database database, String collection) {
+    return database.catalogueIfReadable().orElseThrow().markArriving(collection);
   }
 
   public static UnknownDatabaseException newUnknownDatabaseException() {

@@ -41,8 +41,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Manages the members of a private database: their invites, roles and devices. Each change is
@@ -57,6 +60,7 @@ import java.util.stream.Collectors;
  * called on the engine thread.
  */
 public final class Members {
+  private static final Logger LOG = LoggerFactory.getLogger(Members.class);
   private static final int ID_CHARS_MIN = 4;
 
   private final Replica replica;
@@ -367,20 +371,29 @@ public final class Members {
               + " removed device joins with the new invite, all of its writes take effect again");
     }
     Set<ScopeId> allowedScopes = scopes(collections);
+    requireNoOutdatedCutoff(
+        id,
+        scope -> !role.mayWrite() || !(allowedScopes.isEmpty() || allowedScopes.contains(scope)));
     if (role == Role.READ && !allowedScopes.isEmpty()) {
       await(
           () -> members.write((entries, state) -> labelEntries(entries, state, role, collections)));
     }
-    executor.awaitWrite(() -> members.decide(id, Optional.of(role), allowedScopes));
+    Set<ScopeId> arriving = arrivingScopes();
+    executor.awaitWrite(() -> members.decide(id, Optional.of(role), allowedScopes, arriving));
+    if (!role.mayWrite() || !allowedScopes.isEmpty()) {
+      warnIfUnprotected();
+    }
   }
 
   /**
    * Removes a member with all of its devices, or revokes an invite. The member's writes that this
    * device has already received remain in effect. The member's concurrent and later writes have no
-   * effect.
+   * effect, except in the {@link #unprotectedCollections}.
    *
    * @param member the member, identified as for {@link #grant}, or the id of an invite for more
    *     devices of a member
+   * @throws NotAllowedException if this device may not remove the member, or if the member has lost
+   *     write access to one of the unprotected collections before
    */
   public void revoke(String member) {
     Optional<Cid> invite = findDeviceInvite(member.strip());
@@ -389,14 +402,17 @@ public final class Members {
       return;
     }
     Cid id = findMemberId(member);
+    requireNoOutdatedCutoff(id, scope -> true);
+    Set<ScopeId> arriving = arrivingScopes();
     executor.runWrite(
         () -> {
-          await(() -> members.decide(id, Optional.empty(), Set.of()));
+          await(() -> members.decide(id, Optional.empty(), Set.of(), arriving));
           if (await(members::state).member(id).orElseThrow().invites().contains(id)) {
             revokeInvite(id); // Otherwise the old link would work again after a later grant.
           }
           return id;
         });
+    warnIfUnprotected();
   }
 
   /**
@@ -412,7 +428,52 @@ public final class Members {
     if (member.devices().stream().anyMatch(one -> one.key().equals(key) && one.isOut())) {
       throw new IllegalArgumentException("device " + device + " was already removed");
     }
-    executor.awaitWrite(() -> members.removeDevice(key));
+    requireNoOutdatedCutoff(member.id(), scope -> true);
+    Set<ScopeId> arriving = arrivingScopes();
+    executor.awaitWrite(() -> members.removeDevice(key, arriving));
+    warnIfUnprotected();
+  }
+
+  /**
+   * Returns the collections in which a removal or demotion on this device cannot limit the member's
+   * writes, because the collections are not completely on this device. Repeating {@link #revoke} or
+   * {@link #grant} on a device that has these collections sets the limit. Reads the entire list of
+   * collections.
+   */
+  public List<String> unprotectedCollections() {
+    return database.catalogueIfReadable().map(Catalogue::incompleteNames).orElse(List.of());
+  }
+
+  /**
+   * Refuses a decision that would revoke everything that a member has written since an earlier
+   * demotion.
+   */
+  private void requireNoOutdatedCutoff(Cid member, Predicate<ScopeId> losesWriteAccess) {
+    MemberState state = await(members::state);
+    for (String name : unprotectedCollections()) {
+      ScopeId scope = database.requireCatalogue().secrets().membership(name).scopeId();
+      if (losesWriteAccess.test(scope) && state.hasOutdatedCutoff(member, scope)) {
+        throw new NotAllowedException(
+            "this device lacks the collection '"
+                + name
+                + "', and the member has lost the right to write there before,"
+                + " so this decision would revoke all of the member's writes since then; sync the collection first, or use a device that has the collection");
+      }
+    }
+  }
+
+  private Set<ScopeId> arrivingScopes() {
+    return database.catalogueIfReadable().map(Catalogue::arrivingScopes).orElse(Set.of());
+  }
+
+  private void warnIfUnprotected() {
+    int count = unprotectedCollections().size();
+    if (count > 0) {
+      LOG.warn(
+          "the decision does not limit writes to {} collections that this device lacks;"
+              + " repeat the decision on a device that has all collections",
+          count);
+    }
   }
 
   private void revokeInvite(Cid invite) {

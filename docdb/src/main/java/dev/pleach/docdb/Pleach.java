@@ -531,7 +531,9 @@ public final class Pleach implements AutoCloseable {
    * @throws IllegalStateException if this method has already been called
    */
   public synchronized void hostFor(HostTerms terms) {
-    DatabaseHost newHost = new DatabaseHost(replica, executor, options.store(), databases, terms);
+    DatabaseHost newHost =
+        new DatabaseHost(
+            replica, executor, options.store(), databases, attachmentPrefetcher, terms);
     if (host.isPresent()) {
       throw new IllegalStateException("this node hosts databases already");
     }
@@ -633,7 +635,8 @@ public final class Pleach implements AutoCloseable {
   public BackupResult backup(OutputStream out, BackupOptions configuration) throws IOException {
     List<Database> all = databases();
     try {
-      return new BackupManager(replica, executor).backUpAll(all, out, configuration);
+      return new BackupManager(replica, executor)
+          .backUpAll(all, pendingRemovals(), out, configuration);
     } finally {
       all.forEach(Database::release);
     }
@@ -669,7 +672,8 @@ public final class Pleach implements AutoCloseable {
    * #restore(InputStream)}.
    */
   public RestoreResult restore(InputStream in, TransferProgress progress) throws IOException {
-    return new BackupManager(replica, executor).restore(in, progress, this::joinRestored);
+    return new BackupManager(replica, executor)
+        .restore(in, progress, databases::contains, this::joinRestored);
   }
 
   /**

@@ -104,6 +104,17 @@ public final class Archives {
   public StoreExport.Report write(
       Content content, Map<DatabaseId, String> names, OutputStream out, TransferProgress progress)
       throws IOException {
+    return write(content, names, Set.of(), out, progress);
+  }
+
+  /** Writes an archive that also lists the scopes that this replica does not have completely. */
+  public StoreExport.Report write(
+      Content content,
+      Map<DatabaseId, String> names,
+      Set<ScopeId> incompleteScopes,
+      OutputStream out,
+      TransferProgress progress)
+      throws IOException {
     try (ArchiveSnapshot snapshot = engine.newSnapshot(engineCalls)) {
       snapshot.copyScopes(content.scopes(), content.chunks().orElse(bytes -> List.of()));
       boolean includesAllChunks = content.includesAllChunks();
@@ -112,7 +123,7 @@ public final class Archives {
       List<ChunkSet> sets = snapshot.sets();
       ArchiveFormat.Manifest written =
           new ArchiveWriter(snapshot, progress)
-              .withNames(names)
+              .withNotes(names, incompleteScopes)
               .write(
                   content.databases(),
                   content.invites(),
@@ -124,7 +135,10 @@ public final class Archives {
                       ? chunks.lastNumber()
                       : sets.stream().mapToLong(set -> 1 + set.length() / Chunks.BYTES_MAX).sum(),
                   out);
-      return new StoreExport.Report(written.blocks(), written.documents(), incomplete);
+      boolean lacksNotes =
+          written.names().size() < names.size()
+              || written.incompleteScopes().size() < incompleteScopes.size();
+      return new StoreExport.Report(written.blocks(), written.documents(), incomplete, lacksNotes);
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
@@ -241,7 +255,8 @@ public final class Archives {
           manifest.databases(),
           manifest.invites(),
           manifest.names(),
-          importer.erasedDocuments());
+          importer.erasedDocuments(),
+          manifest.incompleteScopes());
     }
   }
 

@@ -19,7 +19,8 @@ import java.util.concurrent.CompletionStage;
  *
  * <ul>
  *   <li>No stored document has referred to the set for one day of replica uptime. This rule does
- *       not apply to a set that was created on this device and was never referenced.
+ *       not apply to a set that was created on this device and was never referenced, or whose
+ *       documents were evicted without discarding unsent changes.
  *   <li>The set was {@linkplain ChunkHold.Purpose#STAGE staged} and never finished.
  *   <li>{@link #collect} is called, and all documents that ever referred to the set have been
  *       removed from the store.

@@ -49,6 +49,7 @@ public final class DocumentHandle<V, O> {
    */
   public CompletionStage<V> edit(Function<V, O> edit) {
     return engine
+        .commits()
         .submit(List.of(LocalEdit.of(name, type, edit)))
         .thenApply(results -> results.get(0));
   }

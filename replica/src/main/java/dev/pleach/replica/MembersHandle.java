@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -162,6 +163,16 @@ public final class MembersHandle {
    *     scopes. A reader needs a {@link MemberEntries#label} for each listed scope
    */
   public CompletionStage<Void> decide(Cid member, Optional<Role> role, Set<ScopeId> allowedScopes) {
+    return decide(member, role, allowedScopes, Set.of());
+  }
+
+  /**
+   * Does what {@link #decide(Cid, Optional, Set)} does, but sets no limit in the scopes that this
+   * replica has not received completely. A limit there would revoke writes that peers have long
+   * had.
+   */
+  public CompletionStage<Void> decide(
+      Cid member, Optional<Role> role, Set<ScopeId> allowedScopes, Set<ScopeId> incompleteScopes) {
     return engine
         .writeMembers(
             database,
@@ -172,7 +183,7 @@ public final class MembersHandle {
                         member,
                         role,
                         allowedScopes,
-                        engine.latestBlocksOfMember(log, member)))
+                        without(engine.latestBlocksOfMember(log, member), incompleteScopes)))
         .thenAccept(done -> {});
   }
 
@@ -181,13 +192,31 @@ public final class MembersHandle {
    * #decide}.
    */
   public CompletionStage<Void> removeDevice(PublicKey device) {
+    return removeDevice(device, Set.of());
+  }
+
+  /**
+   * Removes a device, but sets no limit in the scopes that this replica has not received
+   * completely.
+   */
+  public CompletionStage<Void> removeDevice(PublicKey device, Set<ScopeId> incompleteScopes) {
     return engine
         .writeMembers(
             database,
             log ->
                 log.entries()
-                    .removeDevice(log.state(), device, engine.latestBlocksOfDevice(log, device)))
+                    .removeDevice(
+                        log.state(),
+                        device,
+                        without(engine.latestBlocksOfDevice(log, device), incompleteScopes)))
         .thenAccept(done -> {});
+  }
+
+  private static Map<ScopeId, List<Cid>> without(
+      Map<ScopeId, List<Cid>> tips, Set<ScopeId> scopes) {
+    Map<ScopeId, List<Cid>> rest = new TreeMap<>(tips);
+    rest.keySet().removeAll(scopes);
+    return rest;
   }
 
   /** Creates the genesis entry of a new private database that this device owns. */

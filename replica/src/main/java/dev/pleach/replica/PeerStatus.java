@@ -22,7 +22,7 @@ import java.util.Set;
  * @param lastFault a description of the latest violation
  * @param route the current route of the connection
  * @param since the time when the connection was opened, by this device's clock
- * @param behind the number of documents that are known to be syncing; the peer may report more
+ * @param behind the number of documents that are known to need syncing; the peer may report more
  */
 public record PeerStatus(
     PeerId peer,

@@ -24,6 +24,7 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.Topic;
 import dev.pleach.port.TransportException;
 import dev.pleach.replica.internal.commit.LocalEdit;
+import dev.pleach.replica.internal.commit.SteppedEdits;
 import dev.pleach.replica.internal.engine.DeferredLeaves;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.engine.ProblemDispatcher;
@@ -45,6 +46,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Stores the documents of the joined scopes durably, merges their changes and syncs them with
@@ -222,7 +224,7 @@ public final class Replica implements AutoCloseable {
    *     UnknownScopeException}, or with {@link dev.pleach.port.StoreException}
    */
   public CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits) {
-    return engine.submit(edits.stream().map(LocalEdit::of).toList());
+    return engine.commits().submit(edits.stream().map(LocalEdit::of).toList());
   }
 
   /**
@@ -234,7 +236,24 @@ public final class Replica implements AutoCloseable {
    */
   @InternalApi
   public CompletionStage<List<List<Cid>>> editMany(List<DocumentEdit> edits) {
-    return engine.submit(edits.stream().map(LocalEdit::withCommitsOnly).toList());
+    return engine.commits().submit(edits.stream().map(LocalEdit::withCommitsOnly).toList());
+  }
+
+  /**
+   * Applies edits like {@link #editMany}, but lets reads, syncing and the edits of other scopes run
+   * until the final write. Edits of the same scopes wait.
+   *
+   * @return the commits of each edit. The result is empty, and nothing is written, if the members
+   *     have changed meanwhile, or if one of the documents was erased or removed.
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<Optional<List<List<Cid>>>> editInSteps(List<DocumentEdit> edits) {
+    List<LocalEdit<List<Cid>>> all = edits.stream().map(LocalEdit::withCommitsOnly).toList();
+    // A short request shares its disk sync with other requests instead.
+    return all.size() <= SteppedEdits.STEP_SIZE
+        ? engine.commits().submit(all).thenApply(Optional::of)
+        : engine.commits().submit(SteppedEdits.of(all));
   }
 
   /** Begins a transaction, whose edits become visible together on every peer. */
@@ -794,6 +813,23 @@ public final class Replica implements AutoCloseable {
    */
   public CompletionStage<Void> awaitInSync(ScopeId scope) {
     return executor.call(() -> engine.links().inSync(scope)).thenCompose(stage -> stage);
+  }
+
+  /**
+   * Returns those of the given scopes that are in sync with a peer, or are not joined.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<Set<ScopeId>> syncedScopes(PeerId peer, Set<ScopeId> scopes) {
+    return executor.call(
+        () ->
+            scopes.stream()
+                .filter(
+                    scope ->
+                        engine.scopes().find(scope).isEmpty()
+                            || engine.links().peersInSync(scope).contains(peer))
+                .collect(Collectors.toSet()));
   }
 
   /**

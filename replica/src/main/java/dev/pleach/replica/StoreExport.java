@@ -56,11 +56,19 @@ public final class StoreExport {
    * @param withMissingChunks the documents whose history references a chunk set that is not
    *     completely stored, and therefore not completely exported. Only {@link Archives} with a
    *     {@link ChunkSet.Finder} can find these documents.
+   * @param lacksNotes true if the database names and the list of incomplete scopes were omitted,
+   *     because they are too long for an archive
    */
-  public record Report(long blocks, long documents, List<DocumentName> withMissingChunks) {
+  public record Report(
+      long blocks, long documents, List<DocumentName> withMissingChunks, boolean lacksNotes) {
     /** Copies the list. */
     public Report {
       withMissingChunks = List.copyOf(withMissingChunks);
+    }
+
+    /** Creates the report of an export that has omitted no notes. */
+    public Report(long blocks, long documents, List<DocumentName> withMissingChunks) {
+      this(blocks, documents, withMissingChunks, false);
     }
 
     /** Creates the report of an export that did not look for missing chunks. */

@@ -4,6 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Rejection;
 import dev.pleach.dag.block.SignedBlock;
@@ -114,6 +115,7 @@ public final class StoreImport {
    * @param invites the invite secrets of the private databases among {@code databases}
    * @param names the names that the databases had on the device that wrote the archive
    * @param erased the number of documents that were skipped, because they are erased on this device
+   * @param incompleteScopePrefixes the data of {@link #isIncomplete}
    */
   public record Report(
       long blocks,
@@ -122,12 +124,26 @@ public final class StoreImport {
       List<DatabaseId> databases,
       Map<DatabaseId, InviteSecret> invites,
       Map<DatabaseId, String> names,
-      long erased) {
-    /** Copies the list and the maps. */
+      long erased,
+      Set<Long> incompleteScopePrefixes) {
+    /** Copies the collections. */
     public Report {
+      incompleteScopePrefixes = Set.copyOf(incompleteScopePrefixes);
       databases = List.copyOf(databases);
       invites = Map.copyOf(invites);
       names = Map.copyOf(names);
+    }
+
+    /** Creates the report for an archive without incomplete scopes. */
+    public Report(
+        long blocks,
+        long added,
+        long documents,
+        List<DatabaseId> databases,
+        Map<DatabaseId, InviteSecret> invites,
+        Map<DatabaseId, String> names,
+        long erased) {
+      this(blocks, added, documents, databases, invites, names, erased, Set.of());
     }
 
     /** Creates the report for an archive without names, of which nothing was skipped. */
@@ -143,6 +159,11 @@ public final class StoreImport {
     /** Creates the report for an archive without invites. */
     public Report(long blocks, long added, long documents, List<DatabaseId> databases) {
       this(blocks, added, documents, databases, Map.of());
+    }
+
+    /** Returns true if the device that wrote the archive did not have all documents of a scope. */
+    public boolean isIncomplete(ScopeId scope) {
+      return incompleteScopePrefixes.contains(ArchiveFormat.scopePrefix(scope));
     }
   }
 

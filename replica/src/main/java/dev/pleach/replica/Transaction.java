@@ -5,8 +5,10 @@ import dev.pleach.replica.internal.commit.TransactionWorkspace;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Collects edits and commits them atomically. A peer stores the transaction's blocks as they
@@ -22,6 +24,9 @@ public final class Transaction {
   private final TransactionWorkspace workspace;
   private boolean isEnded; // Accessed only on the engine thread.
 
+  /** Completes when the latest call has ended. Accessed only on the engine thread. */
+  private CompletableFuture<?> previousCall = CompletableFuture.completedFuture(true);
+
   Transaction(EngineExecutor executor, TransactionWorkspace workspace) {
     this.executor = executor;
     this.workspace = workspace;
@@ -36,25 +41,63 @@ public final class Transaction {
    */
   public CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits) {
     List<DocumentEdit> copy = List.copyOf(edits);
-    return executor.call(() -> requireOpen().edit(copy));
+    return runInOrder(result -> continueEdit(requireOpen().newEditCall(copy), result));
+  }
+
+  private void continueEdit(
+      TransactionWorkspace.EditCall call, CompletableFuture<List<EditResult>> result) {
+    call.step(executor::isTimeUp)
+        .ifPresentOrElse(
+            result::complete, () -> runLater(() -> continueEdit(call, result), result));
+  }
+
+  /** Starts a call after all earlier calls have ended, because an edit takes several tasks. */
+  private <T> CompletionStage<T> runInOrder(Consumer<CompletableFuture<T>> call) {
+    return executor.callWithFuture(
+        result -> {
+          CompletableFuture<?> previous = previousCall;
+          previousCall = result;
+          if (previous.isDone()) {
+            call.accept(result);
+          } else {
+            var unused =
+                previous.whenComplete(
+                    (value, failure) -> runLater(() -> call.accept(result), result));
+          }
+        });
+  }
+
+  private void runLater(Runnable task, CompletableFuture<?> result) {
+    var unused =
+        executor
+            .call(
+                () -> {
+                  task.run();
+                  return true;
+                })
+            .exceptionally(result::completeExceptionally);
   }
 
   /**
    * Applies all edits to the current documents in one atomic, durable batch, and ends this
    * transaction.
    *
-   * @param isValid called on the engine thread immediately before the edits are applied, with no
-   *     other commit in between
+   * @param isValid called on the engine thread immediately before the edits are applied. If other
+   *     tasks run while the edits are applied, it is called again immediately before the write.
    * @return the CIDs of the new blocks. The result is empty, and nothing is written, if {@code
-   *     isValid} returns false, if an edit now throws, or if an edit writes in only one of its two
-   *     runs
+   *     isValid} returns false, if an edit now throws, if an edit writes in only one of its two
+   *     runs, or if the members change or a document is erased while the edits are applied
    */
   public CompletionStage<Optional<List<Cid>>> commit(BooleanSupplier isValid) {
-    return executor.call(
-        () -> {
+    return runInOrder(
+        result -> {
           TransactionWorkspace current = requireOpen();
           isEnded = true;
-          return isValid.getAsBoolean() ? current.commit() : Optional.empty();
+          var unused =
+              current
+                  .commit(isValid)
+                  .thenApply(result::complete)
+                  .exceptionally(failure -> result.completeExceptionally(failure.getCause()));
         });
   }
 

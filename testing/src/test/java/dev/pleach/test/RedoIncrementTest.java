@@ -7,6 +7,8 @@ import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.Update;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RedoIncrementTest {
   @Test
@@ -24,6 +26,26 @@ class RedoIncrementTest {
 
       assertThat(team.collection(bob, "till").findById("x").orElseThrow().int64("tips"))
           .hasValue(10);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sum", "tips"})
+  void undo_ofAnIncrementThatADeleteHasRemoved_keepsTheIncrementsOfOthers(String field) {
+    try (Team team = new Team(false)) {
+      TestDevice bob = team.join("bob");
+      Filter account = Filter.eq("_id", "x");
+      UndoManager undo = team.database(team.ann).undoManager();
+      team.collection(team.ann, "till").updateOne(account, Update.inc(field, 5));
+      team.network.meet(team.ann, bob);
+      team.collection(bob, "till").updateOne(account, Update.unset(field));
+      team.collection(bob, "till").updateOne(account, Update.inc(field, 7));
+      team.network.meet(team.ann, bob);
+
+      undo.undo();
+
+      assertThat(team.collection(team.ann, "till").findById("x").orElseThrow().int64(field))
+          .hasValue(7);
     }
   }
 }

@@ -3,6 +3,9 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.BackupOptions;
+import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.RestoreResult;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -52,5 +55,32 @@ class RestoreReportTest {
         .singleElement()
         .asString()
         .startsWith("1 of the archive's documents");
+  }
+
+  @Test
+  void restore_archiveLacksACollection_warns_andTheCollectionIsArrivingUntilItSyncs()
+      throws IOException {
+    TestDevice partial = team.join("partial", Role.WRITE, "till");
+    archive.reset();
+    team.database(partial).backup(archive);
+    TestDevice phone = team.network.device("phone");
+
+    assertThat(restore(phone).warnings()).singleElement().asString().contains("'bank'");
+
+    phone.restart();
+    assertThat(team.database(phone).collectionState("till")).isEqualTo(CollectionState.HERE);
+    assertThat(team.database(phone).collectionState("bank")).isEqualTo(CollectionState.ARRIVING);
+    team.network.meet(phone, team.ann);
+    assertThat(team.database(phone).collectionState("bank")).isEqualTo(CollectionState.HERE);
+  }
+
+  @Test
+  void backup_databaseIsBeingLeft_warns() throws IOException {
+    team.ann.pleach().leaveDatabase(team.id);
+
+    assertThat(team.ann.pleach().backup(archive, BackupOptions.defaults()).warnings())
+        .singleElement()
+        .asString()
+        .contains(team.id.address());
   }
 }

@@ -1,10 +1,17 @@
 package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Members;
 import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.replica.MembersHandle;
+import dev.pleach.replica.NotAllowedException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,5 +71,90 @@ class RevertedErasureTest {
     team.network.meet(team.ann, bob);
 
     assertThat(team.collection(bob, "bank").findById("y")).isPresent();
+  }
+
+  @Test
+  void eraseById_afterARevertedErasure_erasesTheHiddenDocumentToo() {
+    team.collection(bob, "till").eraseById("x");
+    team.network.meet(bob, cat);
+    team.collection(cat, "till").insertOne(Document.of("_id", "x", "owner", "cat"));
+    removeBob();
+
+    team.collection(team.ann, "till").eraseById("x");
+    team.network.meet(team.ann, cat);
+
+    assertThat(team.collection(team.ann, "till").findById("x")).isEmpty();
+    assertThat(team.collection(cat, "till").findById("x")).isEmpty();
+  }
+
+  @Test
+  void eraseCollection_afterARevertedErasure_erasesTheHiddenCollectionToo() {
+    team.database(bob).eraseCollection("till");
+    team.network.meet(bob, cat);
+    team.database(cat).createCollection("till").insertOne(Document.of("_id", "new"));
+    DocumentId hidden = team.collection(cat, "till").documentId("new");
+    removeBob();
+
+    team.database(team.ann).eraseCollection("till");
+    team.network.meet(team.ann, cat);
+
+    assertThat(team.database(team.ann).collectionNames()).containsExactly("bank");
+    assertThat(team.network.await(cat.pleach().replica().heads(hidden)).isEmpty()).isTrue();
+  }
+
+  @Test
+  void revoke_afterADemotion_doesNotReviveRevokedWrites() {
+    team.database(team.ann).members().grant("cat", Role.READ, List.of());
+    team.collection(cat, "bank").insertOne(Document.of("_id", "late"));
+    team.network.meet(team.ann, cat);
+
+    team.database(team.ann).members().revoke("cat");
+
+    assertThat(team.collection(team.ann, "bank").findById("late")).isEmpty();
+  }
+
+  @Test
+  void revoke_repeatedOnADeviceWithTheCollection_limitsTheWritesThere() {
+    team.database(team.ann).evictCollection("bank", UnsentChanges.DISCARD);
+    team.database(team.ann).members().revoke("cat");
+    assertThat(team.database(team.ann).members().unprotectedCollections()).containsExactly("bank");
+
+    team.network.meet(team.ann, bob);
+
+    team.database(bob).members().revoke("cat");
+
+    assertThat(team.database(bob).members().unprotectedCollections()).isEmpty();
+    MemberState members =
+        team.network.await(
+            bob.pleach().replica().members(team.id).thenCompose(MembersHandle::state));
+    AuthorId author = cat.pleach().replica().authorId();
+    assertThat(members.counting(author, team.database(bob).scope("bank").scopeId()).isAll())
+        .isFalse();
+  }
+
+  @Test
+  void revoke_whileACollectionIsArriving_keepsTheEarlierWrites() {
+    team.collection(cat, "bank").insertOne(Document.of("_id", "y"));
+    team.network.meet(bob, cat);
+    team.database(team.ann).evictCollection("bank", UnsentChanges.DISCARD);
+    team.database(team.ann).createCollection("bank");
+
+    team.database(team.ann).members().revoke("cat");
+
+    assertThat(team.database(team.ann).members().unprotectedCollections()).containsExactly("bank");
+    team.network.meet(team.ann, bob);
+    assertThat(team.collection(bob, "bank").findById("y")).isPresent();
+  }
+
+  @Test
+  void revoke_afterAnEarlierDemotion_onADeviceWithoutTheCollection_isRefused() {
+    Members members = team.database(team.ann).members();
+    members.grant("cat", Role.READ, List.of());
+    members.grant("cat", Role.WRITE, List.of());
+    team.database(team.ann).evictCollection("bank", UnsentChanges.DISCARD);
+
+    assertThatThrownBy(() -> members.revoke("cat"))
+        .isInstanceOf(NotAllowedException.class)
+        .hasMessageContaining("'bank'");
   }
 }

@@ -2,16 +2,20 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.PendingRemoval;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.UnsentChanges;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that evicting and leaving keep the changes that exist only on one device. */
@@ -142,6 +146,29 @@ class UnsentChangesTest {
 
       assertThat(pleach.leaveDatabase(team.id, UnsentChanges.DISCARD)).isTrue();
       assertThat(team.network.await(pleach.replica().scopes())).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void evict_attachmentExistsOnlyHere_keepsItUnlessDiscarding(UnsentChanges unsent)
+      throws IOException {
+    try (Team shop = new Team(false)) {
+      TestDevice peer = shop.join("peer");
+      Attachment photo =
+          shop.ann
+              .pleach()
+              .attachments()
+              .put(new ByteArrayInputStream(new byte[100_000]), "image/png");
+      shop.collection(shop.ann, "till").insertOne(Document.of("_id", "receipt", "photo", photo));
+      shop.network.meet(shop.ann, peer);
+
+      assertThat(shop.database(shop.ann).evictCollection("till", unsent)).isTrue();
+      shop.ann.restart();
+      shop.ann.pleach().compact();
+
+      assertThat(shop.ann.pleach().usage().attachments() > 0)
+          .isEqualTo(unsent == UnsentChanges.KEEP);
     }
   }
 }

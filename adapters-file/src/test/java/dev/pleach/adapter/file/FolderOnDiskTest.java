@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.pleach.build.SmallDisk;
 import dev.pleach.dag.Digest;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.RemoteStorageProvider;
 import dev.pleach.port.StorageException;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,27 +31,12 @@ class FolderOnDiskTest {
 
   @BeforeEach
   void mount() throws Exception {
-    assumeTrue(
-        run("mount", "-t", "tmpfs", "-o", "size=512k", "pleach", disk.toString()),
-        "folders on full disks skipped: no disk can be mounted here, which needs Linux and root");
+    assumeTrue(SmallDisk.mount(disk, "512k"), SmallDisk.SKIP_REASON);
   }
 
   @AfterEach
   void unmount() throws Exception {
-    run("umount", disk.toString());
-  }
-
-  private static boolean run(String... command) throws InterruptedException {
-    try {
-      return new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start()
-              .waitFor()
-          == 0;
-    } catch (IOException e) {
-      return false;
-    }
+    SmallDisk.unmount(disk);
   }
 
   private static byte[] content(int number) {
@@ -86,7 +71,7 @@ class FolderOnDiskTest {
     try (RemoteStorage storage = RemoteStorageProvider.openAny("folder:" + disk.resolve("a"))) {
       Digest name = storage.contents().put(content(1));
       storage.names().write("f/a", new byte[9], Optional.empty());
-      assertThat(run("mount", "-o", "remount,ro", disk.toString())).isTrue();
+      assertThat(SmallDisk.makeReadOnly(disk)).isTrue();
 
       assertThatThrownBy(() -> storage.contents().put(content(2)))
           .isInstanceOf(StorageException.class)

@@ -43,7 +43,11 @@ final class BatchWriter {
       "INSERT INTO blocks (key, signature, value) VALUES (?, ?, ?) ON CONFLICT (key) DO UPDATE"
           + " SET value = excluded.value, signature = coalesce(excluded.signature, signature)";
 
+  /** The number of pages that a batch may need besides its data, because B-tree pages split. */
+  private static final int SPARE_PAGES = 8;
+
   private final Path file;
+  private final SpaceReserve reserve;
   private final SessionPool sessions;
 
   /**
@@ -56,10 +60,85 @@ final class BatchWriter {
 
   BatchWriter(Path file, SessionPool sessions) {
     this.file = file;
+    this.reserve = new SpaceReserve(file);
     this.sessions = sessions;
   }
 
+  /**
+   * Commits a batch. On a full disk, only a batch that frees space may use the reserve. New data
+   * may then use the pages that have become free inside the file.
+   */
   CommitResult commit(Batch batch) {
+    writeLock.lock();
+    try {
+      boolean mayUseReserve = SpaceReserve.mayBeUsedBy(batch);
+      if (mayUseReserve || failure != null || reserve.fill()) {
+        try {
+          return commitOnce(batch, true);
+        } catch (DiskFullException e) {
+          LOG.debug("the disk is full, so the commit is repeated with an empty log", e);
+        }
+      }
+      return commitOnFullDisk(batch, mayUseReserve);
+    } finally {
+      writeLock.unlock();
+    }
+  }
+
+  /** Releases the reserve only during the commit, so that other programs cannot take the space. */
+  private CommitResult commitOnFullDisk(Batch batch, boolean mayUseReserve) {
+    reserve.release();
+    try {
+      truncateLogIfPossible();
+      if (!mayUseReserve && !fitsIntoFreePages(batch) && !reserve.fill()) {
+        throw new DiskFullException(file, new IOException("only the space for erasing is left"));
+      }
+      // Overwriting the freed pages would need as much log space as the deleted data.
+      return commitOnce(batch, false);
+    } finally {
+      reserve.release();
+      truncateLogIfPossible();
+      boolean unused = reserve.fill();
+    }
+  }
+
+  private boolean fitsIntoFreePages(Batch batch) {
+    long freePages = write(session -> session.queryLong("PRAGMA freelist_count"));
+    return (freePages - SPARE_PAGES) * Layout.PAGE_BYTES >= SpaceReserve.bytesOf(batch);
+  }
+
+  /** Releases the space that the checkpoint at closing may need. */
+  void prepareClose() {
+    writeLock.lock();
+    try {
+      reserve.releaseForCheckpoint();
+    } finally {
+      writeLock.unlock();
+    }
+  }
+
+  private void truncateLogIfPossible() {
+    try {
+      boolean unused = checkpoint();
+    } catch (StoreException e) { // If the failure is permanent, the next write reports it.
+      LOG.debug("the write-ahead log cannot be checkpointed", e);
+    }
+  }
+
+  /** Thrown if a write had no effect because the disk is full. */
+  static final class DiskFullException extends StoreException {
+    private static final long serialVersionUID = 1L;
+
+    DiskFullException(Path file, Throwable cause) {
+      super(
+          "the disk of the store "
+              + file
+              + " is full: writes succeed again after space is freed or documents are erased",
+          cause);
+    }
+  }
+
+  private CommitResult commitOnce(Batch batch, boolean overwritesFreedPages) {
     return write(
         session -> {
           for (HeadMove move : batch.headMoves()) {
@@ -73,7 +152,11 @@ final class BatchWriter {
             }
           }
           session.update("BEGIN IMMEDIATE");
-          add(session, batch);
+          if (overwritesFreedPages) {
+            add(session, batch);
+          } else {
+            addWithoutOverwriting(session, batch);
+          }
           session.update(Layout.UPDATE_MARKER);
           session.update("COMMIT");
           requireSameLog();
@@ -95,6 +178,15 @@ final class BatchWriter {
       logKey = key;
     } catch (IOException e) {
       throw new SQLException("another program has removed its log: " + e, e);
+    }
+  }
+
+  private static void addWithoutOverwriting(Session session, Batch batch) throws SQLException {
+    session.run("PRAGMA secure_delete = FAST");
+    try {
+      add(session, batch);
+    } finally {
+      session.run("PRAGMA secure_delete = ON");
     }
   }
 
@@ -130,6 +222,7 @@ final class BatchWriter {
   boolean checkpoint() {
     return write(
         session -> {
+          reserve.releaseForCheckpoint();
           session.run("PRAGMA busy_timeout = 0"); // a scan's visitor may await the write lock
           try {
             return session.queryLong("PRAGMA wal_checkpoint(TRUNCATE)") == 0;
@@ -181,11 +274,7 @@ final class BatchWriter {
       return sessions.execute(work);
     } catch (SQLException e) {
       if (SqliteExceptions.hasCode(e, SQLiteErrorCode.SQLITE_FULL)) {
-        throw new StoreException(
-            "the disk of the store "
-                + file
-                + " is full: writes succeed again when the disk has free space",
-            e);
+        throw new DiskFullException(file, e);
       }
       StoreException failed = SqliteExceptions.of(file, "a write failed", e);
       if (!(failed instanceof CorruptDataException)) {

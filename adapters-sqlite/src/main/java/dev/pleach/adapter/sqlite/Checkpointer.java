@@ -99,15 +99,24 @@ final class Checkpointer {
     try {
       for (Task task = awaitNextTask(); task != Task.STOP; task = awaitNextTask()) {
         if (task == Task.CHECKPOINT) {
-          if (!writer.checkpoint()) {
-            recordWrite();
-          }
+          checkpoint();
         } else if (mayCompact) {
           mayCompact = compactIfDue();
         }
       }
     } catch (InterruptedException | StoreException e) {
       LOG.debug("background checkpointing stopped: {}", e.toString()); // closed, or read-only
+    }
+  }
+
+  /** Checkpoints the log, and tries again later if a scan needs the log or the disk is full. */
+  private void checkpoint() {
+    try {
+      if (!writer.checkpoint()) {
+        recordWrite();
+      }
+    } catch (BatchWriter.DiskFullException e) {
+      recordWrite();
     }
   }
 

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * file is complete without the log about a second after the last commit, after {@link #close}, and
  * after an orderly exit. Other processes may copy the file at those times. This process must use
  * {@link #copyTo} instead, because opening and closing the file a second time releases the
- * process's locks on the file. {@code FILE-lock} is a {@link LockFile}.
+ * process's locks on the file. {@code FILE-lock} is a {@link LockFile}. {@code FILE-reserve} keeps
+ * the space that erasing needs on a full disk.
  *
  * <p>A commit that finds the disk full has no effect, and later commits may succeed. After any
  * other failed write, every commit throws until the store is reopened. The data is not encrypted.
@@ -180,11 +181,13 @@ public final class SqliteStore implements Store {
   @Override
   public synchronized void close() {
     checkpointer.stop();
+    writer.prepareClose();
     if (sessions.close()) {
       if (WalFile.pathOf(file).toFile().length() > 0) {
         LOG.warn(
             "{} is incomplete without {}: keep the two files together", file, WalFile.pathOf(file));
       }
+
       release(lock, file);
     }
   }

@@ -70,7 +70,8 @@ class CompactionTest {
           .isBetween(live / 2, live)
           .isLessThan(before / 3);
       assertThat(StoreImage.names(folder))
-          .isSubsetOf("pleach.db", "pleach.db-lock", "pleach.db-wal", "pleach.db-shm");
+          .isSubsetOf(
+              "pleach.db", "pleach.db-lock", "pleach.db-wal", "pleach.db-shm", "pleach.db-reserve");
       assertThat(UpdateSequence.verifiedCount(store)).isEqualTo(5);
     }
   }

@@ -26,7 +26,8 @@ class CopyTest {
   @Test
   void close_leavesSelfContainedFile() throws IOException {
     Path file = UpdateSequence.writeUpdates(folder.resolve("pleach.db"), 5);
-    assertThat(StoreImage.names(folder)).containsExactlyInAnyOrder("pleach.db", "pleach.db-lock");
+    assertThat(StoreImage.names(folder))
+        .containsExactlyInAnyOrder("pleach.db", "pleach.db-lock", "pleach.db-reserve");
     assertThat(UpdateSequence.verifiedCount(Files.copy(file, folder.resolve("mailed"))))
         .isEqualTo(5);
   }

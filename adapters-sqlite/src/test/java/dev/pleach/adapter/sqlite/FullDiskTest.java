@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.pleach.build.SmallDisk;
 import dev.pleach.port.StoreException;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,9 +20,7 @@ class FullDiskTest {
 
   @Test
   void commit_afterSpaceIsFreed_succeedsWithoutReopening() throws Exception {
-    assumeTrue(
-        run("mount", "-t", "tmpfs", "-o", "size=3m", "pleach", folder.toString()),
-        "a full disk skipped: no disk can be mounted here, which needs Linux and root");
+    assumeTrue(SmallDisk.mount(folder, "3m"), SmallDisk.SKIP_REASON);
     try {
       Path file = folder.resolve("pleach.db");
       Path otherFile = Files.write(folder.resolve("video"), new byte[2 << 20]);
@@ -41,20 +39,7 @@ class FullDiskTest {
       }
       assertThat(UpdateSequence.verifiedCount(file)).isEqualTo(acknowledged.get() + 2);
     } finally {
-      assertThat(run("umount", folder.toString())).isTrue();
-    }
-  }
-
-  private static boolean run(String... command) throws InterruptedException {
-    try {
-      return new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start()
-              .waitFor()
-          == 0;
-    } catch (IOException e) {
-      return false;
+      assertThat(SmallDisk.unmount(folder)).isTrue();
     }
   }
 }

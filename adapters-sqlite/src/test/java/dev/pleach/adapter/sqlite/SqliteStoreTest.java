@@ -181,7 +181,8 @@ class SqliteStoreTest {
       UpdateSequence.commitUpdates(store, 2);
       store.copyTo(file.resolveSibling("copy"));
       assertThat(StoreImage.names(file.getParent()))
-          .containsExactlyInAnyOrder(name, name + "-wal", name + "-lock", "copy");
+          .containsExactlyInAnyOrder(
+              name, name + "-wal", name + "-lock", name + "-reserve", "copy");
       for (String created : StoreImage.names(file.getParent())) {
         assertThat(Files.getPosixFilePermissions(file.resolveSibling(created)))
             .isEqualTo(PosixFilePermissions.fromString("rw-------"));

@@ -409,9 +409,19 @@ public final class PeerSession {
     return documents.openCount();
   }
 
-  /** Returns the number of documents that are queued for sync or are being synced. */
+  /**
+   * Returns the number of documents that are known to need syncing: those that are queued or being
+   * synced, and at least as many as the peer has reported beyond the local number.
+   */
   public int unsettledDocuments() {
-    return documents.unsyncedCount();
+    long missing = 0;
+    for (SharedScope scope : scopes.active()) {
+      if (scope.receives() && !scope.isEqual()) {
+        long surplus = scope.peerClaim().documents() - scope.documents();
+        missing += Math.max(0, Math.min(Integer.MAX_VALUE, surplus));
+      }
+    }
+    return (int) Math.min(Integer.MAX_VALUE, Math.max(missing, documents.unsyncedCount()));
   }
 
   /** Returns true if there is no open exchange, no queued work and no pending delivery. */

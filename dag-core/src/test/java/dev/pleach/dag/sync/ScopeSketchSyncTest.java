@@ -91,6 +91,21 @@ class ScopeSketchSyncTest {
   }
 
   @Test
+  void unsettledDocuments_peerHasReportedMore_countsDocumentsThatAreNotYetListed() {
+    change("alice", "tasks", 0, 1_000);
+    TestScope received = at("bob", "tasks");
+    PeerSession receiver = simulation.connect("alice", "bob").sessions[1];
+    for (int i = 0; i < 1_000 && receiver.unsettledDocuments() == 0; i++) {
+      simulation.run(SyncSimulation.MILLI);
+    }
+
+    assertThat(receiver.unsettledDocuments()).isEqualTo(1_000);
+    simulation.runUntilIdle(30 * SyncSimulation.SECOND);
+    assertThat(received.digest()).isEqualTo(at("alice", "tasks").digest());
+    assertThat(receiver.unsettledDocuments()).isZero();
+  }
+
+  @Test
   void connect_manyChanged_requestsMoreSymbols() {
     share("tasks", 6_000);
     change("alice", "tasks", 0, 400);

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 class WithheldStubsLongTest {
   static IntStream seeds() {
-    return IntStream.range(0, 150);
+    return IntStream.range(0, 150 * Integer.getInteger("pleach.test.triesPercent", 100) / 100);
   }
 
   @ParameterizedTest

@@ -15,6 +15,9 @@ import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,10 +25,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -99,6 +105,33 @@ class NodeFaultsTest {
     assertThat(verify()).isZero();
     try (NodeProcess restarted = start()) {
       assertThat(found(restarted)).containsAll(acknowledged);
+    }
+  }
+
+  /** The node waits for a database server that accepts the connection and never responds. */
+  @Tag("long")
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no SIGTERM")
+  void sigterm_whileOpening_exitsWith143() throws Exception {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      server.setSoTimeout(120_000);
+      String store =
+          "postgres,url=jdbc:postgresql://127.0.0.1:" + server.getLocalPort() + "/pleach";
+      Path log = folder.resolve("node.log");
+      List<String> command = new ArrayList<>();
+      command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+      command.addAll(List.of("-cp", System.getProperty("java.class.path"), "dev.pleach.node.Main"));
+      command.addAll(List.of("start", "--no-p2p", "--data", data().toString(), "--store", store));
+      Process node = new ProcessBuilder(command).redirectError(log.toFile()).start();
+      try (Socket connection = server.accept()) {
+        assertThat(connection.getInputStream().read()).isNotNegative();
+        node.toHandle().destroy();
+        assertThat(node.waitFor(2, TimeUnit.MINUTES)).isTrue();
+        assertThat(node.exitValue()).isEqualTo(143);
+        assertThat(log).content().contains("stopped by a signal before the node was up");
+      } finally {
+        node.destroyForcibly();
+      }
     }
   }
 

@@ -20,6 +20,7 @@ enum Action {
   EDIT_TEXT(8, EditActions::editText, Feature.TEXTS),
   EDIT_TREE(8, EditActions::editTree, Feature.TREES),
   TRANSFER(7, EditActions::transfer, Feature.TRANSACTIONS),
+  UPDATE_FILLERS(4, LargeCallActions::updateFillers, Feature.LARGE_CALLS),
   UNDO_OR_REDO(7, EditActions::undoOrRedo, Feature.UNDO),
 
   ERASE(3, RemovalActions::erase, Feature.ERASE),

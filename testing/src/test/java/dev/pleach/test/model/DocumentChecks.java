@@ -51,13 +51,9 @@ final class DocumentChecks {
         Invariant.EXACTLY_ONCE,
         () -> "a push was applied twice in " + document);
     long sum = writes.stream().mapToLong(Write::amount).sum();
-    // A document that was inserted again lacks the counter too.
-    boolean needsOtherFeature =
-        model.undone.contains(location)
-            && model.recreated.contains(location)
-            && !run.has(Feature.MISSING_COUNTER);
+
     run.check(
-        document.int64("sum").orElse(0) == sum || needsOtherFeature,
+        document.int64("sum").orElse(0) == sum,
         Invariant.EXACTLY_ONCE,
         () -> "the increments of the logged writes add up to " + sum + " in " + document);
     if (!model.undone.contains(location) && !model.recreated.contains(location)) {

@@ -39,7 +39,9 @@ enum Feature {
   CLOCKS,
   FRAME_LOSS,
   /** Purges in the background, on several devices at once. */
-  RETENTION;
+  RETENTION,
+  /** Makes other calls while a call of several tasks runs. */
+  LARGE_CALLS;
 
   /** Parses names that are joined by {@code +}. */
   static Set<Feature> parse(String names) {

@@ -85,7 +85,8 @@ final class Model {
   /**
    * Describes a call that erases a document.
    *
-   * @param visibleWrites the writes that were visible in the document
+   * @param visibleWrites the writes that were visible in the document, or whose incarnation was
+   *     stored on the device
    */
   record Erasure(
       String author,

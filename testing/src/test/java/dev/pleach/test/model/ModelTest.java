@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests Pleach against the model with scenarios from fixed seeds. */
 class ModelTest {
-  private static final int SCENARIOS = 40;
+  private static final int SCENARIOS = 44;
   private static final int SEARCH_SCENARIOS_MAX = 500;
 
   static LongStream seeds() {
@@ -45,7 +45,7 @@ class ModelTest {
 
   /** The search goes beyond the listed seed, because a change of timing may alter a run. */
   @Tag("long")
-  @ParameterizedTest
+  @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("knownFailures")
   void knownFailure_isFoundAgain(KnownFailure known) {
     boolean isFound =

@@ -7,6 +7,7 @@ import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.simulator.SeededRandom;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +36,16 @@ final class RemovalActions {
     }
     run.log(peer + " erases " + location);
     DocumentId document = collection.orElseThrow().documentId(location.id());
-    List<Write> visibleWrites = peer.read(location).map(run.model::writesIn).orElse(List.of());
+    List<Write> visibleWrites =
+        new ArrayList<>(peer.read(location).map(run.model::writesIn).orElse(List.of()));
+    ScopeId scope = peer.database().scope(location.collection()).scopeId();
+    run.model.writes.values().stream()
+        .filter(
+            write ->
+                write.location().equals(location)
+                    && write.scope().equals(scope)
+                    && isStored(run, peer, write.document()))
+        .forEach(visibleWrites::add);
     try {
       collection.orElseThrow().eraseById(location.id());
       run.model.erasures.add(
@@ -47,6 +57,10 @@ final class RemovalActions {
       }
       throw e;
     }
+  }
+
+  private static boolean isStored(Run run, Peer peer, DocumentId document) {
+    return !run.ask(peer, replica -> replica.heads(document)).isEmpty();
   }
 
   /** Drops a collection from one device, and usually creates the collection again at once. */

@@ -3,6 +3,7 @@ package dev.pleach.test.model;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.BulkWriteException;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.HostTerms;
@@ -244,6 +245,9 @@ final class Run {
 
   /** Returns true for the exceptions with which Pleach refuses a call and changes nothing. */
   static boolean isRefusal(Throwable thrown) {
+    if (thrown instanceof BulkWriteException bulk) {
+      return bulk.failures().values().stream().allMatch(Run::isRefusal);
+    }
     return thrown instanceof NotAllowedException
         || thrown instanceof NotAMemberException
         || thrown instanceof PurgeIncompleteException

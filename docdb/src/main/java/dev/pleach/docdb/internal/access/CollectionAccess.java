@@ -61,7 +61,10 @@ public interface CollectionAccess {
   /** Applies edits atomically, and returns one result for each edit. */
   CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits);
 
-  /** Applies edits atomically, and returns only the commits, which needs less memory. */
+  /**
+   * Applies edits atomically, and returns only the commits, which needs less memory. An edit may be
+   * called again after a conflict.
+   */
   CompletionStage<List<Cid>> editMany(List<DocumentEdit> edits);
 
   /** Groups all writes of a call into one step for the undo managers. */

@@ -16,14 +16,19 @@ import dev.pleach.replica.EditResult;
 import dev.pleach.replica.Replica;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Reads the committed documents of a collection, and commits each write immediately. */
 public final class DirectAccess implements CollectionAccess {
+  /** After this many conflicts, a large write runs in one task, where no conflict is possible. */
+  private static final int STEPPED_ATTEMPTS = 3;
+
   private final CollectionScope scope;
   private final CollectionSchema schema;
   private final CollectionIndexes indexes;
@@ -120,13 +125,25 @@ public final class DirectAccess implements CollectionAccess {
 
   @Override
   public CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits) {
-    return commit(edits, replica::edit);
+    return commit(edits, replica::edit, results -> true);
   }
 
   @Override
   public CompletionStage<List<Cid>> editMany(List<DocumentEdit> edits) {
-    return commit(edits, replica::editMany)
+    return commitInSteps(edits, STEPPED_ATTEMPTS)
         .thenApply(commits -> commits.stream().flatMap(List::stream).toList());
+  }
+
+  private CompletionStage<List<List<Cid>>> commitInSteps(List<DocumentEdit> edits, int attempts) {
+    if (attempts == 0) {
+      return commit(edits, replica::editMany, commits -> true);
+    }
+    return commit(edits, replica::editInSteps, Optional::isPresent)
+        .thenCompose(
+            commits ->
+                commits.isPresent()
+                    ? CompletableFuture.completedFuture(commits.orElseThrow())
+                    : commitInSteps(edits, attempts - 1));
   }
 
   @Override
@@ -135,7 +152,9 @@ public final class DirectAccess implements CollectionAccess {
   }
 
   private <R> CompletionStage<R> commit(
-      List<DocumentEdit> edits, Function<List<DocumentEdit>, CompletionStage<R>> write) {
+      List<DocumentEdit> edits,
+      Function<List<DocumentEdit>, CompletionStage<R>> write,
+      Predicate<R> isWritten) {
     if (!undoManagers.shouldRecord(scope, false)) {
       return write.apply(edits);
     }
@@ -144,7 +163,9 @@ public final class DirectAccess implements CollectionAccess {
         .apply(recording.track(scope, schema, edits))
         .thenApply(
             result -> {
-              undoManagers.onCommit(recording.parts(), false);
+              if (isWritten.test(result)) {
+                undoManagers.onCommit(recording.parts(), false);
+              }
               return result;
             });
   }

@@ -89,12 +89,9 @@ public final class OpenTransaction {
           "nothing was committed, because a write of the transaction is still running:"
               + " wait for each Async call before the transaction function returns");
     }
+    recording.clear();
     return replicaTransaction
-        .commit(
-            () -> {
-              recording.clear();
-              return collections.values().stream().allMatch(TransactionalAccess::isValid);
-            })
+        .commit(() -> collections.values().stream().allMatch(TransactionalAccess::isValid))
         .thenApply(
             commits -> {
               commits.ifPresent(any -> undoManagers.onCommit(recording.parts(), true));

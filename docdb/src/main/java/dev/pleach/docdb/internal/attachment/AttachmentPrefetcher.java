@@ -19,6 +19,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.Replica;
+import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.UnknownScopeException;
 import dev.pleach.replica.ViewFunction;
 import java.io.IOException;
@@ -34,6 +35,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,7 +76,13 @@ public final class AttachmentPrefetcher implements AutoCloseable {
    * A missing attachment. The database stays loaded until {@code finished} completes, so that the
    * next startup detects which attachments are missing.
    */
-  private record Missing(Set<DocumentId> documents, CompletableFuture<Void> finished) {}
+  private record Missing(
+      Set<DocumentId> documents,
+      CompletableFuture<Void> finished,
+      CompletableFuture<Void> attempted) {}
+
+  /** The unfinished startup scans and first fetches, each with the scope that has caused it. */
+  private final Map<CompletableFuture<?>, ScopeMembership> running = new ConcurrentHashMap<>();
 
   /** Creates a prefetcher that fetches nothing while there is no free storage capacity. */
   public AttachmentPrefetcher(
@@ -94,12 +102,18 @@ public final class AttachmentPrefetcher implements AutoCloseable {
   public void track(CollectionScope scope, OpenResources resources) {
     DocumentMaterializer materializer = new DocumentMaterializer(scope.idMapper());
 
+    CompletableFuture<Void> scanned = new CompletableFuture<>();
+    markRunning(scanned, scope.membership());
     resources
         .keepLoadedDuring(
             resources
-                .subscribe(scope.id(), change -> onChange(resources, materializer, change))
+                .subscribe(
+                    scope.id(),
+                    change -> onChange(resources, scope.membership(), materializer, change))
                 .thenCompose(subscribed -> scope.openView(VIEW, VERSION, new Rows(materializer)))
-                .thenAcceptAsync(view -> enqueueAll(resources, view), worker::run))
+                .thenAcceptAsync(
+                    view -> enqueueAll(resources, scope.membership(), view), worker::run))
+        .whenComplete((done, failure) -> scanned.complete(null))
         .exceptionally(
             failure -> {
               boolean wasLeft = failure.getCause() instanceof UnknownScopeException;
@@ -109,6 +123,16 @@ public final class AttachmentPrefetcher implements AutoCloseable {
               }
               return null;
             });
+  }
+
+  private void markRunning(CompletableFuture<?> work, ScopeMembership scope) {
+    running.put(work, scope);
+    var unused = work.thenRun(() -> running.remove(work));
+  }
+
+  /** Returns true if a matching scope may have a missing attachment that was not tried yet. */
+  public boolean isFetching(Predicate<ScopeMembership> scopes) {
+    return running.values().stream().distinct().anyMatch(scopes);
   }
 
   /** Deletes the view that this class maintains for a collection. */
@@ -139,22 +163,25 @@ public final class AttachmentPrefetcher implements AutoCloseable {
     }
   }
 
-  private void enqueueAll(OpenResources resources, CollectionView view) {
+  private void enqueueAll(OpenResources resources, ScopeMembership scope, CollectionView view) {
     view.scan(
         new byte[0],
         row -> {
           Attachment.of(DagCbor.decode(row.value(), IndexRow.VALUE_BYTES_MAX).orThrow())
-              .ifPresent(item -> enqueue(resources, row.document(), item));
+              .ifPresent(item -> enqueue(resources, scope, row.document(), item));
           return true;
         });
   }
 
   private void onChange(
-      OpenResources resources, DocumentMaterializer materializer, DocumentChange change) {
+      OpenResources resources,
+      ScopeMembership scope,
+      DocumentMaterializer materializer,
+      DocumentChange change) {
     DocumentId document = change.document();
     Supplier<List<Block>> history = () -> replica.historyOnLane(document);
     attachmentsOf(change.after(), () -> materializer.find(document, change.after(), history))
-        .forEach(item -> enqueue(resources, document, item));
+        .forEach(item -> enqueue(resources, scope, document, item));
   }
 
   /**
@@ -179,12 +206,16 @@ public final class AttachmentPrefetcher implements AutoCloseable {
     }
   }
 
-  private void enqueue(OpenResources resources, DocumentId document, Attachment attachment) {
-    Missing created = new Missing(ConcurrentHashMap.newKeySet(), new CompletableFuture<>());
+  private void enqueue(
+      OpenResources resources, ScopeMembership scope, DocumentId document, Attachment attachment) {
+    Missing created =
+        new Missing(
+            ConcurrentHashMap.newKeySet(), new CompletableFuture<>(), new CompletableFuture<>());
     created.documents().add(document);
     Missing existing = missing.putIfAbsent(ApiBridge.chunk(attachment), created);
     var unused = resources.keepLoadedDuring((existing == null ? created : existing).finished());
     if (existing == null) {
+      markRunning(created.attempted(), scope);
       fetchAfter(0, attachment, RETRY_DELAY_MILLIS_MIN);
     } else {
       existing.documents().add(document);
@@ -221,6 +252,7 @@ public final class AttachmentPrefetcher implements AutoCloseable {
   }
 
   private void fetch(Attachment attachment, long waitMillis) {
+    Optional<Missing> item = Optional.ofNullable(missing.get(ApiBridge.chunk(attachment)));
     synchronized (this) {
       scheduled.remove(ApiBridge.chunk(attachment));
     }
@@ -239,6 +271,8 @@ public final class AttachmentPrefetcher implements AutoCloseable {
       if (!isClosed) {
         LOG.error("could not fetch an attachment, will retry after the next start", e);
       }
+    } finally {
+      item.ifPresent(one -> one.attempted().complete(null));
     }
   }
 

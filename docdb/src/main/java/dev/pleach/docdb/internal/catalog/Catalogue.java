@@ -48,6 +48,8 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -297,6 +299,14 @@ public final class Catalogue {
         .toList();
   }
 
+  /** Returns the scopes of the local collections whose initial sync has not finished. */
+  public Set<ScopeId> arrivingScopes() {
+    return localNames().stream()
+        .filter(selection::isAwaitingInitialSync)
+        .map(name -> secrets.membership(name).scopeId())
+        .collect(Collectors.toSet());
+  }
+
   private Stream<String> listedNames() {
     Stream<String> listed =
         listing
@@ -501,6 +511,11 @@ public final class Catalogue {
                     : CompletableFuture.completedFuture(true));
   }
 
+  /** Marks a local collection as arriving, until a peer or a remote storage has delivered it. */
+  public CompletionStage<Void> markArriving(String name) {
+    return onEngineThread(() -> joined.markArriving(name));
+  }
+
   public CompletionStage<LocalCollection> create(String name) {
     return onEngineThread(() -> isLocalCollection(name) ? addToList(name) : createNew(name))
         .thenCompose(listed -> open(name));
@@ -616,6 +631,7 @@ public final class Catalogue {
    */
   public CompletionStage<Void> erase(String name) {
     DocumentName entry = entryName(name);
+    int erasuresBefore = timesErased(name);
     return replica
         .heads(listing().scope().idMapper().resolve(entry).documentId())
         .thenCompose(
@@ -627,7 +643,19 @@ public final class Catalogue {
                   .erasures()
                   .eraseScope(scope(), secrets.membership(name), List.of(entry));
             })
+        .thenCompose(done -> eraseHiddenScopes(name, erasuresBefore + 1))
         .thenCompose(done -> onEngineThread(joined::awaitOperations));
+  }
+
+  /** Erases the scopes that a reverted erasure had hidden, and whose entries are now erased. */
+  private CompletionStage<Void> eraseHiddenScopes(String name, int firstCount) {
+    return SequentialRunner.run(
+        IntStream.range(firstCount, timesErased(name)).boxed().toList(),
+        count ->
+            replica
+                .erasures()
+                .eraseScope(
+                    scope(), secrets.withErasureCounts(any -> count).membership(name), List.of()));
   }
 
   /**

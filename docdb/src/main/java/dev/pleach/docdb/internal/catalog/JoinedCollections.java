@@ -150,7 +150,7 @@ final class JoinedCollections {
             joined -> {
               prefetcher.ifPresent(present -> present.track(scope, resources));
               if (selection.isAwaitingInitialSync(scope.name())) {
-                initialSyncs.put(scope.name(), awaitInSync(scope));
+                initialSyncs.put(scope.name(), awaitInSync(scope.name(), scope.id()));
               }
               logFailure("open", openIfIndexed(collection));
             })
@@ -165,11 +165,26 @@ final class JoinedCollections {
     return rebased.exceptionally(failure -> null);
   }
 
-  private CompletableFuture<Void> awaitInSync(CollectionScope scope) {
+  /** Makes a local collection wait for an initial sync. Does nothing for other collections. */
+  CompletionStage<Void> markArriving(String name) {
+    return runSerialized(
+        name,
+        () ->
+            !names.contains(name) || selection.isAwaitingInitialSync(name)
+                ? done()
+                : selection
+                    .recordJoin(name, true)
+                    .thenRun(
+                        () ->
+                            initialSyncs.put(
+                                name, awaitInSync(name, secrets.membership(name).scopeId()))));
+  }
+
+  private CompletableFuture<Void> awaitInSync(String name, ScopeId scope) {
     return replica
-        .awaitInSync(scope.id())
-        .thenCompose(synced -> selection.recordInitialSync(scope.name()))
-        .thenRun(() -> initialSyncs.remove(scope.name()))
+        .awaitInSync(scope)
+        .thenCompose(synced -> selection.recordInitialSync(name))
+        .thenRun(() -> initialSyncs.remove(name))
         .toCompletableFuture();
   }
 

@@ -8,6 +8,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.BackupResult;
 import dev.pleach.docdb.Database;
+import dev.pleach.docdb.PendingRemoval;
 import dev.pleach.docdb.RestoreResult;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
@@ -24,11 +25,14 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Writes and restores backups of a running node. Thread-safe, but must not be called on the engine
@@ -47,9 +51,16 @@ public final class BackupManager {
   }
 
   /** Writes a backup of the entire store, including databases that were left. */
-  public BackupResult backUpAll(List<Database> databases, OutputStream out, BackupOptions options)
+  public BackupResult backUpAll(
+      List<Database> databases,
+      List<PendingRemoval> removals,
+      OutputStream out,
+      BackupOptions options)
       throws IOException {
-    return write(databases, any -> true, options.hasAttachments(), out, options);
+    List<String> warnings = new ArrayList<>(BackupWarnings.leavingDatabases(removals));
+    BackupResult result = write(databases, any -> true, options.hasAttachments(), out, options);
+    warnings.addAll(result.warnings());
+    return new BackupResult(result.documents(), result.blocks(), warnings);
   }
 
   public BackupResult backUp(Database database, OutputStream out, BackupOptions options)
@@ -88,8 +99,12 @@ public final class BackupManager {
     List<String> warnings = new ArrayList<>();
     Map<DatabaseId, InviteSecret> invites = invites(databases, warnings);
     // A collection that finishes arriving during the backup may still be incomplete in the archive.
-    databases.forEach(
-        database -> BackupWarnings.missingCollections(database).ifPresent(warnings::add));
+    Set<ScopeId> incomplete = new HashSet<>();
+    for (Database database : databases) {
+      List<String> missing = ApiBridge.incompleteCollections(database);
+      missing.forEach(name -> incomplete.add(database.scope(name).scopeId()));
+      BackupWarnings.missingCollections(missing).ifPresent(warnings::add);
+    }
     var content =
         new Archives.Content(
             databases.stream().map(Database::id).toList(),
@@ -102,7 +117,16 @@ public final class BackupManager {
         database -> database.name().ifPresent(name -> names.put(database.id(), name)));
     StoreExport.Report report =
         new Archives(replica)
-            .write(content, names, new BufferedOutputStream(out, BUFFER_BYTES), options.progress());
+            .write(
+                content,
+                names,
+                incomplete,
+                new BufferedOutputStream(out, BUFFER_BYTES),
+                options.progress());
+    if (report.lacksNotes()) {
+      warnings.add(
+          "the archive lacks the names of the databases and the list of incomplete collections, because they exceed 1 MiB; back up each database separately");
+    }
     BackupWarnings checks = new BackupWarnings(replica, executor);
     databases.forEach(
         database ->
@@ -118,6 +142,7 @@ public final class BackupManager {
   public RestoreResult restore(
       InputStream in,
       TransferProgress progress,
+      Predicate<DatabaseId> isJoined,
       BiFunction<DatabaseId, Optional<InviteSecret>, Database> join)
       throws IOException {
     Decoded<StoreImport.Report> imported =
@@ -130,6 +155,8 @@ public final class BackupManager {
               + " stopped");
     }
     StoreImport.Report report = imported.orThrow();
+    Set<DatabaseId> known =
+        report.databases().stream().filter(isJoined).collect(Collectors.toSet());
     List<Database> databases = new ArrayList<>();
     for (DatabaseId id : report.databases()) {
       databases.add(join.apply(id, Optional.ofNullable(report.invites().get(id))));
@@ -138,6 +165,16 @@ public final class BackupManager {
     List<String> warnings = new ArrayList<>();
     for (Database database : databases) {
       BackupWarnings.missingMembership(database).ifPresent(warnings::add);
+      List<String> incomplete =
+          report.incompleteScopePrefixes().isEmpty()
+              ? List.of()
+              : ApiBridge.listedCollections(database).stream()
+                  .filter(name -> report.isIncomplete(database.scope(name).scopeId()))
+                  .toList();
+      if (!known.contains(database.id())) {
+        incomplete.forEach(name -> executor.await(() -> ApiBridge.markArriving(database, name)));
+      }
+      BackupWarnings.incompleteInArchive(incomplete).ifPresent(warnings::add);
       Optional.ofNullable(report.names().get(database.id()))
           .filter(name -> database.name().isEmpty())
           .flatMap(name -> restoreName(database, name))

@@ -5,10 +5,10 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Member;
+import dev.pleach.docdb.PendingRemoval;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.value.JsonText;
@@ -36,13 +36,12 @@ final class BackupWarnings {
   }
 
   /** Describes the collections that are not completely on this device. */
-  static Optional<String> missingCollections(Database database) {
-    List<String> names =
-        ApiBridge.incompleteCollections(database).stream().map(name -> "'" + name + "'").toList();
+  static Optional<String> missingCollections(List<String> collections) {
+    List<String> names = quote(collections);
     return names.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "the archive lacks documents of collections that are not completely on this device: "
+            "the archive may lack documents of collections that are not completely on this device: "
                 + abbreviate(names)
                 + "; sync these collections, and repeat the backup");
   }
@@ -68,7 +67,7 @@ final class BackupWarnings {
               .toList();
       if (!ids.isEmpty()) {
         warnings.add(
-            "the archive lacks attachments that are not on this device, in these documents of '"
+            "the archive lacks attachments that were not on its device, in these documents of '"
                 + collection
                 + "': "
                 + abbreviate(ids)
@@ -97,6 +96,18 @@ final class BackupWarnings {
     return replica.chunks().find(set.top().name()).isEmpty();
   }
 
+  /** Describes the databases that wait to be left, which a restore does not join. */
+  static List<String> leavingDatabases(List<PendingRemoval> removals) {
+    return removals.stream()
+        .filter(removal -> removal.collection().isEmpty())
+        .map(
+            removal ->
+                "the database "
+                    + removal.database().address()
+                    + " is being left, and has unsent changes. The archive contains its documents, but a restore does not join the database; join the database after restoring")
+        .toList();
+  }
+
   /** Describes a restored private database of which this device has not become a member. */
   static Optional<String> missingMembership(Database database) {
     if (!database.isPrivate() || database.members().self().flatMap(Member::role).isPresent()) {
@@ -110,6 +121,20 @@ final class BackupWarnings {
                 .members()
                 .joinFailure()
                 .orElse("the archive has no valid invite; ask a member for an invite"));
+  }
+
+  /** Describes the collections that the device which wrote an archive did not have completely. */
+  static Optional<String> incompleteInArchive(List<String> collections) {
+    return collections.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "the archive may lack documents of collections that its device did not have completely: "
+                + abbreviate(quote(collections))
+                + "; if another device has the collections, sync with that device");
+  }
+
+  private static List<String> quote(List<String> names) {
+    return names.stream().map(name -> "'" + name + "'").toList();
   }
 
   private static String abbreviate(List<String> items) {

@@ -8,6 +8,7 @@ import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
+import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Tasks;
@@ -67,6 +68,7 @@ public final class DatabaseHost {
   private final EngineInvoker executor;
   private final Store store;
   private final DatabaseRegistry databases;
+  private final Optional<AttachmentPrefetcher> prefetcher;
   private final HostTerms terms;
   private final Scheduler authenticator;
   private final Map<String, User> users = new TreeMap<>();
@@ -89,7 +91,9 @@ public final class DatabaseHost {
       EngineInvoker executor,
       Store store,
       DatabaseRegistry databases,
+      Optional<AttachmentPrefetcher> prefetcher,
       HostTerms terms) {
+    this.prefetcher = prefetcher;
     this.replica = replica;
     this.executor = executor;
     this.store = store;
@@ -224,7 +228,18 @@ public final class DatabaseHost {
     }
     User owner = hosted.containsKey(id) ? hosted.get(id).user : requester;
     return join(invite)
-        .thenCompose(done -> executor.call(() -> HostRequest.encodeResponse(toHostedUser(owner))));
+        .thenCompose(
+            done ->
+                executor.call(
+                    () ->
+                        HostRequest.encodeResponse(
+                            toHostedUser(owner), isFetchingAttachments(id))));
+  }
+
+  private boolean isFetchingAttachments(DatabaseId id) {
+    return prefetcher
+        .filter(one -> one.isFetching(scope -> databases.databaseOf(scope).equals(Optional.of(id))))
+        .isPresent();
   }
 
   private CompletionStage<Void> join(Invite invite) {

@@ -21,12 +21,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * A request that asks a node to host a database. The request is a DAG-CBOR list of {@code "host"},
  * the token, and an invite link. If the node refuses, the response is a list that contains only the
  * reason. Otherwise, the response is a list of the user's name, number of databases, bytes used,
- * byte limit, and whether the user's quota is exhausted.
+ * byte limit, whether the user's quota is exhausted, and whether the node is still fetching
+ * attachments of the database. Earlier releases omit the last field.
  */
 public record HostRequest(String token, Invite invite) {
   private static final Value KIND = Value.of("host");
@@ -34,8 +36,8 @@ public record HostRequest(String token, Invite invite) {
   private static final int RESPONSE_FIELDS = 5;
 
   /**
-   * Sends a request to the node at an address, and adds a replicator that keeps the node up to date
-   * from then on.
+   * Sends a request to the node at an address, adds a replicator that keeps the node up to date
+   * from then on, and waits until the node has stored the database.
    */
   public static HostedUser send(
       Replica replica,
@@ -52,18 +54,20 @@ public record HostRequest(String token, Invite invite) {
 
     PeerId peer = executor.await(() -> replica.connect(node));
     byte[] request = new HostRequest(token, invite(database, peer)).encode();
-    HostedUser user =
-        executor
-            .await(() -> replica.requests().ask(peer, request, timeout))
-            .map(response -> decodeResponse(node, response))
-            .orElseThrow(
-                () ->
-                    ApiBridge.newNotHostedException(
-                        node
-                            + " did not respond within "
-                            + timeout.toSeconds()
-                            + " s: the node does not host databases (--host-for),"
-                            + " or the connection was closed"));
+    Supplier<Response> ask =
+        () ->
+            executor
+                .await(() -> replica.requests().ask(peer, request, timeout))
+                .map(response -> decodeResponse(node, response))
+                .orElseThrow(
+                    () ->
+                        ApiBridge.newNotHostedException(
+                            node
+                                + " did not respond within "
+                                + timeout.toSeconds()
+                                + " s: the node does not host databases (--host-for),"
+                                + " or the connection was closed"));
+    HostedUser user = ask.get().user();
     executor.await(() -> replica.addReplicator(node));
     Set<PeerAddress> hosts = new HashSet<>(hosts(replica, executor, database.id()));
     if (hosts.add(node)) {
@@ -71,7 +75,7 @@ public record HostRequest(String token, Invite invite) {
           () ->
               replica.putState(MetadataRecords.hosts(MetadataRecords.hosts(database.id()), hosts)));
     }
-    return user;
+    return new HostUpload(replica, executor, peer, ask).await(database.scopes(), user, timeout);
   }
 
   /** Returns the nodes that have accepted this device's request to host a database. */
@@ -135,7 +139,7 @@ public record HostRequest(String token, Invite invite) {
     return DagCbor.encode(Value.of(List.of(Value.of(reason))));
   }
 
-  static byte[] encodeResponse(HostedUser user) {
+  static byte[] encodeResponse(HostedUser user, boolean isFetching) {
     return DagCbor.encode(
         Value.of(
             List.of(
@@ -143,10 +147,14 @@ public record HostRequest(String token, Invite invite) {
                 Value.of(user.databases()),
                 Value.of(user.bytes()),
                 Value.of(user.bytesMax()),
-                Value.of(user.isFull()))));
+                Value.of(user.isFull()),
+                Value.of(isFetching))));
   }
 
-  private static HostedUser decodeResponse(PeerAddress node, byte[] response) {
+  /** The response of a node that has accepted the database. */
+  record Response(HostedUser user, boolean isFetchingAttachments) {}
+
+  private static Response decodeResponse(PeerAddress node, byte[] response) {
     List<Value> items = decodeList(response);
     String text =
         !items.isEmpty() && items.get(0) instanceof Value.Text first ? first.value() : "?";
@@ -155,12 +163,16 @@ public record HostRequest(String token, Invite invite) {
         && items.get(2) instanceof Value.Int bytes
         && items.get(3) instanceof Value.Int bytesMax
         && items.get(4) instanceof Value.Bool isFull) {
-      return new HostedUser(
-          text,
-          (int) databases.big().longValue(),
-          bytes.big().longValue(),
-          bytesMax.big().longValue(),
-          isFull.value());
+      HostedUser user =
+          new HostedUser(
+              text,
+              (int) databases.big().longValue(),
+              bytes.big().longValue(),
+              bytesMax.big().longValue(),
+              isFull.value());
+      return new Response(
+          user,
+          items.size() > RESPONSE_FIELDS && items.get(RESPONSE_FIELDS).equals(Value.of(true)));
     }
     throw ApiBridge.newNotHostedException(node + " refuses: " + text.replaceAll("\\p{Cntrl}", " "));
   }

@@ -214,16 +214,21 @@ public final class CollectionSchema {
   }
 
   /**
-   * Adds validation to the edits of a non-empty request, so that the request fails if its result
+   * Adds validation to edits of different documents, so that their request fails if a result
    * violates the schema.
    */
   public List<DocumentEdit> validated(List<DocumentEdit> edits) {
     if (active.isEmpty()) {
       return edits;
     }
-    SchemaValidation validation = new SchemaValidation();
-    return EditHooks.afterAll(
-        edits.stream().map(edit -> track(validation, edit)).toList(), validation::validate);
+    return edits.stream()
+        .map(
+            edit -> {
+              SchemaValidation validation = new SchemaValidation();
+              return EditHooks.after(
+                  track(validation, edit), (editor, state) -> validation.validate());
+            })
+        .toList();
   }
 
   /** Adds an edit to a validation, if the collection has a schema. */

@@ -84,6 +84,12 @@ public final class CollectionWriter {
       this.retainsBefore = retainsBefore;
     }
 
+    /** Forgets the outcome of an earlier call of the same edit. */
+    void reset() {
+      matched = false;
+      modified = false;
+    }
+
     void match(Document current) {
       matched = true;
       before = Optional.of(current).filter(any -> retainsBefore);
@@ -284,6 +290,7 @@ public final class CollectionWriter {
 
   private static void changeIfMatched(
       DocumentEditor editor, DocumentSnapshot state, Target target, Outcome outcome) {
+    outcome.reset();
     if (!state.exists()) {
       return;
     }

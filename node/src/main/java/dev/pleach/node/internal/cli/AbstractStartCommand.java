@@ -75,7 +75,7 @@ abstract class AbstractStartCommand implements Callable<Integer> {
 
   private final Counters counters = new Counters();
 
-  private boolean hasPrintedStartup;
+  private volatile boolean hasPrintedStartup;
   private volatile boolean isOpening;
 
   @Override
@@ -205,14 +205,19 @@ abstract class AbstractStartCommand implements Callable<Integer> {
 
   /**
    * Stops the node when the JVM shuts down. After an orderly stop by a signal, halts the JVM with
-   * exit code 0. Without the halt, the JVM would exit with 128 plus the signal number.
+   * exit code 0. Without the halt, the JVM exits with 128 plus the signal number, which is right
+   * for a node that was never up.
    */
   private void stopOnSignal(
       CompletableFuture<StopReason> stopRequest, CountDownLatch closed, AtomicBoolean isCleanStop) {
     boolean isBySignal = closed.getCount() > 0;
     stopRequest.complete(StopReason.REQUESTED);
-    if (isBySignal && isOpening) { // nothing is open yet, and a standby may wait forever
-      Runtime.getRuntime().halt(0);
+    if (isBySignal && isOpening) { // Nothing is open yet, and a standby may wait forever.
+      if (hasPrintedStartup || counters.isStandby()) {
+        Runtime.getRuntime().halt(0);
+      }
+      Log.report(Level.WARN, "stopped by a signal before the node was up");
+      return;
     }
     if (!isClosedInTime(closed)) {
       Log.report(

@@ -60,10 +60,10 @@ final class ArchiveCheck {
           .forEach(name -> counts.put(name, database.collection(name).countDocuments()));
       databases.add(Json.node("name", database.name().orElse(""), "collections", counts));
     }
-    if (findings.isEmpty()) { // A backup of the restored data reports the missing attachments.
-      findings.addAll(
-          pleach.backup(OutputStream.nullOutputStream(), BackupOptions.defaults()).warnings());
-    }
+    // A backup of the restored data reports the missing attachments.
+    pleach.backup(OutputStream.nullOutputStream(), BackupOptions.defaults()).warnings().stream()
+        .filter(warning -> warning.startsWith("the archive lacks attachments"))
+        .forEach(findings::add);
     Json.print(
         Json.object(
             "ok",

@@ -255,11 +255,24 @@ final class MembersApi {
     if (in.hasNonNull("device")) {
       PeerId device = PeerId.parse(AdminApi.requiredString(in, "device").strip());
       members(in).removeDevice(device);
-      out.send(Json.node("revoked", device.toString()));
+      out.send(removalResult(in, device.toString()));
     } else {
       String member = AdminApi.requiredString(in, "member");
       members(in).revoke(member);
-      out.send(Json.node("revoked", member));
+      out.send(removalResult(in, member));
     }
+  }
+
+  private JsonNode removalResult(JsonNode in, String revoked) {
+    List<String> unprotected = members(in).unprotectedCollections();
+    return unprotected.isEmpty()
+        ? Json.node("revoked", revoked)
+        : Json.node(
+            "revoked",
+            revoked,
+            "unprotectedCollections",
+            unprotected,
+            "warning",
+            "writes to these collections are not limited, because this node lacks the collections; revoke the member on a node that has them");
   }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.build.SmallDisk;
 import dev.pleach.port.Batch;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
@@ -54,9 +55,7 @@ class WriteMonitoringStoreTest {
   @Test
   @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void diskSpaceRecovered_someSpaceWasFree_completesOnlyWhenSpaceGrows() throws Exception {
-    assumeTrue(
-        run("mount", "-t", "tmpfs", "-o", "size=40m", "pleach", folder.toString()),
-        "a full disk skipped: no disk can be mounted here, which needs Linux and root");
+    assumeTrue(SmallDisk.mount(folder, "40m"), SmallDisk.SKIP_REASON);
     Store closed = InMemStore.create();
     closed.close();
     try (WriteMonitoringStore store = new WriteMonitoringStore(closed, folder)) {
@@ -64,18 +63,10 @@ class WriteMonitoringStoreTest {
       assertThatThrownBy(() -> store.commit(EMPTY_BATCH)).isInstanceOf(StoreException.class);
       await("the store watches the free space").until(store::isPollingFreeSpace);
       assertThat(store.diskSpaceRecovered().toCompletableFuture()).isNotDone();
-      assertThat(run("mount", "-o", "remount,size=400m", folder.toString())).isTrue();
+      assertThat(SmallDisk.resize(folder, "400m")).isTrue();
       store.diskSpaceRecovered().toCompletableFuture().get(1, TimeUnit.MINUTES);
     } finally {
-      assertThat(run("umount", folder.toString())).isTrue();
-    }
-  }
-
-  private static boolean run(String... command) throws InterruptedException {
-    try {
-      return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
-    } catch (IOException e) {
-      return false;
+      assertThat(SmallDisk.unmount(folder)).isTrue();
     }
   }
 }

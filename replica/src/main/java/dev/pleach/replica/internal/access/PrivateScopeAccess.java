@@ -89,6 +89,11 @@ final class PrivateScopeAccess implements ScopeAccess {
   }
 
   @Override
+  public List<Cid> memberLogHeads() {
+    return List.copyOf(log.heads());
+  }
+
+  @Override
   public Optional<PendingMemberEntry> pendingEntry() {
     return log.pendingEntry().map(entry -> new PendingMemberEntry(log.name(), entry, log.heads()));
   }

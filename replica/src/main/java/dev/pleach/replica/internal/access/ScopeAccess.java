@@ -52,6 +52,11 @@ public interface ScopeAccess {
    */
   default void requireWrite() {}
 
+  /** Returns the heads of the member log that a new local block would name. */
+  default List<Cid> memberLogHeads() {
+    return List.of();
+  }
+
   /** Converts a locally created block to the form in which it is stored and sent. */
   default Block encrypt(Block plain) {
     return plain;

@@ -15,12 +15,15 @@ import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.member.InviteSecret;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Encodes and decodes the two kinds of metadata blocks in an archive: the manifest, which is the
@@ -55,10 +58,16 @@ public final class ArchiveFormat {
   private static final int DATABASES_MAX = 16_384;
   private static final int ID_BYTES = 32;
   private static final String NAMES = "databaseNames";
+  private static final String INCOMPLETE = "incompleteScopes";
   private static final int NAME_BYTES_MAX = 1_024;
   private static final byte PRIVATE_DATABASE = 2;
 
   private ArchiveFormat() {}
+
+  /** Returns the first 8 bytes of a scope id, which identify the scope in a manifest. */
+  public static long scopePrefix(ScopeId scope) {
+    return ByteBuffer.wrap(scope.bytes()).getLong();
+  }
 
   /**
    * Returns the CID of a block's section, which is the hash of the section's bytes. Only for a stub
@@ -74,6 +83,8 @@ public final class ArchiveFormat {
    * @param hasStubs true if the archive may contain stubs
    * @param names the local names of databases. Stubs and names need version 2, which earlier
    *     releases reject
+   * @param incompleteScopes the {@linkplain #scopePrefix prefixes} of the scopes that the archive
+   *     may lack documents of; they need version 2 too
    */
   public record Manifest(
       Optional<Cid> last,
@@ -83,8 +94,10 @@ public final class ArchiveFormat {
       long documents,
       Map<DatabaseId, InviteSecret> invites,
       boolean hasStubs,
-      Map<DatabaseId, String> names) {
+      Map<DatabaseId, String> names,
+      Set<Long> incompleteScopes) {
     public Manifest {
+      incompleteScopes = Set.copyOf(incompleteScopes);
       databases = List.copyOf(databases);
       invites = Map.copyOf(invites);
       names = Map.copyOf(names);
@@ -92,13 +105,14 @@ public final class ArchiveFormat {
 
     public Manifest(
         Optional<Cid> last, long blocks, long lists, List<DatabaseId> databases, long documents) {
-      this(last, blocks, lists, databases, documents, Map.of(), false, Map.of());
+      this(last, blocks, lists, databases, documents, Map.of(), false, Map.of(), Set.of());
     }
 
-    /** Returns a copy with names of databases, unless the names make the manifest too long. */
-    Manifest withNames(Map<DatabaseId, String> newNames) {
+    /** Returns a copy with names and incomplete scopes, unless they make the manifest too long. */
+    Manifest withNotes(Map<DatabaseId, String> newNames, Set<Long> incomplete) {
       Manifest named =
-          new Manifest(last, blocks, lists, databases, documents, invites, hasStubs, newNames);
+          new Manifest(
+              last, blocks, lists, databases, documents, invites, hasStubs, newNames, incomplete);
       return named.encode().length <= BYTES_MAX ? named : this;
     }
 
@@ -106,12 +120,11 @@ public final class ArchiveFormat {
       return CborWriter.write(
           256,
           writer -> {
-            writer.startMap(names.isEmpty() ? 7 : 8).key("kind").text(KIND).key("last");
+            int notes = (names.isEmpty() ? 0 : 1) + (incompleteScopes.isEmpty() ? 0 : 1);
+            writer.startMap(7 + notes).key("kind").text(KIND).key("last");
             last.ifPresentOrElse(writer::link, writer::nil);
             writer.key("blocks").int64(blocks).key("chunks").int64(lists);
-            writer
-                .key("version")
-                .int64(hasStubs || !names.isEmpty() ? VERSION_WITH_STUBS : VERSION);
+            writer.key("version").int64(hasStubs || notes > 0 ? VERSION_WITH_STUBS : VERSION);
             writer.key("databases").startList(databases.size());
             databases.forEach(id -> writer.bytes(encodeDatabase(id)));
             writer.endList().key("documents").int64(documents);
@@ -119,6 +132,11 @@ public final class ArchiveFormat {
               writer.key(NAMES).startList(databases.size());
               databases.forEach(id -> writer.text(names.getOrDefault(id, "")));
               writer.endList();
+            }
+            if (!incompleteScopes.isEmpty()) {
+              ByteBuffer prefixes = ByteBuffer.allocate(Long.BYTES * incompleteScopes.size());
+              incompleteScopes.stream().sorted(Long::compareUnsigned).forEach(prefixes::putLong);
+              writer.key(INCOMPLETE).bytes(prefixes.array());
             }
             writer.endMap();
           });
@@ -185,9 +203,31 @@ public final class ArchiveFormat {
       reader.key("documents");
       long documents = reader.int64("documents", 0, Long.MAX_VALUE);
       Map<DatabaseId, String> names = reader.atKey(NAMES) ? readNames(reader, databases) : Map.of();
+      Set<Long> incomplete = reader.atKey(INCOMPLETE) ? readPrefixes(reader) : Set.of();
       reader.endMap();
       return new Manifest(
-          last, blocks, lists, databases, documents, invites, version == VERSION_WITH_STUBS, names);
+          last,
+          blocks,
+          lists,
+          databases,
+          documents,
+          invites,
+          version == VERSION_WITH_STUBS,
+          names,
+          incomplete);
+    }
+
+    private static Set<Long> readPrefixes(CborReader reader) {
+      reader.key(INCOMPLETE);
+      ByteBuffer bytes = ByteBuffer.wrap(reader.bytes(INCOMPLETE, BYTES_MAX));
+      if (bytes.remaining() % Long.BYTES != 0) {
+        throw new MalformedException(INCOMPLETE + " must have a multiple of 8 bytes");
+      }
+      Set<Long> prefixes = new HashSet<>();
+      while (bytes.hasRemaining()) {
+        prefixes.add(bytes.getLong());
+      }
+      return prefixes;
     }
 
     private static Map<DatabaseId, String> readNames(

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.archive;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.car.CarWriter;
@@ -16,9 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Writes documents and chunks as an archive. An archive begins with its root, which references
@@ -36,6 +39,7 @@ public final class ArchiveWriter {
   private final BlockSource source;
   private final TransferProgress progress;
   private Map<DatabaseId, String> names = Map.of();
+  private Set<Long> incompleteScopes = Set.of();
 
   public ArchiveWriter(BlockSource source, TransferProgress progress) {
     this.source = source;
@@ -69,8 +73,9 @@ public final class ArchiveWriter {
                   dryRun.documents,
                   invites,
                   dryRun.hasStubs,
-                  Map.of())
-              .withNames(names);
+                  Map.of(),
+                  Set.of())
+              .withNotes(names, incompleteScopes);
       byte[] root = manifest.encode();
       CarWriter car = CarWriter.begin(out, List.of(Cid.ofDagCbor(root)));
       car.add(Cid.ofDagCbor(root), root);
@@ -91,8 +96,10 @@ public final class ArchiveWriter {
     }
   }
 
-  /** Sets the local names of the databases, and returns this writer. */
-  public ArchiveWriter withNames(Map<DatabaseId, String> databaseNames) {
+  /** Sets the local names of the databases and the incomplete scopes, and returns this writer. */
+  public ArchiveWriter withNotes(Map<DatabaseId, String> databaseNames, Set<ScopeId> incomplete) {
+    incompleteScopes =
+        incomplete.stream().map(ArchiveFormat::scopePrefix).collect(Collectors.toSet());
     names = Map.copyOf(databaseNames);
     return this;
   }

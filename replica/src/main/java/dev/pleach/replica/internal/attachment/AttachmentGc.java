@@ -4,6 +4,7 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
@@ -172,6 +173,11 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
       LOG.debug("cannot update the disk usage; reporting the previous values", e);
     }
     return sweeper.usage();
+  }
+
+  /** Keeps the attachments of a scope that may exist only here, although the scope is evicted. */
+  public void retainLocalOnlySets(ScopeId scope) {
+    referrers.retainLocalOnlySets(scope);
   }
 
   public boolean hasCapacityFor(long bytes) {

@@ -129,6 +129,9 @@ final class AttachmentSweeper {
     if (set.hasAnyFlag(ChunkSetRow.UNFINISHED)) {
       return leases.stream().noneMatch(lease -> lease.id.equals(id));
     }
+    if (set.hasAnyFlag(ChunkSetRow.RETAINED)) {
+      return false;
+    }
     boolean wasReferenced = set.hasAnyFlag(ChunkSetRow.WAS_REFERENCED);
     if (set.unreferencedBytes() == 0 || set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY) && !wasReferenced) {
       return false;

@@ -187,6 +187,30 @@ final class ChunkReferrers {
     return pending.computeIfAbsent(document, any -> new PendingScan());
   }
 
+  /**
+   * Retains the sets that the documents of a scope reference now and that no other device is known
+   * to have, until a document references them again.
+   */
+  void retainLocalOnlySets(ScopeId scope) {
+    while (isBehind()) {
+      step();
+    }
+    if (!hasRows || refCounts.totals().bytes() == refCounts.totals().fetchedBytes()) {
+      return;
+    }
+    ChunkRefCounts.Edit edit = refCounts.edit();
+    for (DocumentId document : local.documentsOf(scope)) {
+      refCounts
+          .page(REFERENCES_TABLE, document.bytes(), ChunkRefCounts.EMPTY_KEY, Integer.MAX_VALUE)
+          .stream()
+          .filter(row -> row.value()[0] == 1)
+          .map(row -> edit.rowFor(ChunkRefCounts.secondId(row.key())))
+          .filter(set -> set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY))
+          .forEach(set -> set.setFlags(ChunkSetRow.RETAINED));
+    }
+    edit.write();
+  }
+
   /** Scans some of the pending documents. */
   void step() {
     if (!isBehind()) {
@@ -306,6 +330,9 @@ final class ChunkReferrers {
       ChunkRefCounts.Edit edit) {
     ChunkSetRow set = edit.rowFor(id);
     set.setFlags(ChunkSetRow.WAS_REFERENCED);
+    if (oldReference.isEmpty() && newReference.isPresent()) {
+      set.clearFlags(ChunkSetRow.RETAINED);
+    }
     set.everReferencing += count(newReference.isPresent()) - count(oldReference.isPresent());
     set.referencing += count(newReference.orElse(false)) - count(oldReference.orElse(false));
     set.idleSinceMillis = refCounts.currentUptimeMillis();

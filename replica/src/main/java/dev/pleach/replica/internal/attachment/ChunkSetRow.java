@@ -26,6 +26,9 @@ final class ChunkSetRow {
   /** Flag: the writer of the set has not stored the last chunks. */
   static final int UNFINISHED = 32;
 
+  /** Flag: the set's documents were evicted, but peers may still need this device's copy. */
+  static final int RETAINED = 64;
+
   private static final int BYTES = 1 + 2 * Integer.BYTES + 3 * Long.BYTES;
 
   private int flags;

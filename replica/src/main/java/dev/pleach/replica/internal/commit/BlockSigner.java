@@ -6,12 +6,14 @@ import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.Scheduler;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -32,7 +34,9 @@ final class BlockSigner {
   private final Map<DocumentName, DocumentSnapshot> states = new HashMap<>();
   private final List<Supplier<List<SignedBlock>>> signing = new ArrayList<>();
   private final List<Block> unsigned = new ArrayList<>();
-  private List<SignedBlock> signed = List.of();
+
+  /** The signed groups from the end of {@link #signing}, in order. */
+  private final Deque<List<SignedBlock>> signed = new ArrayDeque<>();
 
   BlockSigner(Scheduler scheduler, SigningKey key) {
     this.scheduler = scheduler;
@@ -70,29 +74,36 @@ final class BlockSigner {
   }
 
   /**
-   * Signs the remaining blocks. Starts at the end, because the worker thread starts at the
-   * beginning.
+   * Signs the remaining blocks, and returns false if the time is up first. Starts at the end,
+   * because the worker thread starts at the beginning. No block may be added afterwards.
    */
-  BlockSigner signAll() {
-    List<List<SignedBlock>> parts = new ArrayList<>(List.of(sign(unsigned)));
-    for (int i = signing.size() - 1; i >= 0; i--) {
-      parts.add(signing.get(i).get());
+  boolean signUntil(BooleanSupplier isTimeUp) {
+    if (!unsigned.isEmpty()) {
+      signed.addFirst(sign(unsigned));
+      unsigned.clear();
     }
-    Collections.reverse(parts);
-    signed = new ArrayList<>(names.size());
-    parts.forEach(signed::addAll);
-    return this;
-  }
-
-  /** Adds the signed blocks to a write batch. Must be called after {@link #signAll}. */
-  void addTo(WriteBatch writeBatch) {
-    for (int i = 0; i < names.size(); i++) {
-      writeBatch.add(names.get(i), signed.get(i));
-      DocumentSnapshot state = states.get(names.get(i));
-      if (state != null) {
-        Objects.requireNonNull(writeBatch.documentWrites().get(signed.get(i).block().document()))
-            .stateAfter(state);
+    while (!signing.isEmpty()) {
+      signed.addFirst(signing.remove(signing.size() - 1).get());
+      if (!signing.isEmpty() && isTimeUp.getAsBoolean()) {
+        return false;
       }
     }
+    return true;
+  }
+
+  /** Adds the blocks to a write batch, after {@link #signUntil} has returned true. */
+  void addTo(WriteBatch writeBatch) {
+    Iterator<DocumentName> remaining = names.iterator();
+    for (List<SignedBlock> group : signed) {
+      group.forEach(block -> writeBatch.add(remaining.next(), block));
+    }
+    states.forEach(
+        (name, state) -> {
+          WriteBatch.DocumentWrite write = writeBatch.documentWrites().get(name.documentId());
+          // A peer may have created the same document since the state was retained.
+          if (write != null && write.isNew()) {
+            write.stateAfter(state);
+          }
+        });
   }
 }

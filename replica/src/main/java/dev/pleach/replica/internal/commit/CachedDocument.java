@@ -155,6 +155,10 @@ public final class CachedDocument {
     return heads.isEmpty() && hiddenBlocks.isEmpty();
   }
 
+  boolean contains(Block block) {
+    return merged.contains(block);
+  }
+
   boolean hasType(DataType<?, ?, ?> type) {
     return merged.hasType(type);
   }

@@ -74,6 +74,8 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   void afterNewBlocks(DocumentId id, WriteBatch.DocumentWrite write, boolean isLocal) {
     DocumentName name = write.name();
     Optional<DocumentSnapshot> before = write.stateBefore();
+    documents.dropDraft(id); // A suspended request has not seen these blocks.
+
     if (before.isEmpty() && pins.contains(id) && !local.corruption().isCorrupt(id)) {
       documents.open(name).mergeDurable(write.blocks());
     } else {

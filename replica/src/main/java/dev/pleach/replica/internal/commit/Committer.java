@@ -97,6 +97,10 @@ public final class Committer {
     pipeline.recoverInDoubtCommits();
   }
 
+  boolean isWaitingForTransaction(DocumentId document) {
+    return gate.contains(document);
+  }
+
   /** Makes all stored blocks of a document visible before a local edit. */
   void prepareEdit(DocumentId document) {
     releaser.releaseForEdit(document);

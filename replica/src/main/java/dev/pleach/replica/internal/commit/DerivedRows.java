@@ -134,7 +134,7 @@ public final class DerivedRows {
     CachedDocument document = documents.openNew(write.name());
     document.merge(write.blocks());
     if (isRemote) {
-      documents.detachNew(document).ifPresent(write::stateAfter);
+      documents.detachNew(document, 0).ifPresent(write::stateAfter);
     }
     return write.stateAfter().orElseGet(document::snapshot);
   }

@@ -47,6 +47,11 @@ public final class DocumentCache {
       new LinkedHashMap<>(16, 0.75f, true);
   private long bytes;
   private long detachedBytes;
+
+  /** The documents with blocks of a suspended request, which no other task may see. */
+  private final Map<DocumentId, CachedDocument> drafts = new HashMap<>();
+
+  private long draftBytes;
   private final Map<Integer, DocumentSnapshot> emptyStates = new HashMap<>();
   private final Set<DocumentId> pinned;
 
@@ -135,9 +140,12 @@ public final class DocumentCache {
    * is pinned or if there is no memory for retaining the state until the next {@link #trim}. When
    * many documents are created at once, few of them are edited next. Caching them would evict the
    * documents that are in use, and the garbage collector would have to copy each of them.
+   *
+   * @param retainedBytes the weight of the states that the caller retains beyond a {@link #trim}
    */
-  Optional<DocumentSnapshot> detachNew(CachedDocument document) {
-    if (pinned.contains(document.id()) || detachedBytes + document.weight() > bytesMax / 2) {
+  Optional<DocumentSnapshot> detachNew(CachedDocument document, long retainedBytes) {
+    long total = Math.max(detachedBytes, retainedBytes) + document.weight();
+    if (pinned.contains(document.id()) || total > bytesMax / 2) {
       return Optional.empty();
     }
     DocumentSnapshot state = document.snapshot();
@@ -174,7 +182,7 @@ public final class DocumentCache {
   }
 
   private CachedDocument put(CachedDocument document) {
-    evict(document.id());
+    Optional.ofNullable(cache.remove(document.id())).ifPresent(this::onEvicted);
     cache.put(document.id(), document);
     bytes += document.weight();
     document.onGrowth(addedBytes -> bytes += addedBytes);
@@ -215,7 +223,36 @@ public final class DocumentCache {
     return Optional.ofNullable(found);
   }
 
+  /**
+   * Moves a document with unwritten blocks out of the cache. The document is retained as a draft if
+   * there is memory, until the document changes or is evicted.
+   */
+  void saveDraft(DocumentId id) {
+    CachedDocument document = cache.get(id);
+    if (document != null) {
+      evict(id);
+      if (drafts.isEmpty() || draftBytes + document.weight() <= bytesMax / 2) {
+        drafts.put(id, document);
+        draftBytes += document.weight();
+      }
+    }
+  }
+
+  /** Moves the draft of a document into the cache, if the draft was retained. */
+  void restoreDraft(DocumentId id) {
+    Optional.ofNullable(drafts.get(id)).ifPresent(this::put);
+    dropDraft(id);
+  }
+
+  void dropDraft(DocumentId id) {
+    CachedDocument draft = drafts.remove(id);
+    if (draft != null) {
+      draftBytes -= draft.weight();
+    }
+  }
+
   void evict(DocumentId document) {
+    dropDraft(document);
     CachedDocument evicted = cache.remove(document);
     if (evicted != null) {
       onEvicted(evicted);
@@ -225,6 +262,8 @@ public final class DocumentCache {
   public void evictAll() {
     cache.values().forEach(this::onEvicted);
     cache.clear();
+    drafts.clear();
+    draftBytes = 0;
   }
 
   private void onEvicted(CachedDocument document) {

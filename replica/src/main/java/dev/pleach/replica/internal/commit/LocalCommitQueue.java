@@ -1,21 +1,19 @@
 package dev.pleach.replica.internal.commit;
 
-import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.block.Block;
-import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaOptions;
-import dev.pleach.replica.internal.access.PendingMemberEntry;
-import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,20 +22,23 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Queues local edits and commits them as signed blocks. Requests that are queued at the same time
  * share one atomic, synced batch (group commit). Each request is atomic too: either all of its
  * edits are applied or none. No result, notification or block is sent before the batch is durable.
+ *
+ * <p>A {@link SteppedEdits} request runs in several tasks and has its own batch. Requests for its
+ * scopes wait for its end, in their order. Requests for other scopes do not wait.
  */
 public final class LocalCommitQueue {
-  /** If a request has at least this many edits, its new documents are not cached. */
-  private static final int BULK_EDITS_MIN = 64;
+  /** Only one request with more edits runs at a time, because each may need most of the memory. */
+  private static final int CONCURRENT_EDITS_MAX = 1_000;
 
   private final EngineExecutor executor;
   private final ReplicaOptions options;
-  private final DocumentCache documents;
-  private final LocalStore local;
   private final Scopes scopes;
-  private final LocalAuthor author;
   private final Committer committer;
+  private final BlockCreator creator;
+  private final SteppedCommit.Context context;
 
-  private final ArrayDeque<Request<?>> queue = new ArrayDeque<>();
+  private final ArrayDeque<Request> queue = new ArrayDeque<>();
+  private final List<SteppedRequest<?>> running = new ArrayList<>();
   private final AtomicInteger queued = new AtomicInteger();
   private boolean draining;
 
@@ -53,42 +54,61 @@ public final class LocalCommitQueue {
       Committer committer) {
     this.executor = executor;
     this.options = options;
-    this.documents = documents;
-    this.local = local;
     this.scopes = scopes;
-    this.author = author;
     this.committer = committer;
+    this.creator = new BlockCreator(executor, documents, local, scopes, author, committer);
+    this.context =
+        new SteppedCommit.Context(executor, documents, local, scopes, author, committer, creator);
   }
 
   /** Queues a request. May be called from any thread. */
   public <R> CompletionStage<List<R>> submit(List<LocalEdit<R>> edits) {
-    Request<R> request = new Request<>(edits);
-    if (queued.incrementAndGet() > options.editsQueuedMax()) {
+    GroupedRequest<R> request = new GroupedRequest<>(edits);
+    submit(request);
+    return request.result;
+  }
+
+  /**
+   * Queues a request that runs in several tasks. May be called from any thread.
+   *
+   * @return the results; empty if nothing was written because of a conflict
+   */
+  public <R> CompletionStage<Optional<List<R>>> submit(SteppedEdits<R> edits) {
+    SteppedRequest<R> request = new SteppedRequest<>(edits);
+    submit(request);
+    return request.result;
+  }
+
+  private void submit(Request request) {
+    if (!executor.isOpen()) {
+      request.fail(new ReplicaClosedException());
+    } else if (queued.incrementAndGet() > options.editsQueuedMax()) {
       queued.decrementAndGet();
-      request.result.completeExceptionally(
+      request.fail(
           new IllegalStateException(
               "more than "
                   + options.editsQueuedMax()
                   + " edits are queued; wait for some to finish"));
-      return request.result;
+    } else {
+      executor.run(() -> enqueue(request));
     }
-    executor.run(() -> enqueue(request));
-    return request.result;
   }
 
+  /** Returns the number of requests that wait, or that run in several tasks. */
   public int queued() {
     return queued.get();
   }
 
-  /**
-   * Queues a request, and drains the queue in a later task, so that requests that arrive in the
-   * meantime share the disk sync.
-   */
-  private void enqueue(Request<?> request) {
+  private void enqueue(Request request) {
     queue.add(request);
-    if (stopped.isPresent()) {
-      failQueued(stopped.get());
-    } else if (!draining) {
+    stopped.ifPresentOrElse(this::failQueued, this::scheduleDrain);
+  }
+
+  /**
+   * Drains the queue in a later task, so that requests that arrive meanwhile share the disk sync.
+   */
+  private void scheduleDrain() {
+    if (!draining && !queue.isEmpty()) {
       draining = true;
       executor.run(this::drain);
     }
@@ -99,6 +119,7 @@ public final class LocalCommitQueue {
     ReplicaClosedException reason = new ReplicaClosedException(cause);
     stopped = Optional.of(reason);
     failQueued(reason);
+    List.copyOf(running).forEach(request -> request.end().completeExceptionally(reason));
   }
 
   /**
@@ -112,7 +133,7 @@ public final class LocalCommitQueue {
   private void failQueued(ReplicaClosedException reason) {
     while (!queue.isEmpty()) {
       queued.decrementAndGet();
-      queue.remove().result.completeExceptionally(reason);
+      queue.remove().fail(reason);
     }
   }
 
@@ -123,19 +144,19 @@ public final class LocalCommitQueue {
       return;
     }
     WriteBatch writeBatch = committer.newWriteBatch();
-    List<Request<?>> created = new ArrayList<>();
+    List<GroupedRequest<?>> created = new ArrayList<>();
     try {
       fillBatch(writeBatch, created);
       committer.commit(writeBatch, Optional.empty());
     } catch (RuntimeException e) {
-      created.forEach(request -> fail(request, e));
+      created.forEach(request -> request.fail(e));
       scopes.invalidateMemberLogs();
       return;
     } catch (Error e) {
-      created.forEach(request -> fail(request, e));
+      created.forEach(request -> request.fail(e));
       throw e;
     }
-    created.forEach(Request::complete);
+    created.forEach(GroupedRequest::complete);
   }
 
   /**
@@ -152,18 +173,17 @@ public final class LocalCommitQueue {
                     edit.name(),
                     edit.change(),
                     (document, created) -> edit.result().apply(document, created) != null)));
-    Request<Boolean> request = new Request<>(withoutResults);
+    GroupedRequest<Boolean> request = new GroupedRequest<>(withoutResults);
     WriteBatch writeBatch = committer.newWriteBatch();
     try {
-      Optional<BlockSigner> blocks = createBlocks(request, writeBatch);
-      if (blocks.isPresent()) {
-        blocks.get().addTo(writeBatch);
+      if (request.createBlocks(writeBatch)) {
+        request.addBlocksTo(writeBatch);
         records.forEach(writeBatch::put);
       }
       // Commit even if the edit failed, because the batch may contain member log entries.
       committer.commit(writeBatch, Optional.empty());
     } catch (RuntimeException e) {
-      fail(request, e);
+      request.fail(e);
       scopes.invalidateMemberLogs();
     }
     if (request.failure.isPresent()) {
@@ -173,130 +193,166 @@ public final class LocalCommitQueue {
     }
   }
 
-  /** Creates the blocks of as many queued requests as may share one batch. */
-  private void fillBatch(WriteBatch writeBatch, List<Request<?>> created) {
+  /** Starts queued requests, and creates the blocks of as many as may share one batch. */
+  private void fillBatch(WriteBatch writeBatch, List<GroupedRequest<?>> created) {
+    Set<ScopeId> blocked = new HashSet<>();
+    running.forEach(request -> blocked.addAll(request.scopes()));
+    List<Request> waiting = new ArrayList<>();
     try {
       while (!queue.isEmpty()
           && created.size() < options.groupCommitMax()
           && (created.isEmpty() || !executor.isTimeUp())) {
-        Request<?> request = queue.remove();
-        queued.decrementAndGet();
-        Optional<BlockSigner> blocks = createBlocks(request, writeBatch);
-        if (blocks.isPresent()) {
-          created.add(request);
-          blocks.get().addTo(writeBatch);
+        Request request = queue.remove();
+        if (!blocked.isEmpty() && mustWait(request, blocked)) {
+          waiting.add(request);
+          blocked.addAll(request.scopes());
+        } else if (request instanceof SteppedRequest<?> stepped) {
+          running.add(stepped);
+          blocked.addAll(stepped.scopes());
+          executor.run(stepped::step);
+        } else if (request instanceof GroupedRequest<?> grouped) {
+          queued.decrementAndGet();
+          if (grouped.createBlocks(writeBatch)) {
+            created.add(grouped);
+            grouped.addBlocksTo(writeBatch);
+          }
         }
       }
     } finally {
-      if (!queue.isEmpty()) {
-        draining = true;
-        executor.run(this::drain);
+      scheduleDrain(); // The waiting requests need no drain until a running request ends.
+      for (int i = waiting.size() - 1; i >= 0; i--) {
+        queue.addFirst(waiting.get(i));
       }
     }
   }
 
-  /**
-   * Fails a request and evicts its documents, which may have merged some of the request's blocks.
-   */
-  private void fail(Request<?> request, Throwable cause) {
-    for (LocalEdit<?> edit : request.edits) {
-      scopes.access(edit.name().scope()).onWriteFailed();
-    }
-    request.opened.forEach(documents::evict);
-    request.failure = Optional.of(cause);
-    request.result.completeExceptionally(cause);
+  private boolean mustWait(Request request, Set<ScopeId> blocked) {
+    return !Collections.disjoint(blocked, request.scopes())
+        || (request.isHuge() && running.stream().anyMatch(Request::isHuge));
   }
 
-  /**
-   * Creates the blocks of a request. Any exception or error from an edit fails only that request,
-   * because none of its blocks is in the write batch yet.
-   */
-  private <R> Optional<BlockSigner> createBlocks(Request<R> request, WriteBatch writeBatch) {
-    BlockSigner blocks = new BlockSigner(executor, author.key());
-    try {
-      committer.recoverInDoubtCommits();
-      for (LocalEdit<R> edit : request.edits) {
-        scopes.require(edit.name().scope());
-        ScopeAccess access = scopes.access(edit.name().scope());
-        access.requireWrite();
-        addRequiredLogEntries(access, writeBatch);
-        DocumentName name = local.tombstones().current(edit.name());
-        committer.prepareEdit(name.documentId());
-        CachedDocument document = open(name, writeBatch, blocks);
-        request.opened.add(document.id());
-        boolean isBulkInsert = request.edits.size() >= BULK_EDITS_MIN && document.isEmpty();
-        request.results.add(apply(edit, document, blocks));
-        if (isBulkInsert) {
-          documents.detachNew(document).ifPresent(state -> blocks.retainState(name, state));
-        }
-        documents.trimBytes(); // A request may exceed the cache size.
-      }
-      return Optional.of(blocks.signAll());
-    } catch (RuntimeException e) {
-      fail(request, e);
-    } catch (Error e) {
-      documents.evictAll();
-      fail(request, e);
-    }
-    return Optional.empty();
-  }
+  private interface Request {
+    Set<ScopeId> scopes();
 
-  /**
-   * Opens a document. If the document was evicted after an earlier edit of the same request, merges
-   * that edit's blocks again.
-   */
-  private CachedDocument open(DocumentName name, WriteBatch writeBatch, BlockSigner created) {
-    if (documents.findCached(name.documentId()).isPresent()) {
-      return documents.open(name, writeBatch);
-    }
-    CachedDocument reloaded = documents.open(name, writeBatch);
-    reloaded.merge(created.blocksOf(name));
-    return reloaded;
-  }
+    int size();
 
-  /**
-   * Adds the member log entries that must precede any write. They are written even if the edit
-   * fails.
-   */
-  private void addRequiredLogEntries(ScopeAccess access, WriteBatch writeBatch) {
-    Optional<PendingMemberEntry> required = access.pendingEntry();
-    while (required.isPresent()) {
-      PendingMemberEntry entry = required.get();
-      Block block =
-          documents
-              .open(entry.log(), writeBatch)
-              .appendMemberLogEntry(entry.payload(), entry.parents());
-      writeBatch.add(entry.log(), SignedBlock.sign(notifyAccess(entry.log(), block), author.key()));
-      required = access.pendingEntry();
+    void fail(Throwable cause);
+
+    default boolean isHuge() {
+      return size() > CONCURRENT_EDITS_MAX;
     }
   }
 
-  private Block notifyAccess(DocumentName name, Block block) {
-    scopes.access(name.scope()).onAccepted(block);
-    return block;
-  }
-
-  private <R> R apply(LocalEdit<R> edit, CachedDocument document, BlockSigner blocks) {
-    List<Block> created = edit.change().apply(document);
-    for (Block block : created) {
-      blocks.add(document.name(), notifyAccess(document.name(), block));
-    }
-    return edit.result().apply(document, created);
-  }
-
-  private static final class Request<R> {
+  /** A request whose blocks are created in one task, and may share a batch with other requests. */
+  private final class GroupedRequest<R> implements Request {
     private final List<LocalEdit<R>> edits;
-    private final List<R> results = new ArrayList<>();
     private final CompletableFuture<List<R>> result = new CompletableFuture<>();
-    private final List<DocumentId> opened = new ArrayList<>();
+    private Optional<BlockCreator.Run<R>> run = Optional.empty();
     private Optional<Throwable> failure = Optional.empty();
 
-    Request(List<LocalEdit<R>> edits) {
+    GroupedRequest(List<LocalEdit<R>> edits) {
       this.edits = edits;
     }
 
+    @Override
+    public Set<ScopeId> scopes() {
+      return LocalEdit.scopesOf(edits);
+    }
+
+    @Override
+    public int size() {
+      return edits.size();
+    }
+
+    /**
+     * Creates the blocks, and returns false if the request has failed. Any exception or error from
+     * an edit fails only this request, because none of its blocks is in the write batch yet.
+     */
+    boolean createBlocks(WriteBatch writeBatch) {
+      try {
+        committer.recoverInDoubtCommits();
+        BlockCreator.Run<R> started = creator.newRun(edits);
+        run = Optional.of(started);
+        while (started.hasNext()) {
+          started.applyNext(writeBatch);
+        }
+        return started.blocks().signUntil(() -> false);
+      } catch (RuntimeException | Error e) {
+        fail(e);
+        return false;
+      }
+    }
+
+    void addBlocksTo(WriteBatch writeBatch) {
+      run.orElseThrow().blocks().addTo(writeBatch);
+    }
+
     void complete() {
-      result.complete(results);
+      result.complete(run.orElseThrow().results());
+    }
+
+    @Override
+    public void fail(Throwable cause) {
+      run.ifPresent(started -> started.discard(cause));
+      failure = Optional.of(cause);
+      result.completeExceptionally(cause);
+    }
+  }
+
+  private final class SteppedRequest<R> implements Request {
+    private final SteppedEdits<R> edits;
+    private final SteppedCommit<R> commit;
+    private final CompletableFuture<Optional<List<R>>> result = new CompletableFuture<>();
+
+    SteppedRequest(SteppedEdits<R> edits) {
+      this.edits = edits;
+      this.commit = new SteppedCommit<>(context, edits);
+    }
+
+    @Override
+    public Set<ScopeId> scopes() {
+      return edits.scopes();
+    }
+
+    @Override
+    public int size() {
+      return edits.size();
+    }
+
+    @Override
+    public void fail(Throwable cause) {
+      result.completeExceptionally(cause);
+    }
+
+    void step() {
+      if (stopped.isPresent() || !executor.isOpen()) {
+        end().completeExceptionally(stopped.orElseGet(ReplicaClosedException::new));
+        return;
+      }
+      try {
+        Optional<List<R>> results = commit.step();
+        if (results.isPresent()) {
+          end().complete(results);
+        } else {
+          executor.run(this::step);
+        }
+      } catch (SteppedEdits.ConflictException e) {
+        end().complete(Optional.empty());
+      } catch (VirtualMachineError e) {
+        end().completeExceptionally(e);
+        throw e;
+      } catch (RuntimeException | Error e) {
+        end().completeExceptionally(e);
+      }
+    }
+
+    /** Lets the waiting requests proceed, and returns the future for the outcome. */
+    CompletableFuture<Optional<List<R>>> end() {
+      if (running.remove(this)) {
+        queued.decrementAndGet();
+        scheduleDrain();
+      }
+      return result;
     }
   }
 }

@@ -3,12 +3,15 @@ package dev.pleach.replica.internal.commit;
 import dev.pleach.crdt.DataType;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.EditResult;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * A requested local change to one document, and the function that computes its result.
@@ -42,6 +45,10 @@ public record LocalEdit<R>(
       DocumentName name, DataType<?, V, O> type, Function<V, O> edit) {
     return new LocalEdit<>(
         name, document -> document.edit(type, edit), (document, created) -> document.view(type));
+  }
+
+  static Set<ScopeId> scopesOf(List<? extends LocalEdit<?>> edits) {
+    return edits.stream().map(edit -> edit.name().scope()).collect(Collectors.toSet());
   }
 
   private static List<Cid> cids(List<Block> blocks) {

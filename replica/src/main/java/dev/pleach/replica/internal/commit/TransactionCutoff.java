@@ -7,6 +7,8 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.Seen;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -78,11 +80,16 @@ public final class TransactionCutoff {
     this.gate = gate;
   }
 
-  /** Returns the last blocks of the authors that stay in effect, for each of the scopes. */
-  public Map<ScopeId, List<Cid>> lastBlocks(List<ScopeId> scopes, Set<AuthorId> authors) {
+  /**
+   * Returns the last blocks of the authors that stay in effect, for each of the scopes.
+   *
+   * @param members the state before the decision; blocks that are already revoked stay revoked
+   */
+  public Map<ScopeId, List<Cid>> lastBlocks(
+      List<ScopeId> scopes, Set<AuthorId> authors, MemberState members) {
     for (ScopeId scope : scopes) {
       result.put(scope, new ArrayList<>());
-      local.documentsOf(scope).forEach(document -> addChains(document, authors));
+      local.documentsOf(scope).forEach(document -> addChains(document, authors, members));
     }
     boolean hasChanged = true;
     while (hasChanged) {
@@ -92,10 +99,14 @@ public final class TransactionCutoff {
     return result;
   }
 
-  private void addChains(DocumentId document, Set<AuthorId> authors) {
+  private void addChains(DocumentId document, Set<AuthorId> authors, MemberState members) {
     for (Tip tip : local.rows().tips(document)) {
       if (authors.contains(tip.author())) {
         Chain chain = new Chain(local.name(document).orElseThrow(), tip.cid());
+        Seen inEffect = members.counting(tip.author(), chain.name.scope());
+        while (chain.last.filter(block -> !inEffect.names(block.cid())).isPresent()) {
+          chain.removeLast();
+        }
         Set<Cid> hidden = gate.hiddenTransactionBlocks(document, tip.author());
         while (chain.last.filter(block -> hidden.contains(block.cid())).isPresent()) {
           chain.removeLast();

@@ -19,6 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Collects and commits the edits of one transaction. Each edit first runs on a working copy of its
@@ -27,6 +30,8 @@ import java.util.Set;
  * the engine thread.
  */
 public final class TransactionWorkspace {
+  private static final int PREPARED_PER_STEP = 256;
+
   private final DocumentCache documents;
   private final LocalStore local;
   private final Scopes scopes;
@@ -46,15 +51,10 @@ public final class TransactionWorkspace {
    */
   private record RecordedEdit(DocumentEdit edit, DocumentName name, boolean writes) {}
 
-  /** Thrown if an edit behaves differently at the commit than on the working copy. */
-  private static final class EditDivergedException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-  }
-
   /**
    * Repeats an edit and its hook for the commit, and turns their exceptions into {@link
-   * EditDivergedException}. The caller gets the original exception when it retries the edit, and
-   * may handle it.
+   * SteppedEdits.ConflictException}. The caller gets the original exception when it retries the
+   * edit, and may handle it.
    */
   private record Replay(DocumentEdit.Edit edit) implements DocumentEdit.EditWithHook {
     @Override
@@ -73,7 +73,7 @@ public final class TransactionWorkspace {
       try {
         part.run();
       } catch (RuntimeException e) {
-        throw new EditDivergedException();
+        throw new SteppedEdits.ConflictException();
       }
     }
   }
@@ -98,27 +98,54 @@ public final class TransactionWorkspace {
     this.entropy = entropy;
   }
 
-  /** Applies edits to the working copies atomically. */
-  public List<EditResult> edit(List<DocumentEdit> edits) {
-    committer.recoverInDoubtCommits();
-    List<RecordedEdit> created = new ArrayList<>();
-    List<EditResult> results = new ArrayList<>();
-    try {
-      for (DocumentEdit edit : edits) {
-        scopes.require(edit.name().scope());
-        scopes.access(edit.name().scope()).requireWrite();
-        DocumentName name = local.tombstones().current(edit.name());
-        CachedDocument copy = workingCopy(name);
-        created.add(new RecordedEdit(edit, name, !copy.edit(edit.edit()).isEmpty()));
-        results.add(new EditResult(copy.id(), List.of(), copy.snapshot()));
-      }
-    } catch (RuntimeException e) {
-      edits.forEach(edit -> copies.remove(local.tombstones().current(edit.name())));
-      throw e;
+  /**
+   * Applies a list of edits to the working copies atomically, in several steps. No other method of
+   * the workspace may be called until the last step has ended.
+   */
+  public final class EditCall {
+    private final List<DocumentEdit> edits;
+    private final List<RecordedEdit> created = new ArrayList<>();
+    private final List<EditResult> results = new ArrayList<>();
+
+    private EditCall(List<DocumentEdit> edits) {
+      this.edits = edits;
     }
-    recordedEdits.addAll(created);
-    created.forEach(recorded -> edited.add(recorded.name()));
-    return results;
+
+    /** Applies some edits, and returns all results after the last edit. */
+    public Optional<List<EditResult>> step(BooleanSupplier isTimeUp) {
+      try {
+        committer.recoverInDoubtCommits();
+        for (int i = 0; i < SteppedEdits.STEP_SIZE && results.size() < edits.size(); i++) {
+          apply(edits.get(results.size()));
+          if (isTimeUp.getAsBoolean()) {
+            break;
+          }
+        }
+      } catch (RuntimeException e) {
+        created.forEach(recorded -> copies.remove(recorded.name()));
+        edits.forEach(edit -> copies.remove(local.tombstones().current(edit.name())));
+        throw e;
+      }
+      if (results.size() < edits.size()) {
+        return Optional.empty();
+      }
+      recordedEdits.addAll(created);
+      created.forEach(recorded -> edited.add(recorded.name()));
+      return Optional.of(results);
+    }
+
+    private void apply(DocumentEdit edit) {
+      scopes.require(edit.name().scope());
+      scopes.access(edit.name().scope()).requireWrite();
+      DocumentName name = local.tombstones().current(edit.name());
+      CachedDocument copy = workingCopy(name);
+      created.add(new RecordedEdit(edit, name, !copy.edit(edit.edit()).isEmpty()));
+      results.add(new EditResult(copy.id(), List.of(), copy.snapshot()));
+    }
+  }
+
+  public EditCall newEditCall(List<DocumentEdit> edits) {
+    return new EditCall(edits);
   }
 
   private CachedDocument workingCopy(DocumentName name) {
@@ -139,50 +166,93 @@ public final class TransactionWorkspace {
   }
 
   /**
-   * Commits the edits and returns the durable blocks. Returns empty, and writes nothing, if an edit
-   * behaves differently than on the working copy.
+   * Commits the edits, and completes with the durable blocks. Completes with empty, and writes
+   * nothing, if {@code isValid} returns false or an edit behaves differently than on its working
+   * copy.
    */
-  public Optional<List<Cid>> commit() {
+  public CompletionStage<Optional<List<Cid>>> commit(BooleanSupplier isValid) {
     copies.clear();
-    Map<DocumentId, byte[]> markers = TransactionMarker.createMarkers(parts(), entropy);
-    List<Cid> blocks = new ArrayList<>();
-    List<LocalEdit<?>> edits = new ArrayList<>();
-    for (RecordedEdit recorded : recordedEdits) {
-      Optional<byte[]> marker =
-          Optional.ofNullable(
-              recorded.writes() ? markers.remove(recorded.name().documentId()) : null);
-      edits.add(
-          new LocalEdit<>(
-              recorded.edit().name(),
-              document -> replay(recorded, document, marker),
-              (document, created) -> blocks.addAll(created.stream().map(Block::cid).toList())));
-    }
-    sequenceLock.begin();
-    try {
-      commits.commitNow(edits, List.of());
-      return Optional.of(blocks);
-    } catch (EditDivergedException e) {
-      return Optional.empty();
-    } finally {
-      sequenceLock.end();
+    SteppedEdits<List<Cid>> request =
+        new SteppedEdits<>(
+            recordedEdits.stream().map(edit -> edit.name().scope()).collect(Collectors.toSet()),
+            recordedEdits.size(),
+            new Preparation(isValid)::step,
+            (write, hasPaused) -> {
+              require(!hasPaused || isValid.getAsBoolean());
+              sequenceLock.begin();
+              try {
+                write.run();
+              } finally {
+                sequenceLock.end();
+              }
+            });
+    return commits
+        .submit(request)
+        .thenApply(done -> done.map(all -> all.stream().flatMap(List::stream).toList()));
+  }
+
+  private static void require(boolean isValid) {
+    if (!isValid) {
+      throw new SteppedEdits.ConflictException();
     }
   }
 
-  /**
-   * Returns the minimum sequence number that each written document will reach. Every edit that
-   * writes creates at least one block.
-   */
-  private List<TransactionMarker.Part> parts() {
-    Map<DocumentName, Long> seqs = new LinkedHashMap<>();
-    for (RecordedEdit recorded : recordedEdits) {
-      if (recorded.writes()) {
-        seqs.compute(recorded.name(), (name, seq) -> (seq == null ? ownSeq(name) : seq) + 1);
-      }
+  /** Computes the markers, and creates the edits of the commit. */
+  private final class Preparation {
+    private final BooleanSupplier isValid;
+    private final Map<DocumentName, Long> storedSeqs = new HashMap<>();
+
+    /**
+     * The minimum sequence number that each written document will reach. Every edit that writes
+     * creates at least one block.
+     */
+    private final Map<DocumentName, TransactionMarker.Part> parts = new LinkedHashMap<>();
+
+    private int next;
+
+    Preparation(BooleanSupplier isValid) {
+      this.isValid = isValid;
     }
-    List<TransactionMarker.Part> parts = new ArrayList<>();
-    seqs.forEach(
-        (name, seq) -> parts.add(new TransactionMarker.Part(name.scope(), name.documentId(), seq)));
-    return parts;
+
+    Optional<List<LocalEdit<List<Cid>>>> step() {
+      require(next > 0 || isValid.getAsBoolean());
+      int end = Math.min(recordedEdits.size(), next + PREPARED_PER_STEP);
+      recordedEdits.subList(next, end).stream().filter(RecordedEdit::writes).forEach(this::addPart);
+      next = end;
+      if (next < recordedEdits.size()) {
+        return Optional.empty();
+      }
+      Map<DocumentId, byte[]> markers =
+          TransactionMarker.createMarkers(List.copyOf(parts.values()), entropy);
+      return Optional.of(
+          recordedEdits.stream().map(recorded -> toLocalEdit(recorded, markers)).toList());
+    }
+
+    private void addPart(RecordedEdit recorded) {
+      DocumentName name = recorded.name();
+      long stored = storedSeqs.computeIfAbsent(name, TransactionWorkspace.this::ownSeq);
+      parts.compute(
+          name,
+          (key, part) ->
+              new TransactionMarker.Part(
+                  name.scope(), name.documentId(), (part == null ? stored : part.seq()) + 1));
+    }
+
+    /** The first edit that writes a document takes the document's marker from the map. */
+    private LocalEdit<List<Cid>> toLocalEdit(
+        RecordedEdit recorded, Map<DocumentId, byte[]> markers) {
+      DocumentName name = recorded.name();
+      return new LocalEdit<>(
+          recorded.edit().name(),
+          document -> {
+            Optional<byte[]> marker =
+                Optional.ofNullable(recorded.writes() ? markers.remove(document.id()) : null);
+            // The markers would be wrong if the engine had written the document in a pause.
+            require(marker.isEmpty() || ownSeq(name) == storedSeqs.getOrDefault(name, 0L));
+            return replay(recorded, document, marker);
+          },
+          (document, created) -> created.stream().map(Block::cid).toList());
+    }
   }
 
   private long ownSeq(DocumentName name) {
@@ -192,9 +262,7 @@ public final class TransactionWorkspace {
   private static List<Block> replay(
       RecordedEdit recorded, CachedDocument document, Optional<byte[]> marker) {
     List<Block> created = document.edit(new Replay(recorded.edit().edit()), marker);
-    if (created.isEmpty() == recorded.writes() || !document.name().equals(recorded.name())) {
-      throw new EditDivergedException();
-    }
+    require(created.isEmpty() != recorded.writes() && document.name().equals(recorded.name()));
     return created;
   }
 }

@@ -70,6 +70,7 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
   private final PeerLinks links;
   private final Consumer<ScopeId> leave;
   private final Function<ScopeId, CompletionStage<Void>> discard;
+  private final Consumer<ScopeId> retainAttachments;
   private final Map<ScopeId, Request> requests = new TreeMap<>();
 
   /** The commit sequence number up to which each scope was uploaded since the start. */
@@ -107,6 +108,7 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
    *
    * @param leave leaves a scope at once
    * @param discard leaves a scope at once, and deletes its documents
+   * @param retainAttachments keeps those attachments of a scope that may exist only on this device
    */
   DeferredLeaves(
       EngineExecutor executor,
@@ -117,7 +119,9 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
       LocalAuthor author,
       PeerLinks links,
       Consumer<ScopeId> leave,
-      Function<ScopeId, CompletionStage<Void>> discard) {
+      Function<ScopeId, CompletionStage<Void>> discard,
+      Consumer<ScopeId> retainAttachments) {
+    this.retainAttachments = retainAttachments;
     this.executor = executor;
     this.jobs = jobs;
     this.local = local;
@@ -321,6 +325,10 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
             .flatMap(ScopeMembership::closedDatabase)
             .filter(database -> scopes.scopesOf(database).size() > 1)
             .isPresent();
+    if (request.deletesDocuments && !request.isSent) {
+      retainAttachments.accept(
+          scope); // Peers sync documents, but fetch attachments only on demand.
+    }
     return request.isSent
         ? CompletableFuture.completedFuture(false)
         : leaveNow(scope, request).thenApply(left -> true);

@@ -29,7 +29,6 @@ import dev.pleach.replica.Direction;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.MemberRule;
 import dev.pleach.replica.Position;
-import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ReplicaRoots;
@@ -53,7 +52,6 @@ import dev.pleach.replica.internal.commit.DocumentRemoval;
 import dev.pleach.replica.internal.commit.ForkTracker;
 import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
-import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.commit.PinnedDocuments;
 import dev.pleach.replica.internal.commit.Reevaluator;
 import dev.pleach.replica.internal.commit.Subscriptions;
@@ -225,7 +223,16 @@ public final class Engine {
 
   private DeferredLeaves newDeferredLeaves() {
     return new DeferredLeaves(
-        executor, jobs, local, scopes, stored, author, links, this::leave, this::discard);
+        executor,
+        jobs,
+        local,
+        scopes,
+        stored,
+        author,
+        links,
+        this::leave,
+        this::discard,
+        scope -> attachmentGc.ifPresent(gc -> gc.retainLocalOnlySets(scope)));
   }
 
   private PurgeService newPurgeService(WallClock clocks) {
@@ -337,7 +344,7 @@ public final class Engine {
       DatabaseId database, Function<LocalMemberLog, List<byte[]>> entries) {
     return executor
         .call(() -> MemberLogEdits.appendEntries(memberLog(database), entries))
-        .thenCompose(edit -> submit(List.of(edit)));
+        .thenCompose(edit -> commits.submit(List.of(edit)));
   }
 
   /** Returns the last blocks of a member that a revocation leaves in effect, grouped by scope. */
@@ -357,7 +364,7 @@ public final class Engine {
 
   private Map<ScopeId, List<Cid>> latestBlocks(LocalMemberLog log, Set<AuthorId> authors) {
     return new TransactionCutoff(local, histories, gate)
-        .lastBlocks(authorization.scopes(log), authors);
+        .lastBlocks(authorization.scopes(log), authors, log.state());
   }
 
   private boolean isLinked(PeerId peer) {
@@ -426,13 +433,6 @@ public final class Engine {
   public TransactionWorkspace newTransactionWorkspace() {
     return new TransactionWorkspace(
         documents, local, scopes, author, gate.sequenceLock(), committer, commits, ports.entropy());
-  }
-
-  /** Queues local edits. May be called from any thread. */
-  public <R> CompletionStage<List<R>> submit(List<LocalEdit<R>> edits) {
-    return executor.isOpen()
-        ? commits.submit(edits)
-        : CompletableFuture.failedFuture(new ReplicaClosedException());
   }
 
   public BlockReceiver blockReceiver() {

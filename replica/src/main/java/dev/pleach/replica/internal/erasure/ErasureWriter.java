@@ -78,11 +78,30 @@ public final class ErasureWriter {
     int storedCount = 0;
     for (DocumentName name : names) {
       DocumentName first = tombstones.currentIncarnation(name);
-      List<Tip> tips = local.rows().tips(tombstones.current(first).documentId());
-      entries.add(new Erasure.Entry(first, observedBlocks(tips), Optional.empty()));
-      storedCount += tips.isEmpty() ? 0 : 1;
+      storedCount += addEntry(first, entries) ? 1 : 0;
+      // A reverted erasure hides later incarnations, which this erasure would make visible.
+      for (DocumentName later = nextAfter(first);
+          !tips(later).isEmpty();
+          later = nextAfter(later)) {
+        addEntry(later, entries);
+      }
     }
     return storedCount;
+  }
+
+  /** Adds the entry for an incarnation, and returns true if the incarnation is stored here. */
+  private boolean addEntry(DocumentName first, List<Erasure.Entry> entries) {
+    List<Tip> tips = tips(first);
+    entries.add(new Erasure.Entry(first, observedBlocks(tips), Optional.empty()));
+    return !tips.isEmpty();
+  }
+
+  private DocumentName nextAfter(DocumentName first) {
+    return tombstones.currentIncarnation(Tombstones.nextIncarnation(first));
+  }
+
+  private List<Tip> tips(DocumentName first) {
+    return local.rows().tips(tombstones.current(first).documentId());
   }
 
   /**

@@ -1,0 +1,130 @@
+package dev.pleach.adapter.sqlite;
+
+import dev.pleach.dag.block.Block;
+import dev.pleach.port.Batch;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.ThreadLocalRandom;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps disk space in the file {@code FILE-reserve}, so that data can be deleted on a full disk.
+ * Deleting needs space, because the changed pages go to the write-ahead log first. The file has no
+ * meaningful content, and may be deleted at any time. Not thread-safe.
+ */
+final class SpaceReserve {
+  private static final Logger LOG = LoggerFactory.getLogger(SpaceReserve.class);
+  private static final int BYTES_MIN = 256 << 10;
+  private static final int BYTES_MAX = 16 << 20;
+
+  /** The size of the pages that one batch of deletions may change, unless the store is smaller. */
+  private static final int BATCH_BYTES = 2 << 20;
+
+  /** The reserve of a large store is between this fraction of the store's size and half of that. */
+  private static final int STORE_SIZE_DIVISOR = 4;
+
+  /** A batch with more bytes of rows is taken for new data, such as a part of an attachment. */
+  private static final int BOOKKEEPING_BYTES_MAX = 4_096;
+
+  private final Path store;
+  private final Path file;
+
+  SpaceReserve(Path store) {
+    this.store = store;
+    this.file = FileOperations.withSuffix(store, "-reserve");
+  }
+
+  /** Returns true if a batch erases, purges or deletes, or has only a few small rows. */
+  static boolean mayBeUsedBy(Batch batch) {
+    boolean removes =
+        !batch.dropped().isEmpty()
+            || batch.blocks().stream()
+                .map(signed -> signed.block().payloadType())
+                .anyMatch(type -> type == Block.TYPE_ERASURE || type == Block.TYPE_PURGE);
+    return removes
+        || batch.headMoves().stream().anyMatch(move -> move.next().isEmpty())
+        || (batch.blocks().isEmpty() && bytesOf(batch) <= BOOKKEEPING_BYTES_MAX);
+  }
+
+  /** Returns the approximate size of the data that a batch adds. */
+  static long bytesOf(Batch batch) {
+    return batch.blocks().stream().mapToLong(signed -> signed.block().length()).sum()
+        + batch.indexRows().stream()
+            .flatMap(row -> row.value().stream())
+            .mapToLong(value -> value.length)
+            .sum();
+  }
+
+  private long bytesForDeleting() {
+    long size = store.toFile().length();
+    long forDeleting =
+        Math.max(
+            Long.highestOneBit(size / STORE_SIZE_DIVISOR),
+            Math.min(BATCH_BYTES, size / BYTES_MIN * BYTES_MIN));
+    return Math.max(BYTES_MIN, Math.min(BYTES_MAX, forDeleting));
+  }
+
+  /** A checkpoint may extend the store by the size of the log. */
+  private long bytesForCheckpoint() {
+    return Math.min(BYTES_MAX, WalFile.pathOf(store).toFile().length()) / BYTES_MIN * BYTES_MIN;
+  }
+
+  /**
+   * Extends the reserve as far as possible. Returns false if the disk is too full for the reserve.
+   * A failure with another cause must not prevent writes.
+   */
+  boolean fill() {
+    long missing = bytesForDeleting() + bytesForCheckpoint() - file.toFile().length();
+    try {
+      if (missing > 0) {
+        append(missing);
+      }
+      return true;
+    } catch (IOException e) {
+      LOG.debug("{} cannot be extended: {}", file, e.toString());
+      return store.toFile().getUsableSpace() >= missing;
+    }
+  }
+
+  /** Releases the part of the reserve that is meant for a checkpoint. */
+  void releaseForCheckpoint() {
+    if (file.toFile().length() > bytesForDeleting()) {
+      try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+        bytes.setLength(bytesForDeleting());
+      } catch (IOException e) {
+        LOG.debug("{} cannot be shortened: {}", file, e.toString());
+      }
+    }
+  }
+
+  /**
+   * Writes random bytes, because a file system may compress zeros. Uses no channel, because an
+   * interrupt would close the channel.
+   */
+  private void append(long length) throws IOException {
+    if (Files.notExists(file)) {
+      Files.createFile(file, FileOperations.ownerOnly("rw-------"));
+    }
+    byte[] bytes = new byte[BYTES_MIN];
+    try (OutputStream out = new FileOutputStream(file.toFile(), true)) {
+      for (long left = length; left > 0; left -= bytes.length) {
+        ThreadLocalRandom.current().nextBytes(bytes);
+        out.write(bytes, 0, (int) Math.min(left, bytes.length));
+      }
+    }
+  }
+
+  /** Gives the reserved space back to the disk. */
+  void release() {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      LOG.warn("{} cannot be deleted: {}", file, e.toString());
+    }
+  }
+}

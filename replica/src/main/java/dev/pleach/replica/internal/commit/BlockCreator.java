@@ -1,0 +1,160 @@
+package dev.pleach.replica.internal.commit;
+
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.replica.internal.access.PendingMemberEntry;
+import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Runs local edits on cached documents, and creates their blocks. Must be used only on the engine
+ * thread.
+ */
+final class BlockCreator {
+  /** If a request has at least this many edits, its new documents are not cached. */
+  private static final int BULK_EDITS_MIN = 64;
+
+  private final EngineExecutor executor;
+  private final DocumentCache documents;
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final LocalAuthor author;
+  private final Committer committer;
+
+  BlockCreator(
+      EngineExecutor executor,
+      DocumentCache documents,
+      LocalStore local,
+      Scopes scopes,
+      LocalAuthor author,
+      Committer committer) {
+    this.executor = executor;
+    this.documents = documents;
+    this.local = local;
+    this.scopes = scopes;
+    this.author = author;
+    this.committer = committer;
+  }
+
+  <R> Run<R> newRun(List<LocalEdit<R>> edits) {
+    return new Run<>(edits);
+  }
+
+  /** Applies the edits of one request in order, and collects their blocks and results. */
+  final class Run<R> {
+    private final List<LocalEdit<R>> edits;
+    private final List<R> results = new ArrayList<>();
+    private final BlockSigner blocks = new BlockSigner(executor, author.key());
+
+    /** The cached documents that may contain unwritten blocks of this run. */
+    private final List<DocumentId> opened = new ArrayList<>();
+
+    private long retainedBytes;
+
+    private Run(List<LocalEdit<R>> edits) {
+      this.edits = edits;
+    }
+
+    boolean hasNext() {
+      return results.size() < edits.size();
+    }
+
+    List<R> results() {
+      return results;
+    }
+
+    BlockSigner blocks() {
+      return blocks;
+    }
+
+    /** Applies the next edit, and returns the current name of its document. */
+    DocumentName applyNext(WriteBatch writeBatch) {
+      LocalEdit<R> edit = edits.get(results.size());
+      scopes.require(edit.name().scope());
+      ScopeAccess access = scopes.access(edit.name().scope());
+      access.requireWrite();
+      addRequiredLogEntries(access, writeBatch);
+      DocumentName name = local.tombstones().current(edit.name());
+      committer.prepareEdit(name.documentId());
+      CachedDocument document = open(name, writeBatch);
+      boolean isBulkInsert = edits.size() >= BULK_EDITS_MIN && document.isEmpty();
+      List<Block> created = edit.change().apply(document);
+      created.forEach(block -> blocks.add(name, notifyAccess(name, block)));
+      results.add(edit.result().apply(document, created));
+      if (isBulkInsert) {
+        documents
+            .detachNew(document, retainedBytes)
+            .ifPresent(state -> retainState(document, state));
+      }
+      documents.trimBytes(); // A request may exceed the cache size.
+      return name;
+    }
+
+    private void retainState(CachedDocument document, DocumentSnapshot state) {
+      retainedBytes += document.weight();
+      blocks.retainState(document.name(), state);
+    }
+
+    /** Opens a document, and merges the blocks of this run that an eviction has removed. */
+    private CachedDocument open(DocumentName name, WriteBatch writeBatch) {
+      List<Block> earlier = blocks.blocksOf(name);
+      if (!earlier.isEmpty()) {
+        documents.restoreDraft(name.documentId());
+      }
+      CachedDocument document = documents.open(name, writeBatch);
+      opened.add(document.id());
+      if (!earlier.isEmpty() && !document.contains(earlier.get(earlier.size() - 1))) {
+        document.merge(earlier);
+      }
+      return document;
+    }
+
+    /** Hides the unwritten blocks of this run from other tasks. */
+    void suspend() {
+      opened.forEach(documents::saveDraft);
+      opened.clear();
+    }
+
+    /** Evicts the documents that may have merged blocks of this run. */
+    void discard(Throwable cause) {
+      edits.stream()
+          .map(edit -> edit.name().scope())
+          .distinct()
+          .forEach(scope -> scopes.access(scope).onWriteFailed());
+      opened.forEach(documents::evict);
+      if (cause instanceof Error) {
+        documents.evictAll();
+      }
+    }
+  }
+
+  /**
+   * Adds the member log entries that must precede any write. They are written even if the edit
+   * fails.
+   */
+  private void addRequiredLogEntries(ScopeAccess access, WriteBatch writeBatch) {
+    Optional<PendingMemberEntry> required = access.pendingEntry();
+    while (required.isPresent()) {
+      PendingMemberEntry entry = required.get();
+      Block block =
+          documents
+              .open(entry.log(), writeBatch)
+              .appendMemberLogEntry(entry.payload(), entry.parents());
+      writeBatch.add(entry.log(), SignedBlock.sign(notifyAccess(entry.log(), block), author.key()));
+      required = access.pendingEntry();
+    }
+  }
+
+  private Block notifyAccess(DocumentName name, Block block) {
+    scopes.access(name.scope()).onAccepted(block);
+    return block;
+  }
+}

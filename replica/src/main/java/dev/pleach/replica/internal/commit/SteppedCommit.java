@@ -1,0 +1,184 @@
+package dev.pleach.replica.internal.commit;
+
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.block.Block;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LocalStore;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Creates and signs the blocks of one large request in short tasks, and then commits the blocks in
+ * one batch. Between two tasks, the document cache contains none of these blocks.
+ *
+ * <p>Blocks that arrive from peers meanwhile are concurrent with the request, and merge with it.
+ * Other changes are conflicts, after which nothing is written: a change of the author or of the
+ * members, and an erasure, removal or local edit of a document that the request has edited. Must be
+ * used only on the engine thread.
+ */
+final class SteppedCommit<R> {
+  /** The components of the engine that a commit uses. */
+  record Context(
+      EngineExecutor executor,
+      DocumentCache documents,
+      LocalStore local,
+      Scopes scopes,
+      LocalAuthor author,
+      Committer committer,
+      BlockCreator creator) {}
+
+  /** The author and the member log heads that the new blocks name. */
+  private record Authority(AuthorId author, List<List<Cid>> memberLogHeads) {}
+
+  /** The name under which a document was requested, and its stored record at its first edit. */
+  private record Base(DocumentName requestedName, Optional<DocumentRows.Entry> entry) {}
+
+  private final Context context;
+  private final SteppedEdits<R> request;
+  private final Map<DocumentName, Base> bases = new LinkedHashMap<>();
+  private List<LocalEdit<R>> edits = List.of();
+  private BlockCreator.Run<R> run;
+  private boolean isPrepared;
+
+  /** The authority at the end of the previous step; empty during the first step. */
+  private Optional<Authority> authority = Optional.empty();
+
+  SteppedCommit(Context context, SteppedEdits<R> request) {
+    this.context = context;
+    this.request = request;
+    this.run = context.creator().newRun(edits);
+  }
+
+  /**
+   * Runs the next step.
+   *
+   * @return the results of the edits if the blocks are durable; empty if another step must follow
+   * @throws SteppedEdits.ConflictException if a concurrent change has invalidated the request
+   * @throws RuntimeException if an edit or the store throws it
+   */
+  Optional<List<R>> step() {
+    try {
+      return createOrCommit();
+    } catch (RuntimeException | Error e) {
+      abandon(e);
+      throw e;
+    }
+  }
+
+  private void abandon(Throwable cause) {
+    run.discard(cause);
+    bases.keySet().forEach(name -> context.documents().evict(name.documentId()));
+  }
+
+  private Optional<List<R>> createOrCommit() {
+    boolean hasPaused = authority.isPresent();
+    context.committer().recoverInDoubtCommits();
+    if (hasPaused && !authority.equals(Optional.of(currentAuthority()))) {
+      throw new SteppedEdits.ConflictException();
+    }
+    if (!isPrepared && !prepare()) {
+      authority = Optional.of(currentAuthority());
+      return Optional.empty();
+    }
+    WriteBatch writeBatch = context.committer().newWriteBatch();
+    applyEdits(writeBatch);
+    if (run.hasNext() || !run.blocks().signUntil(context.executor()::isTimeUp)) {
+      run.suspend();
+      commit(writeBatch); // The batch may contain member log entries.
+      authority = Optional.of(currentAuthority());
+      return Optional.empty();
+    }
+    request.finish().run(() -> write(writeBatch, hasPaused), hasPaused);
+    return Optional.of(run.results());
+  }
+
+  private boolean prepare() {
+    request
+        .prepare()
+        .get()
+        .ifPresent(
+            prepared -> {
+              edits = prepared;
+              run = context.creator().newRun(edits);
+              isPrepared = true;
+            });
+    return isPrepared;
+  }
+
+  private void applyEdits(WriteBatch writeBatch) {
+    try {
+      for (int i = 0; i < SteppedEdits.STEP_SIZE && run.hasNext(); i++) {
+        DocumentName requested = edits.get(run.results().size()).name();
+        DocumentName name = run.applyNext(writeBatch);
+        bases.computeIfAbsent(
+            name, any -> new Base(requested, writeBatch.entry(name.documentId())));
+        if (context.executor().isTimeUp()) {
+          return;
+        }
+      }
+    } catch (RuntimeException e) {
+      run.discard(e);
+      commit(writeBatch); // The batch may contain member log entries.
+      throw e;
+    }
+  }
+
+  private Authority currentAuthority() {
+    request.scopes().forEach(context.scopes()::require);
+    return new Authority(
+        context.author().id(),
+        request.scopes().stream()
+            .map(scope -> context.scopes().access(scope).memberLogHeads())
+            .toList());
+  }
+
+  private void write(WriteBatch writeBatch, boolean hasPaused) {
+    if (hasPaused) {
+      bases.forEach((name, base) -> validate(name, base, writeBatch));
+    }
+    run.blocks().addTo(writeBatch);
+    commit(writeBatch);
+  }
+
+  /** Checks that the new blocks of a document still fit the store, and caches its draft again. */
+  private void validate(DocumentName name, Base base, WriteBatch writeBatch) {
+    DocumentId id = name.documentId();
+    List<Block> created = run.blocks().blocksOf(name);
+    boolean isUnchanged = writeBatch.entry(id).equals(base.entry());
+    if (!created.isEmpty()
+        && (!context.local().tombstones().current(base.requestedName()).equals(name)
+            || context.committer().isWaitingForTransaction(id)
+            || !(isUnchanged || continuesStoredBlocks(created, writeBatch)))) {
+      throw new SteppedEdits.ConflictException();
+    }
+    context.documents().restoreDraft(id);
+  }
+
+  /** Returns true if blocks continue the author's chain, and all their ancestors are stored. */
+  private boolean continuesStoredBlocks(List<Block> created, WriteBatch writeBatch) {
+    Block first = created.get(0);
+    Set<Cid> own = created.stream().map(Block::cid).collect(Collectors.toSet());
+    return context.local().rows().seq(first.document(), first.author()) == first.seq() - 1
+        && created.stream()
+            .flatMap(block -> block.links().stream())
+            .allMatch(link -> own.contains(link) || writeBatch.contains(first.document(), link));
+  }
+
+  private void commit(WriteBatch writeBatch) {
+    try {
+      context.committer().commit(writeBatch, Optional.empty());
+    } catch (RuntimeException e) {
+      context.scopes().invalidateMemberLogs();
+      throw e;
+    }
+  }
+}

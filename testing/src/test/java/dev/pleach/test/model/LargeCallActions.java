@@ -1,0 +1,85 @@
+package dev.pleach.test.model;
+
+import dev.pleach.docdb.BulkWriteOptions;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.Update;
+import dev.pleach.docdb.WriteModel;
+import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.Replica;
+import dev.pleach.simulator.SeededRandom;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+/** Performs calls that take several tasks, and makes other calls while such a call runs. */
+final class LargeCallActions {
+  /** The number of filler documents, which is enough for several tasks. */
+  private static final int FILLERS = 40;
+
+  private static final Filter IS_FILLER = Filter.eq("filler", true);
+
+  private LargeCallActions() {}
+
+  /**
+   * Increments a field of all fillers, while one filler is erased or a tracked write is made. Only
+   * this device writes the field, so each remaining filler must change by exactly 1.
+   */
+  static void updateFillers(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    Optional<Collection> found = peer.find(random.pick(DocumentLocation.COLLECTIONS));
+    boolean isTransaction = random.chance(0.5);
+    boolean erases = random.chance(0.5);
+    if (found.isEmpty()) {
+      return;
+    }
+    Collection collection = found.orElseThrow();
+    String field = "n" + Long.toHexString(random.nextLong());
+    run.log(
+        peer + " updates the fillers of " + collection.name() + (erases ? ", erasing one" : ""));
+    if (collection.countDocuments(IS_FILLER) == 0) {
+      collection.insertMany(
+          IntStream.range(0, FILLERS)
+              .mapToObj(number -> Document.of("_id", field + "-" + number, "filler", true))
+              .toList());
+    }
+    List<Object> ids =
+        collection.find(IS_FILLER).sort(Sort.ascending("_id")).toList().stream()
+            .<Object>map(filler -> filler.id().orElseThrow())
+            .toList();
+    Update increment = Update.inc(field, 1);
+    CompletionStage<?> call =
+        isTransaction
+            ? collection.bulkWriteAsync(
+                List.of(WriteModel.updateMany(IS_FILLER, increment)), BulkWriteOptions.atomic())
+            : collection.updateManyAsync(IS_FILLER, increment);
+    for (int tasks = random.nextInt(8); tasks > 0; tasks--) {
+      run.ask(peer, Replica::scopes);
+    }
+    try {
+      if (erases) {
+        collection.eraseById(ids.get(0));
+      } else {
+        EditActions.update(
+            run,
+            peer,
+            DocumentLocation.draw(random),
+            "writes",
+            (write, seen) -> Update.set("rank", 1));
+      }
+    } catch (NotAllowedException e) {
+      run.logResult("the other call is refused");
+    }
+    run.ask(peer, replica -> call);
+    for (Object id : ids) {
+      Optional<Document> filler = collection.findById(id);
+      run.check(
+          filler.map(one -> one.int64(field).orElse(0) == 1).orElse(true),
+          Invariant.EXACTLY_ONCE,
+          () -> field + " is not 1 in " + filler);
+    }
+  }
+}
