@@ -141,17 +141,12 @@ final class BatchWriter {
   private CommitResult commitOnce(Batch batch, boolean overwritesFreedPages) {
     return write(
         session -> {
-          for (HeadMove move : batch.headMoves()) {
-            Frontier actual =
-                Table.HEADS
-                    .get(session, move.document().bytes())
-                    .map(value -> StoreTables.heads(move.document(), value))
-                    .orElse(Frontier.EMPTY);
-            if (!actual.equals(move.expected())) {
-              return new CommitResult.HeadsMoved(move.document(), actual);
-            }
+          session.update("BEGIN IMMEDIATE"); // Outside a transaction, each read would take a lock.
+          Optional<CommitResult> conflict = findMovedHeads(session, batch);
+          if (conflict.isPresent()) {
+            session.update("ROLLBACK");
+            return conflict.get();
           }
-          session.update("BEGIN IMMEDIATE");
           if (overwritesFreedPages) {
             add(session, batch);
           } else {
@@ -162,6 +157,21 @@ final class BatchWriter {
           requireSameLog();
           return new CommitResult.Committed();
         });
+  }
+
+  private static Optional<CommitResult> findMovedHeads(Session session, Batch batch)
+      throws SQLException {
+    for (HeadMove move : batch.headMoves()) {
+      Frontier actual =
+          Table.HEADS
+              .get(session, move.document().bytes())
+              .map(value -> StoreTables.heads(move.document(), value))
+              .orElse(Frontier.EMPTY);
+      if (!actual.equals(move.expected())) {
+        return Optional.of(new CommitResult.HeadsMoved(move.document(), actual));
+      }
+    }
+    return Optional.empty();
   }
 
   /**
@@ -196,14 +206,18 @@ final class BatchWriter {
       session.update(
           PUT_BLOCK, block.block().cid().digest().bytes(), signature, block.block().bytes());
     }
+    SortedRows heads = new SortedRows(Table.HEADS);
     for (HeadMove move : batch.headMoves()) {
       Optional<byte[]> value =
           Optional.of(move.next().digests()).filter(digests -> digests.length > 0);
-      Table.HEADS.put(session, move.document().bytes(), value);
+      heads.add(move.document().bytes(), value);
     }
+    heads.write(session);
+    SortedRows indexes = new SortedRows(Table.INDEXES);
     for (IndexRow row : batch.indexRows()) {
-      Table.INDEXES.put(session, StoreTables.indexKey(row.index(), row.key()), row.value());
+      indexes.add(StoreTables.indexKey(row.index(), row.key()), row.value());
     }
+    indexes.write(session);
     for (StateRecord state : batch.states()) {
       Table.STATES.put(session, StoreTables.stateKey(state.name()), state.value());
     }

@@ -2,6 +2,8 @@ package dev.pleach.adapter.sqlite;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -22,6 +24,9 @@ enum Table {
    */
   private static final int ROW_BYTES_MAX = 990;
 
+  /** The number of rows that {@link #putGroup} writes with one statement. */
+  static final int GROUP_ROWS = 32;
+
   private static final String VALUE =
       "CASE typeof(value) WHEN 'integer'"
           + " THEN (SELECT bytes FROM long_values WHERE id = value) ELSE value END";
@@ -31,6 +36,7 @@ enum Table {
   final String scanDown;
   private final String get;
   private final String put;
+  private final String putGroup;
   private final String putLongValueId;
   private final String delete;
 
@@ -51,6 +57,7 @@ enum Table {
     String insert = "INSERT OR FAIL INTO " + name + " VALUES ";
     String orReplace = " ON CONFLICT (key) DO UPDATE SET value = excluded.value";
     put = insert + "(?, ?)" + orReplace;
+    putGroup = insert + String.join(", ", Collections.nCopies(GROUP_ROWS, "(?, ?)")) + orReplace;
     putLongValueId = insert + "(?, last_insert_rowid())" + orReplace;
     delete = "DELETE FROM " + name + " WHERE key = ?";
   }
@@ -62,11 +69,25 @@ enum Table {
     }
   }
 
+  /** Returns true if a value is stored in its row instead of in {@code long_values}. */
+  static boolean fitsIntoRow(byte[] key, byte[] value) {
+    return key.length + value.length <= ROW_BYTES_MAX;
+  }
+
+  /**
+   * Stores {@link #GROUP_ROWS} rows whose values fit into their rows.
+   *
+   * @param keysAndValues the key and the value of the first row, then those of the next rows
+   */
+  void putGroup(Session session, List<byte[]> keysAndValues) throws SQLException {
+    session.update(putGroup, keysAndValues.toArray());
+  }
+
   /** Stores a value under a key, or deletes the row if the value is empty. */
   void put(Session session, byte[] key, Optional<byte[]> value) throws SQLException {
     if (!value.isPresent()) {
       session.update(delete, key);
-    } else if (key.length + value.get().length <= ROW_BYTES_MAX) {
+    } else if (fitsIntoRow(key, value.get())) {
       session.update(put, key, value.get());
     } else {
       session.update("INSERT INTO long_values (bytes) VALUES (?)", value.get());
