@@ -2,7 +2,6 @@ package dev.pleach.dag;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -31,12 +30,6 @@ final class FrequentKeyVerifier {
   private static final int KEYS_MAX = 128;
 
   private static final int COUNTED_KEYS_MAX = 10_000;
-
-  /** The encoding of the neutral point. */
-  private static final byte[] NEUTRAL = new PointSum().encode();
-
-  private static final BigInteger ORDER =
-      BigInteger.TWO.pow(252).add(new BigInteger("27742317777372353535851937790883648493"));
 
   /**
    * The multiples by key. The cache has a single segment, because each segment of a cache evicts
@@ -77,18 +70,30 @@ final class FrequentKeyVerifier {
       PointMultiples multiples, PublicKey key, byte[] message, byte[] signature) {
     byte[] r = Arrays.copyOf(signature, PublicKey.BYTES);
     byte[] s = Arrays.copyOfRange(signature, PublicKey.BYTES, Signature.BYTES);
-    byte[] k = modOrder(Hashing.sha512(r, key.raw(), message));
+    byte[] k = Scalars.reduce(Scalars.decode(Hashing.sha512(r, key.raw(), message)));
     byte[] expected = BasePoint.MULTIPLES.multiplyAndSubtract(s, multiples, k).encode();
-    return Arrays.equals(r, expected) && !Arrays.equals(r, NEUTRAL);
+    return Arrays.equals(r, expected) && !Arrays.equals(r, PointSum.NEUTRAL);
   }
 
   private static Optional<PointMultiples> multiples(PublicKey key) {
     PointMultiples cached = MULTIPLES.getIfPresent(key);
-    if (cached == null && isFrequent(key)) {
-      cached = PointMultiples.of(key.raw());
-      MULTIPLES.put(key, cached);
-    }
-    return Optional.ofNullable(cached);
+    return Optional.ofNullable(cached == null && isFrequent(key) ? precompute(key) : cached);
+  }
+
+  private static PointMultiples precompute(PublicKey key) {
+    PointMultiples multiples = PointMultiples.of(key.raw());
+    MULTIPLES.put(key, multiples);
+    return multiples;
+  }
+
+  /**
+   * Returns [s]B - [k]A, and precomputes the multiples of the key A if they are not cached.
+   *
+   * @param key a key in the prime-order subgroup
+   */
+  static PointSum computeR(PublicKey key, byte[] s, byte[] k) {
+    PointMultiples cached = MULTIPLES.getIfPresent(key);
+    return BasePoint.MULTIPLES.multiplyAndSubtract(s, cached == null ? precompute(key) : cached, k);
   }
 
   private static boolean isFrequent(PublicKey key) {
@@ -99,18 +104,5 @@ final class FrequentKeyVerifier {
             > (MULTIPLES.size() < KEYS_MAX ? PRECOMPUTE_THRESHOLD : PRECOMPUTE_THRESHOLD_WHEN_FULL);
     VERIFICATION_COUNTS.put(key, isFrequent ? 0 : checks); // recount if the key is evicted
     return isFrequent;
-  }
-
-  private static byte[] modOrder(byte[] littleEndian) {
-    byte[] remainder = new BigInteger(1, reversed(littleEndian)).mod(ORDER).toByteArray();
-    return Arrays.copyOf(reversed(remainder), PublicKey.BYTES);
-  }
-
-  private static byte[] reversed(byte[] bytes) {
-    byte[] reversed = new byte[bytes.length];
-    for (int i = 0; i < bytes.length; i++) {
-      reversed[i] = bytes[bytes.length - 1 - i];
-    }
-    return reversed;
   }
 }

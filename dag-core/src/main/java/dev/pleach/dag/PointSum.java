@@ -9,7 +9,9 @@ import static org.bouncycastle.math.ec.rfc7748.X25519Field.normalize;
 import static org.bouncycastle.math.ec.rfc7748.X25519Field.one;
 import static org.bouncycastle.math.ec.rfc7748.X25519Field.sqr;
 import static org.bouncycastle.math.ec.rfc7748.X25519Field.sub;
+import static org.bouncycastle.math.ec.rfc7748.X25519Field.zero;
 
+import java.util.Arrays;
 import org.bouncycastle.math.ec.rfc7748.X25519Field;
 
 /**
@@ -21,11 +23,11 @@ import org.bouncycastle.math.ec.rfc7748.X25519Field;
  * step after more additions.
  */
 final class PointSum {
-  /**
-   * The number of ints per point in a {@link PointMultiples} table. A point is stored as (y-x)/2,
-   * (y+x)/2 and dxy.
-   */
+  /** The number of ints per point in a table. A point is stored as (y-x)/2, (y+x)/2 and dxy. */
   static final int POINT_SIZE = 3 * X25519Field.SIZE;
+
+  /** The encoding of the neutral point. Must not be modified. */
+  static final byte[] NEUTRAL = new PointSum().encode();
 
   private final int[] x = X25519Field.create();
   private final int[] y = X25519Field.create();
@@ -42,8 +44,36 @@ final class PointSum {
 
   /** Starts with the neutral point. */
   PointSum() {
+    reset();
+  }
+
+  /** Sets the sum to the neutral point. */
+  void reset() {
+    zero(x);
     one(y);
     one(z);
+    zero(t);
+  }
+
+  /** Returns true if the sum is the neutral point. */
+  boolean isNeutral() {
+    return Arrays.equals(encode(), NEUTRAL);
+  }
+
+  /** Adds another sum. */
+  void add(PointSum other) {
+    apm(y, x, b, a);
+    apm(other.y, other.x, g, f);
+    mul(a, f, a);
+    mul(b, g, b);
+    apm(b, a, h, e);
+    X25519Field.add(t, t, c);
+    mul(c, other.t, c);
+    mul(c, AffinePoint.D, c);
+    X25519Field.add(z, z, a);
+    mul(a, other.z, a);
+    apm(a, c, g, f);
+    multiplyOut();
   }
 
   /** Adds or subtracts the point at the given offset of a table. */

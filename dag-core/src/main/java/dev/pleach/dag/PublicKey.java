@@ -1,5 +1,8 @@
 package dev.pleach.dag;
 
+import java.util.List;
+import java.util.stream.IntStream;
+
 /**
  * An Ed25519 public key of 32 bytes (RFC 8032).
  *
@@ -34,5 +37,21 @@ public final class PublicKey extends Id32<PublicKey> implements Comparable<Publi
       ValidSignatureCache.add(this, message, signature);
     }
     return isValid;
+  }
+
+  /**
+   * Returns true if {@link #verifies} accepts each signature for the message at the same index.
+   * From about 32 signatures on, this method is faster than verifying each signature.
+   *
+   * @throws IllegalArgumentException if the lists differ in size
+   */
+  public boolean verifiesAll(List<byte[]> messages, List<Signature> signatures) {
+    if (messages.size() != signatures.size()) {
+      throw new IllegalArgumentException(
+          "got " + messages.size() + " messages, but " + signatures.size() + " signatures");
+    }
+    return IntStream.range(0, messages.size())
+            .allMatch(i -> ValidSignatureCache.contains(this, messages.get(i), signatures.get(i)))
+        || BatchVerifier.verifyAll(this, messages, signatures);
   }
 }

@@ -1,5 +1,8 @@
 package dev.pleach.dag;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.function.UnaryOperator;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
@@ -10,12 +13,37 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
 public final class SigningKey {
   private final byte[] seed;
   private final PublicKey publicKey;
+  private final UnaryOperator<byte[]> signer;
 
   private SigningKey(byte[] seed) {
     this.seed = seed;
     byte[] point = new byte[Ed25519.PUBLIC_KEY_SIZE];
     Ed25519.generatePublicKey(seed, 0, point, 0);
     this.publicKey = PublicKey.of(point);
+    this.signer = this::signInJava;
+  }
+
+  private SigningKey(SigningKey original, UnaryOperator<byte[]> signer) {
+    this.seed = original.seed;
+    this.publicKey = original.publicKey;
+    this.signer = signer;
+  }
+
+  /**
+   * Returns the same key, which signs with another implementation of Ed25519. This method compares
+   * the signatures of both implementations for one message.
+   *
+   * @param signer a thread-safe function from a message to its signature with this key
+   * @throws IllegalArgumentException if the signer returns a different signature
+   * @hidden
+   */
+  @InternalApi
+  public SigningKey withSigner(UnaryOperator<byte[]> signer) {
+    byte[] message = "signer self-test".getBytes(StandardCharsets.US_ASCII);
+    if (!Arrays.equals(signer.apply(message), signInJava(message))) {
+      throw new IllegalArgumentException("its signatures differ from those of RFC 8032");
+    }
+    return new SigningKey(this, signer);
   }
 
   /**
@@ -42,11 +70,15 @@ public final class SigningKey {
 
   /** Signs a message. The same message always produces the same signature. */
   public Signature sign(byte[] message) {
-    byte[] bytes = new byte[Ed25519.SIGNATURE_SIZE];
-    Ed25519.sign(seed, 0, publicKey.raw(), 0, message, 0, message.length, bytes, 0);
-    Signature signature = Signature.of(bytes);
+    Signature signature = Signature.of(signer.apply(message));
     ValidSignatureCache.add(publicKey, message, signature);
     return signature;
+  }
+
+  private byte[] signInJava(byte[] message) {
+    byte[] bytes = new byte[Ed25519.SIGNATURE_SIZE];
+    Ed25519.sign(seed, 0, publicKey.raw(), 0, message, 0, message.length, bytes, 0);
+    return bytes;
   }
 
   @Override

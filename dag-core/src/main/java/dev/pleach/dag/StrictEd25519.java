@@ -53,6 +53,11 @@ final class StrictEd25519 {
     }
   }
 
+  /** Returns true if a key is the canonical encoding of a point of prime order. */
+  static boolean isValidKey(PublicKey key) {
+    return validPoint(key).isPresent();
+  }
+
   private static Optional<Ed25519.PublicPoint> validPoint(PublicKey key) {
     Optional<Ed25519.PublicPoint> cached = KEYS.getIfPresent(key);
     if (cached != null) {
@@ -72,7 +77,7 @@ final class StrictEd25519 {
     return Ed25519.validatePublicKeyPartial(signature, 0);
   }
 
-  private static boolean scalarBelowOrder(byte[] signature) {
+  static boolean scalarBelowOrder(byte[] signature) {
     for (int i = POINT_BYTES - 1; i >= 0; i--) {
       int s = signature[POINT_BYTES + i] & 0xff;
       int l = ORDER[i] & 0xff;

@@ -16,6 +16,7 @@ import dev.pleach.port.Transport;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.Admission;
 import dev.pleach.replica.ReplicaOptions;
+import java.security.Provider;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -300,6 +301,7 @@ public record PleachOptions(
     private final Optional<Starter> starter;
     private Supplier<Store> store;
     private Supplier<KeyStore> keys;
+    private UnaryOperator<KeyStore> signing = keyStore -> keyStore;
     private Optional<List<PeerAddress>> listen = Optional.empty();
     private boolean isOffline;
     private UnaryOperator<Transport> admission = transport -> transport;
@@ -340,6 +342,17 @@ public record PleachOptions(
     /** Sets the keys of this device. */
     public Builder keys(KeyStore value) {
       keys = () -> value;
+      return this;
+    }
+
+    /**
+     * Signs this device's writes with a JCA provider, such as a native implementation of Ed25519,
+     * instead of the Java implementation. The provider receives the private author key. Signatures
+     * of peers are always verified by Pleach. {@code Pleach.open} throws an {@link
+     * IllegalArgumentException} if the provider does not create the signatures of RFC 8032.
+     */
+    public Builder signatureProvider(Provider provider) {
+      signing = keyStore -> new ProviderKeyStore(keyStore, provider);
       return this;
     }
 
@@ -508,7 +521,7 @@ public record PleachOptions(
     /** Returns the configured options. */
     public PleachOptions build() {
       Store opened = store.get(); // First, to reject a second process before it uses the keys.
-      KeyStore keyStore = keys.get();
+      KeyStore keyStore = signing.apply(keys.get());
       return new PleachOptions(
           opened,
           keyStore,

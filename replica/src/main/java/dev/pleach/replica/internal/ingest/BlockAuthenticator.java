@@ -43,14 +43,17 @@ public final class BlockAuthenticator {
   private final List<SignedBlock> blocks;
   private final Predicate<Block> isAuthenticatedElsewhere;
   private final Function<Cid, Optional<SignedBlock>> findVerified;
+  private final Predicate<SignedBlock> hasValidSignature;
   private final Set<Cid> authentic = new HashSet<>();
   private final Map<Link, Run> runs = new HashMap<>();
 
   private BlockAuthenticator(
       List<SignedBlock> blocks,
       Predicate<Block> isAuthenticatedElsewhere,
-      Function<Cid, Optional<SignedBlock>> findVerified) {
+      Function<Cid, Optional<SignedBlock>> findVerified,
+      Predicate<SignedBlock> hasValidSignature) {
     this.blocks = blocks;
+    this.hasValidSignature = hasValidSignature;
     this.isAuthenticatedElsewhere = isAuthenticatedElsewhere;
     this.findVerified = findVerified;
   }
@@ -65,7 +68,8 @@ public final class BlockAuthenticator {
    */
   public static Set<Cid> authenticate(
       List<SignedBlock> blocks, Predicate<Block> isAuthenticatedElsewhere) {
-    return authenticate(blocks, isAuthenticatedElsewhere, cid -> Optional.empty());
+    return authenticate(
+        blocks, isAuthenticatedElsewhere, cid -> Optional.empty(), SignedBlock::isVerified);
   }
 
   /**
@@ -73,13 +77,15 @@ public final class BlockAuthenticator {
    * authenticated earlier.
    *
    * @param findVerified returns the authentic local block with a given CID
+   * @param hasValidSignature returns the result of {@link SignedBlock#isVerified}
    */
   static Set<Cid> authenticate(
       List<SignedBlock> blocks,
       Predicate<Block> isAuthenticatedElsewhere,
-      Function<Cid, Optional<SignedBlock>> findVerified) {
+      Function<Cid, Optional<SignedBlock>> findVerified,
+      Predicate<SignedBlock> hasValidSignature) {
     BlockAuthenticator authenticator =
-        new BlockAuthenticator(blocks, isAuthenticatedElsewhere, findVerified);
+        new BlockAuthenticator(blocks, isAuthenticatedElsewhere, findVerified, hasValidSignature);
     for (int i = blocks.size() - 1; i >= 0; i--) {
       authenticator.authenticateAt(i);
     }
@@ -97,7 +103,7 @@ public final class BlockAuthenticator {
         shouldVerify && signed.signature().isPresent()
             ? findVerified.apply(block.cid())
             : Optional.empty();
-    boolean isVerified = checked.isPresent() || (shouldVerify && signed.isVerified());
+    boolean isVerified = checked.isPresent() || (shouldVerify && hasValidSignature.test(signed));
     if (isVerified || run.isPresent() || isAuthenticatedElsewhere.test(block)) {
       authentic.add(block.cid());
       Run next = shouldVerify ? Run.EMPTY : run.orElse(Run.EMPTY);

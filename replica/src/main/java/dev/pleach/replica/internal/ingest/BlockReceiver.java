@@ -153,6 +153,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
   public List<DeliveryResult> receive(List<Delivery> deliveries, PeerId from) {
     List<DeliveryResult> results = new ArrayList<>();
     Map<DocumentId, ValidatedDelivery> ready = new LinkedHashMap<>();
+    SignatureBatches signatures = new SignatureBatches(deliveries);
     for (Delivery delivery : deliveries) {
       if (ready.containsKey(delivery.document()) || needsPendingRecord(delivery, ready.values())) {
         results.addAll(
@@ -165,7 +166,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
           results.add(DeliveryResult.stored(delivery.number(), 0)); // erased, so nothing is missing
           continue;
         }
-        validate(delivery, from)
+        validate(delivery, from, signatures)
             .ifPresentOrElse(
                 validated -> ready.put(delivery.document(), validated),
                 () -> results.add(DeliveryResult.refused(delivery.number())));
@@ -253,7 +254,8 @@ public final class BlockReceiver implements PeerLink.BlockSink {
    * Validates a delivery. Returns empty if blocks of the document are not accepted here, or cannot
    * be validated yet.
    */
-  private Optional<ValidatedDelivery> validate(Delivery delivery, PeerId from) {
+  private Optional<ValidatedDelivery> validate(
+      Delivery delivery, PeerId from, SignatureBatches signatures) {
     Optional<ScopeAccess> scopeAccess = accessOf.apply(delivery.scope());
     WriteBatch validated = committer.newWriteBatch();
     Optional<DocumentName> name =
@@ -286,7 +288,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
         validated.entry(document).isPresent() ? restorer.restore(name.get(), received) : 0;
     if (restored > 0) {
       // The restoration has changed the document's stored record, so the validation starts again.
-      return validate(delivery, from)
+      return validate(delivery, from, signatures)
           .map(
               again ->
                   new ValidatedDelivery(
@@ -300,7 +302,8 @@ public final class BlockReceiver implements PeerLink.BlockSink {
         BlockAuthenticator.authenticate(
             received,
             bufferedSignatures::isAuthenticated,
-            cid -> findVerified(validated, document, cid));
+            cid -> findVerified(validated, document, cid),
+            signatures::isValid);
     List<SignedBlock> passed =
         delivery.origin() == Delivery.Origin.PUSH
             ? received

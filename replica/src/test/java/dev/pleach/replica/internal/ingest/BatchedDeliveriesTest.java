@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.Signature;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.sync.Delivery;
 import dev.pleach.dag.sync.DeliveryResult;
@@ -18,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that deliveries that arrive together share one disk sync but are otherwise independent. */
 class BatchedDeliveriesTest {
@@ -56,6 +59,38 @@ class BatchedDeliveriesTest {
     assertThat(receiveAll(store)).extracting(DeliveryResult::added).containsExactly(1, 1, 1);
     assertThat(store.commits()).isEqualTo(1);
     assertThat(names).allMatch(name -> !store.heads().heads(name.documentId()).isEmpty());
+    assertThat(StoreCheck.run(store, blocks -> {}).findings()).isEmpty();
+  }
+
+  /** The signatures are verified together, and the index -1 forges none of them. */
+  @ParameterizedTest
+  @ValueSource(ints = {-1, 0, 20, 2 * SignatureBatches.BATCH_MIN - 1})
+  void receive_manyDocumentsOfOneAuthor_rejectsOnlyTheForgedSignature(int forged) {
+    Optional<Signature> foreign = first(Histories.name("other")).signature();
+    for (int i = 0; i < 2 * SignatureBatches.BATCH_MIN; i++) {
+      DocumentName name = Histories.name("document " + i);
+      SignedBlock signed = first(name);
+      addDelivery(name, i == forged ? new SignedBlock(signed.block(), foreign) : signed);
+    }
+
+    assertThat(receiveAll(store))
+        .hasSameSizeAs(deliveries)
+        .allMatch(result -> result.added() == (result.number() == forged ? 0 : 1));
+    assertThat(StoreCheck.run(store, blocks -> {}).findings()).isEmpty();
+  }
+
+  @Test
+  void receive_forgedSignatureOfABlockThatTheBatchVerifies_isNotStored() {
+    DocumentName name = Histories.name("a");
+    SignedBlock signed = first(name);
+    addDelivery(name, new SignedBlock(signed.block(), first(Histories.name("b")).signature()));
+    addDelivery(name, signed);
+    for (int i = 0; i < SignatureBatches.BATCH_MIN; i++) {
+      DocumentName other = Histories.name("document " + i);
+      addDelivery(other, first(other));
+    }
+
+    assertThat(receiveAll(store)).extracting(DeliveryResult::added).startsWith(0, 1);
     assertThat(StoreCheck.run(store, blocks -> {}).findings()).isEmpty();
   }
 
