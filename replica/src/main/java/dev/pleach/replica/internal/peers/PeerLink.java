@@ -67,12 +67,6 @@ public final class PeerLink {
    */
   private static final Duration STORE_FAILURE_CLOSE_DELAY = Duration.ofSeconds(10);
 
-  /**
-   * The maximum number of blocks that wait to share a disk sync. They are validated and stored in
-   * one task.
-   */
-  private static final int MAX_BUFFERED_BLOCKS = 64;
-
   /** Validates and stores the blocks that a peer has sent. */
   public interface BlockSink {
     /** Ingests deliveries, with one disk sync if possible, and returns the result of each. */
@@ -140,6 +134,8 @@ public final class PeerLink {
 
   /** The received deliveries that are not stored yet. */
   private final List<Delivery> arrived = new ArrayList<>();
+
+  private int arrivedBlocks;
 
   /**
    * The bytes of the frames received since blocks were last stored. After storing, the peer may
@@ -257,9 +253,8 @@ public final class PeerLink {
   /**
    * Returns true if blocks are buffered and further frames can still share a disk sync with them.
    */
-  boolean isBatching() {
-    int blocks = arrived.stream().mapToInt(delivery -> delivery.records().size()).sum();
-    return blocks > 0 && blocks < MAX_BUFFERED_BLOCKS && !executor.isTimeUp();
+  boolean isBatching(int blocksMax) {
+    return arrivedBlocks > 0 && arrivedBlocks < blocksMax && !executor.isTimeUp();
   }
 
   /**
@@ -283,6 +278,7 @@ public final class PeerLink {
     while (open && !arrived.isEmpty()) {
       List<Delivery> deliveries = List.copyOf(arrived);
       arrived.clear();
+      arrivedBlocks = 0;
       List<DeliveryResult> results = sink.receive(deliveries, peer());
       for (int i = 0; i < results.size(); i++) {
         onStored(deliveries.get(i), results.get(i));
@@ -497,6 +493,7 @@ public final class PeerLink {
       send(send.frame());
     } else if (output instanceof SessionOutput.Deliver deliver) {
       arrived.add(deliver.delivery());
+      arrivedBlocks += deliver.delivery().records().size();
     } else if (output instanceof SessionOutput.WakeAt at) {
       wakeAt(at.nanos());
     } else if (output instanceof SessionOutput.ScopeInSync scope) {

@@ -632,8 +632,8 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     }
 
     @Override
-    public boolean isBatching() {
-      return link.isBatching();
+    public boolean isBatching(int blocksMax) {
+      return link.isBatching(blocksMax);
     }
 
     @Override

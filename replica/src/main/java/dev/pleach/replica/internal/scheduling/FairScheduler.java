@@ -67,8 +67,17 @@ public final class FairScheduler {
    */
   static final long SLICE_CHARGE_MAX = 1_000_000_000L;
 
-  /** The maximum number of frames that share one time slice. */
-  static final int FRAMES_MAX = 64;
+  /** The maximum number of frames, and of their blocks, that share one time slice. */
+  static final int BATCH_MAX = 64;
+
+  /**
+   * The same limit for a peer that has had the engine to itself for {@link #ALONE_NANOS}. Larger
+   * commits write each page of the store less often.
+   */
+  static final int BATCH_MAX_WHEN_ALONE = 512;
+
+  /** The time without local commits and other peers after which a peer is alone, in nanoseconds. */
+  static final long ALONE_NANOS = 1_000_000_000L;
 
   /**
    * The fixed charge per event, in nanoseconds. It is added to the measured time, which is zero in
@@ -100,6 +109,9 @@ public final class FairScheduler {
 
   /** The peer whose time slice ran last; null after a local commit. */
   private @Nullable PeerBudget lastActive;
+
+  /** The time at which {@link #lastActive} has last changed. */
+  private long lastSwitchNanos;
 
   private long pauseEndNanos;
 
@@ -145,6 +157,9 @@ public final class FairScheduler {
 
   private void recordActivity(@Nullable PeerBudget peer) {
     lastActivityNanos = ticker.nanos();
+    if (lastActive != peer) {
+      lastSwitchNanos = lastActivityNanos;
+    }
     lastActive = peer;
   }
 
@@ -344,8 +359,8 @@ public final class FairScheduler {
    */
   private long runFollowingFrames(Inbox inbox) {
     long spent = 0;
-    int maxFrames = inbox.budget().isPenalized() ? 1 : FRAMES_MAX;
-    for (int i = 1; i < maxFrames && inbox.isBatching(); i++) {
+    int limit = batchLimit(inbox.budget());
+    for (int i = 1; i < limit && inbox.isBatching(limit); i++) {
       Optional<Inbox.Event> next = nextFrame(inbox);
       if (next.isEmpty()) {
         break;
@@ -354,6 +369,14 @@ public final class FairScheduler {
       next.get().action().run();
     }
     return spent;
+  }
+
+  private int batchLimit(PeerBudget budget) {
+    if (budget.isPenalized()) {
+      return 1;
+    }
+    boolean isAlone = lastActive == budget && ticker.nanos() - lastSwitchNanos >= ALONE_NANOS;
+    return isAlone ? BATCH_MAX_WHEN_ALONE : BATCH_MAX;
   }
 
   private Optional<Inbox.Event> nextFrame(Inbox inbox) {

@@ -22,9 +22,10 @@ public final class Inbox implements ConnectionListener {
     void frame(byte[] frame);
 
     /**
-     * Returns true if the handler has received data that it can batch with the following frames.
+     * Returns true if the handler has received blocks, but fewer than {@code blocksMax}, and can
+     * batch them with the following frames.
      */
-    default boolean isBatching() {
+    default boolean isBatching(int blocksMax) {
       return false;
     }
 
@@ -224,8 +225,8 @@ public final class Inbox implements ConnectionListener {
     return handler().sliceResult();
   }
 
-  boolean isBatching() {
-    return handler().isBatching();
+  boolean isBatching(int blocksMax) {
+    return handler().isBatching(blocksMax);
   }
 
   void endTimeSlice() {

@@ -72,7 +72,7 @@ class FairSchedulerTest {
     }
 
     @Override
-    public boolean isBatching() {
+    public boolean isBatching(int blocksMax) {
       return batches;
     }
 
@@ -162,10 +162,22 @@ class FairSchedulerTest {
   }
 
   @Test
-  void framesWithBlocks_manyQueued_timeSliceEndsAtTheFrameLimit() {
-    Peer a = batchingPeer().sends(2 * FairScheduler.FRAMES_MAX);
+  void framesWithBlocks_manyQueuedByTheOnlyActivePeer_timeSliceEndsAtTheLargeLimit() {
+    Peer a = batchingPeer();
+    engineThread.advance(Duration.ofNanos(FairScheduler.ALONE_NANOS));
+    a.sends(2 * FairScheduler.BATCH_MAX_WHEN_ALONE);
     engineThread.runTasks(1);
-    assertThat(a.frames).isEqualTo(1 + FairScheduler.FRAMES_MAX);
+    assertThat(a.frames).isEqualTo(1 + FairScheduler.BATCH_MAX_WHEN_ALONE);
+  }
+
+  @Test
+  void framesWithBlocks_manyQueuedAfterALocalCommit_timeSlicesEndAtTheSmallLimit() {
+    Peer a = batchingPeer();
+    engineThread.advance(Duration.ofNanos(FairScheduler.ALONE_NANOS));
+    scheduler.recordLocalActivity();
+    a.sends(3 * FairScheduler.BATCH_MAX);
+    engineThread.runTasks(2);
+    assertThat(a.frames).isEqualTo(1 + 2 * FairScheduler.BATCH_MAX);
   }
 
   @Test
