@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.BulkWriteOptions;
+import dev.pleach.docdb.ChangeEvent;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.DuplicateIdException;
@@ -14,6 +15,7 @@ import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.WriteModel;
+import dev.pleach.replica.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,6 +89,51 @@ class LargeCallTest {
 
       team.network.await(running);
       assertThat(countWith(items, 1)).isEqualTo(DOCUMENTS);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void largeCall_onUncachedDocuments_notifiesWatchesOfBothStates(Call call) {
+    try (Team team = new Team(false)) {
+      Collection items = fill(team);
+      List<ChangeEvent> events = new ArrayList<>();
+      var unused = items.watch(events::add);
+      team.network.settle();
+
+      team.network.await(call.start(items));
+      team.network.settle();
+
+      assertThat(events)
+          .hasSize(DOCUMENTS)
+          .allMatch(event -> event.before().orElseThrow().int64("n").orElseThrow() == 0)
+          .allMatch(event -> event.after().orElseThrow().int64("n").orElseThrow() == 1);
+    }
+  }
+
+  @Test
+  void updateMany_uncachedDocuments_leavesTheCacheUnchanged() {
+    try (Team team = new Team(false)) {
+      Collection items = fill(team);
+      Replica replica = team.ann.pleach().replica();
+      int cached = team.network.await(replica.status()).documentsHot();
+
+      items.updateMany(Filter.all(), Update.inc("n", 1));
+
+      assertThat(countWith(items, 1)).isEqualTo(DOCUMENTS);
+      assertThat(team.network.await(replica.status()).documentsHot()).isEqualTo(cached);
+    }
+  }
+
+  @Test
+  void transaction_editsEachUncachedDocumentTwice_appliesBothEdits() {
+    try (Team team = new Team(false)) {
+      Collection items = fill(team);
+      WriteModel increment = WriteModel.updateMany(Filter.all(), Update.inc("n", 1));
+
+      items.bulkWrite(List.of(increment, increment), BulkWriteOptions.atomic());
+
+      assertThat(countWith(items, 2)).isEqualTo(DOCUMENTS);
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal.commit;
 
-import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.Block;
@@ -19,8 +18,11 @@ import java.util.Optional;
  * thread.
  */
 final class BlockCreator {
-  /** If a request has at least this many edits, its new documents are not cached. */
-  private static final int BULK_EDITS_MIN = 64;
+  /**
+   * A request with at least this many edits adds no document to the cache. Few of its documents are
+   * edited next, and the garbage collector would have to copy each of them.
+   */
+  private static final int BULK_EDITS_MIN = 32;
 
   private final EngineExecutor executor;
   private final DocumentCache documents;
@@ -57,8 +59,6 @@ final class BlockCreator {
     /** The cached documents that may contain unwritten blocks of this run. */
     private final List<DocumentId> opened = new ArrayList<>();
 
-    private long retainedBytes;
-
     private Run(List<LocalEdit<R>> edits) {
       this.edits = edits;
     }
@@ -84,23 +84,32 @@ final class BlockCreator {
       addRequiredLogEntries(access, writeBatch);
       DocumentName name = local.tombstones().current(edit.name());
       committer.prepareEdit(name.documentId());
+      boolean isTransient =
+          edits.size() >= BULK_EDITS_MIN
+              && blocks.blocksOf(name).isEmpty()
+              && documents
+                  .findCached(name.documentId())
+                  .filter(cached -> !cached.isEmpty())
+                  .isEmpty();
       CachedDocument document = open(name, writeBatch);
-      boolean isBulkInsert = edits.size() >= BULK_EDITS_MIN && document.isEmpty();
       List<Block> created = edit.change().apply(document);
       created.forEach(block -> blocks.add(name, notifyAccess(name, block)));
       results.add(edit.result().apply(document, created));
-      if (isBulkInsert) {
-        documents
-            .detachNew(document, retainedBytes)
-            .ifPresent(state -> retainState(document, state));
+      if (isTransient && !created.isEmpty()) {
+        documents.saveDraftStates(document, created.get(created.size() - 1).cid());
       }
       documents.trimBytes(); // A request may exceed the cache size.
       return name;
     }
 
-    private void retainState(CachedDocument document, DocumentSnapshot state) {
-      retainedBytes += document.weight();
-      blocks.retainState(document.name(), state);
+    /** Adds the signed blocks to a write batch, with the retained states of their documents. */
+    void addTo(WriteBatch writeBatch) {
+      blocks.addTo(writeBatch);
+      blocks.forEachLastBlock(
+          last ->
+              documents
+                  .findDraftStates(last.document(), last.cid())
+                  .ifPresent(states -> writeBatch.retainStates(last.document(), states)));
     }
 
     /** Opens a document, and merges the blocks of this run that an eviction has removed. */

@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal.commit;
 
-import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.block.Block;
@@ -14,6 +13,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -31,7 +31,6 @@ final class BlockSigner {
   private final SigningKey key;
   private final List<DocumentName> names = new ArrayList<>();
   private final Map<DocumentName, List<Block>> byDocument = new HashMap<>();
-  private final Map<DocumentName, DocumentSnapshot> states = new HashMap<>();
   private final List<Supplier<List<SignedBlock>>> signing = new ArrayList<>();
   private final List<Block> unsigned = new ArrayList<>();
 
@@ -45,7 +44,6 @@ final class BlockSigner {
 
   void add(DocumentName name, Block block) {
     names.add(name);
-    states.remove(name);
     byDocument.computeIfAbsent(name, any -> new ArrayList<>(1)).add(block);
     unsigned.add(block);
     if (unsigned.size() == GROUP_SIZE) {
@@ -61,12 +59,9 @@ final class BlockSigner {
     return all;
   }
 
-  /**
-   * Retains the state of a new document, after its blocks so far, when the document is evicted from
-   * the cache.
-   */
-  void retainState(DocumentName name, DocumentSnapshot state) {
-    states.put(name, state);
+  /** Visits the last block of each document. */
+  void forEachLastBlock(Consumer<Block> visitor) {
+    byDocument.values().forEach(blocks -> visitor.accept(blocks.get(blocks.size() - 1)));
   }
 
   List<Block> blocksOf(DocumentName name) {
@@ -97,13 +92,5 @@ final class BlockSigner {
     for (List<SignedBlock> group : signed) {
       group.forEach(block -> writeBatch.add(remaining.next(), block));
     }
-    states.forEach(
-        (name, state) -> {
-          WriteBatch.DocumentWrite write = writeBatch.documentWrites().get(name.documentId());
-          // A peer may have created the same document since the state was retained.
-          if (write != null && write.isNew()) {
-            write.stateAfter(state);
-          }
-        });
   }
 }

@@ -66,7 +66,9 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
     DocumentName name = write.name();
     if (isWatchedAndReadable(name, id)) {
       write.stateBefore(
-          write.isNew() ? documents.emptyState(name) : documents.open(name).publishedState());
+          write.isNew()
+              ? documents.emptyState(name)
+              : write.storedState().orElseGet(() -> documents.open(name).publishedState()));
       documents.trimBytes();
     }
   }

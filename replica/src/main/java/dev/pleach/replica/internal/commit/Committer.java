@@ -231,7 +231,7 @@ public final class Committer {
       author.unwrittenRecord().ifPresent(writeBatches.get(0)::put);
       CommitSequence sequence = CommitSequence.read(local.store().indexes()).next();
       List<Batch> parts = new ArrayList<>();
-      writeBatches.forEach(writeBatch -> parts.add(writeBatch.toBatch(sequence)));
+      parts.add(WriteBatch.toBatch(writeBatches, sequence));
       gateChange = gate.plan(writeBatches, from);
       parts.addAll(
           derived.forNewBlocks(

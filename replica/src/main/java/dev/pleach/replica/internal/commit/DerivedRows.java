@@ -105,14 +105,14 @@ public final class DerivedRows {
 
   private Optional<PendingDocument> pending(WriteBatch.DocumentWrite write, boolean isRemote) {
     DocumentName name = write.name();
-    if (!write.isNew()) {
+    if (!write.isNew() && write.stateAfter().isEmpty()) {
       return pending(name, write.blocks());
     }
     DocumentSnapshot state = write.stateAfter().orElseGet(() -> mergeNew(write, isRemote));
     DocumentId id = name.documentId();
     return Optional.of(
         new PendingDocument(
-            name.scope(), id, true, state, () -> histories.read(name, write.blocks())));
+            name.scope(), id, write.isNew(), state, () -> histories.read(name, write.blocks())));
   }
 
   /** Returns empty for an unreadable document. The document is indexed again after its repair. */
@@ -134,7 +134,7 @@ public final class DerivedRows {
     CachedDocument document = documents.openNew(write.name());
     document.merge(write.blocks());
     if (isRemote) {
-      documents.detachNew(document, 0).ifPresent(write::stateAfter);
+      documents.detachNew(document).ifPresent(write::stateAfter);
     }
     return write.stateAfter().orElseGet(document::snapshot);
   }

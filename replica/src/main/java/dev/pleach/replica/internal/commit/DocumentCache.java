@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.commit;
 
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.port.CorruptDataException;
@@ -51,7 +52,12 @@ public final class DocumentCache {
   /** The documents with blocks of a suspended request, which no other task may see. */
   private final Map<DocumentId, CachedDocument> drafts = new HashMap<>();
 
+  /** The states of the documents that a bulk request has edited and evicted. */
+  private final Map<DocumentId, DraftStates> draftStates = new HashMap<>();
+
+  /** The weight of {@link #drafts} and {@link #draftStates}. */
   private long draftBytes;
+
   private final Map<Integer, DocumentSnapshot> emptyStates = new HashMap<>();
   private final Set<DocumentId> pinned;
 
@@ -59,6 +65,13 @@ public final class DocumentCache {
   private final Map<DocumentId, Retention> retentions = new HashMap<>();
 
   private final WallClock clock;
+
+  /**
+   * The states of a document before and after its unwritten blocks.
+   *
+   * @param lastBlock the last of the unwritten blocks
+   */
+  record DraftStates(DocumentSnapshot before, DocumentSnapshot after, Cid lastBlock, long weight) {}
 
   private record Retention(long loadNanos, long untilNanos) {}
 
@@ -140,11 +153,9 @@ public final class DocumentCache {
    * is pinned or if there is no memory for retaining the state until the next {@link #trim}. When
    * many documents are created at once, few of them are edited next. Caching them would evict the
    * documents that are in use, and the garbage collector would have to copy each of them.
-   *
-   * @param retainedBytes the weight of the states that the caller retains beyond a {@link #trim}
    */
-  Optional<DocumentSnapshot> detachNew(CachedDocument document, long retainedBytes) {
-    long total = Math.max(detachedBytes, retainedBytes) + document.weight();
+  Optional<DocumentSnapshot> detachNew(CachedDocument document) {
+    long total = detachedBytes + document.weight();
     if (pinned.contains(document.id()) || total > bytesMax / 2) {
       return Optional.empty();
     }
@@ -240,15 +251,38 @@ public final class DocumentCache {
 
   /** Moves the draft of a document into the cache, if the draft was retained. */
   void restoreDraft(DocumentId id) {
-    Optional.ofNullable(drafts.get(id)).ifPresent(this::put);
-    dropDraft(id);
+    CachedDocument draft = drafts.remove(id);
+    if (draft != null) {
+      draftBytes -= draft.weight();
+      put(draft);
+    }
+  }
+
+  /**
+   * Evicts a document with unwritten blocks, and retains only its states, until the document
+   * changes or is evicted. Does nothing if the document is pinned, or if there is no memory.
+   */
+  void saveDraftStates(CachedDocument document, Cid lastBlock) {
+    long weight = document.weight();
+    if (!pinned.contains(document.id()) && draftBytes + weight <= bytesMax / 2) {
+      evict(document.id());
+      draftStates.put(
+          document.id(),
+          new DraftStates(document.publishedState(), document.snapshot(), lastBlock, weight));
+      draftBytes += weight;
+    }
+  }
+
+  /** Returns the retained states of a document, if they end with the given block. */
+  Optional<DraftStates> findDraftStates(DocumentId id, Cid lastBlock) {
+    return Optional.ofNullable(draftStates.get(id))
+        .filter(states -> states.lastBlock().equals(lastBlock));
   }
 
   void dropDraft(DocumentId id) {
     CachedDocument draft = drafts.remove(id);
-    if (draft != null) {
-      draftBytes -= draft.weight();
-    }
+    DraftStates states = draftStates.remove(id);
+    draftBytes -= (draft == null ? 0 : draft.weight()) + (states == null ? 0 : states.weight());
   }
 
   void evict(DocumentId document) {
@@ -263,6 +297,7 @@ public final class DocumentCache {
     cache.values().forEach(this::onEvicted);
     cache.clear();
     drafts.clear();
+    draftStates.clear();
     draftBytes = 0;
   }
 

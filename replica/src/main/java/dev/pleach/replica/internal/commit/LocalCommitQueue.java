@@ -284,7 +284,7 @@ public final class LocalCommitQueue {
     }
 
     void addBlocksTo(WriteBatch writeBatch) {
-      run.orElseThrow().blocks().addTo(writeBatch);
+      run.orElseThrow().addTo(writeBatch);
     }
 
     void complete() {

@@ -145,7 +145,7 @@ final class SteppedCommit<R> {
     if (hasPaused) {
       bases.forEach((name, base) -> validate(name, base, writeBatch));
     }
-    run.blocks().addTo(writeBatch);
+    run.addTo(writeBatch);
     commit(writeBatch);
   }
 

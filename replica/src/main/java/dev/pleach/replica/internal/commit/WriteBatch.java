@@ -34,6 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -57,6 +58,7 @@ public final class WriteBatch {
     private final Set<Cid> addedTips = new HashSet<>();
     private final Set<Cid> continuedTips = new HashSet<>();
     private Optional<DocumentSnapshot> stateBefore = Optional.empty();
+    private Optional<DocumentSnapshot> storedState = Optional.empty();
     private Optional<DocumentSnapshot> stateAfter = Optional.empty();
     private final long lastChange;
     private long blockCount;
@@ -91,8 +93,13 @@ public final class WriteBatch {
       return notifiesSubscribers ? stateBefore : Optional.empty();
     }
 
+    /** Returns the state without this write batch, if a bulk request has retained that state. */
+    Optional<DocumentSnapshot> storedState() {
+      return storedState;
+    }
+
     /**
-     * Records the state of a new document after the blocks added so far, so that the document need
+     * Records the state of the document after the blocks added so far, so that the document need
      * not stay cached.
      */
     void stateAfter(DocumentSnapshot after) {
@@ -100,7 +107,7 @@ public final class WriteBatch {
     }
 
     /**
-     * Returns the recorded state of a new document, or empty if blocks were added after it was
+     * Returns the recorded state of the document, or empty if blocks were added after it was
      * recorded.
      */
     Optional<DocumentSnapshot> stateAfter() {
@@ -333,6 +340,13 @@ public final class WriteBatch {
         name, entry.isEmpty() ? Frontier.EMPTY : store.heads().heads(document), entry);
   }
 
+  /** Records the states of a document that is not cached, after its blocks were added. */
+  void retainStates(DocumentId document, DocumentCache.DraftStates states) {
+    DocumentWrite write = Objects.requireNonNull(documentWrites.get(document));
+    write.storedState = Optional.of(states.before());
+    write.stateAfter(states.after());
+  }
+
   /** Returns the forks that this write batch has detected. */
   Set<Conviction> forks() {
     return forks;
@@ -471,14 +485,20 @@ public final class WriteBatch {
   }
 
   public Batch toBatch() {
-    return toBatch(CommitSequence.read(store.indexes()).next());
+    return toBatch(List.of(this), CommitSequence.read(store.indexes()).next());
   }
 
-  /**
-   * Returns the writes of this batch for the commit with the given sequence number. The commit may
-   * contain other write batches too.
-   */
-  Batch toBatch(CommitSequence sequence) {
+  /** Returns the writes of several batches for the commit with the given sequence number. */
+  static Batch toBatch(List<WriteBatch> writeBatches, CommitSequence sequence) {
+    List<Batch> parts = new ArrayList<>();
+    writeBatches.forEach(writeBatch -> parts.add(writeBatch.toBatch(sequence)));
+    if (writeBatches.stream().anyMatch(writeBatch -> !writeBatch.documentWrites.isEmpty())) {
+      parts.add(new Batch(List.of(), List.of(), List.of(sequence.row()), List.of()));
+    }
+    return Batch.of(parts);
+  }
+
+  private Batch toBatch(CommitSequence sequence) {
     List<HeadMove> moves = new ArrayList<>();
     List<IndexRow> all = new ArrayList<>(indexRows);
     documentWrites.forEach(
@@ -491,9 +511,6 @@ public final class WriteBatch {
             all.add(DocumentRows.putScopeDocument(write.name.scope(), id));
           }
         });
-    if (!documentWrites.isEmpty()) {
-      all.add(sequence.row());
-    }
     return Batch.of(
         List.of(rows.unpacked().put(blocks.values()), new Batch(List.of(), moves, all, states)));
   }
