@@ -104,6 +104,16 @@
       <artifactId>h2</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- BulkFigures compares with Nitrite, and measures a native signer. -->
+    <dependency>
+      <groupId>org.dizitart</groupId>
+      <artifactId>nitrite-mvstore-adapter</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.cryptools</groupId>
+      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+      <classifier>linux-x86_64</classifier>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>

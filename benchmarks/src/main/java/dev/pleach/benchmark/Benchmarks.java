@@ -32,7 +32,8 @@ public final class Benchmarks {
 
   /**
    * Runs {@code quick}, {@code compare} or {@code peers}, or passes the arguments to JMH. {@code
-   * -l} lists the benchmarks, and {@code -h} lists the JMH arguments.
+   * -l} lists the benchmarks, {@code -lp} adds their parameters, and {@code -h} lists the JMH
+   * arguments.
    */
   public static void main(String[] arguments)
       throws CommandLineOptionException, RunnerException, IOException {
@@ -64,6 +65,12 @@ public final class Benchmarks {
     Runner runner = new Runner(options.build());
     if (commandLine.shouldList()) {
       runner.list();
+    } else if (commandLine.shouldListWithParams()) {
+      runner.listWithParams(commandLine);
+    } else if (commandLine.shouldListProfilers()) {
+      commandLine.listProfilers();
+    } else if (commandLine.shouldListResultFormats()) {
+      commandLine.listResultFormats();
     } else {
       runner.run();
     }

@@ -1,129 +1,134 @@
 package dev.pleach.benchmark.scenario;
 
-import dev.pleach.benchmark.support.CpuClock;
+import com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider;
+import dev.pleach.benchmark.scenario.BulkResult.Phase;
 import dev.pleach.benchmark.support.Device;
+import dev.pleach.benchmark.support.Samples;
 import dev.pleach.benchmark.support.ScratchDirectory;
-import dev.pleach.dag.Value;
-import dev.pleach.docdb.Collection;
-import dev.pleach.docdb.Database;
+import dev.pleach.benchmark.support.TextTable;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.Filter;
-import dev.pleach.docdb.Index;
-import dev.pleach.docdb.Json;
-import dev.pleach.docdb.Update;
-import dev.pleach.port.Store;
-import java.nio.file.Path;
+import dev.pleach.docdb.PleachOptions;
+import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Random;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.Set;
+import java.util.function.ToDoubleFunction;
 
 /**
- * Measures bulk operations on many documents in RocksDB or SQLite, and the disk space that the
- * documents use. Times are the processor time of the whole process from a cold start, including the
- * JIT compilers and the store's own threads.
+ * Measures bulk operations on many documents, and the disk space that the documents use, beside
+ * plain SQLite and Nitrite. The figures are medians of three rounds after one round of warm-up.
  *
  * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.BulkFigures [DOCUMENTS [sqlite]]
+ * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.BulkFigures --help
  * </pre>
  */
 public final class BulkFigures {
-  private static final int BATCH_SIZE = 1_000;
-  private static final int WORDS = 5_000;
+  private static final int ROUNDS = 3;
+  private static final int DEFAULT_DOCUMENTS = 50_000;
+  private static final int WARM_UP_DOCUMENTS_MAX = 50_000;
+  private static final String COUNT_PATTERN = "[1-9][0-9]{0,7}";
+  private static final Set<String> OPTIONS =
+      Set.of("sqlite", "indexes", "private", "shapes", "native");
+  private static final String USAGE =
+      """
+      usage: BulkFigures [DOCUMENTS] [sqlite] [indexes] [private] [shapes] [native]
+        DOCUMENTS  the number of documents (default 50000)
+        sqlite     Pleach stores the documents in SQLite instead of RocksDB
+        indexes    the collection has two secondary indexes
+        private    the database has members, and its documents are encrypted
+        shapes     field names and list lengths differ between the documents
+        native     Pleach signs with Amazon Corretto Crypto Provider (Linux on x86-64)\
+      """;
 
   private BulkFigures() {}
 
-  /**
-   * Runs the measurement. The optional arguments are the number of documents (default 50,000) and
-   * the store.
-   */
-  public static void main(String[] arguments) throws InterruptedException {
-    int count = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 50_000;
-    List<String> words = words();
-    Function<Path, Store> stores =
-        List.of(arguments).contains("sqlite") ? Device::sqlite : Device::rocksDb;
-    try (ScratchDirectory scratch = ScratchDirectory.create();
-        Device device = Device.overLibp2p(scratch.path().resolve("first"), stores)) {
-      Database database = device.pleach().createDatabase();
-      Collection people = database.createCollection("people");
-      long json = 0;
-      long nanos = 0;
-      for (int from = 0; from < count; from += BATCH_SIZE) {
-        List<Document> batch =
-            IntStream.range(from, Math.min(count, from + BATCH_SIZE))
-                .mapToObj(number -> person(number, words))
-                .toList();
-        json += batch.stream().mapToInt(one -> Json.write(one.toValue()).length()).sum();
-        nanos += timed(() -> people.insertMany(batch));
-      }
-      print(count + " documents of " + json / count + " bytes are inserted", nanos);
-      device.pleach().compact();
-      long bytes = device.pleach().usage().store().orElseThrow();
-      System.out.printf(
-          Locale.ROOT, "store: %.1f MB, %.2f times the JSON%n", bytes / 1e6, 1.0 * bytes / json);
-      print("an index is built", timed(() -> people.createIndex(Index.ascending("city"))));
-      try (Device empty = Device.overLibp2p(scratch.path().resolve("second"), stores)) {
-        long startNanos = CpuClock.processNow();
-        Collection copy =
-            empty.pleach().join(database.invite()).awaitCollection("people", Device.TIMEOUT);
-        Device.await(100, () -> isInSync(empty, device));
-        print(
-            "an empty peer fetches all documents, both sides", CpuClock.processNow() - startNanos);
-        Device.await(100, () -> copy.countDocuments() == count);
-      }
-      print(
-          "all documents are updated",
-          timed(() -> people.updateMany(Filter.all(), Update.inc("age", 1))));
+  /** Runs the measurement. */
+  public static void main(String[] arguments) throws InterruptedException, SQLException {
+    List<String> options = List.of(arguments);
+    if (options.contains("--help")) {
+      System.out.println(USAGE);
+      return;
     }
+    int count = DEFAULT_DOCUMENTS;
+    for (String option : options) {
+      if (option.matches(COUNT_PATTERN)) {
+        count = Integer.parseInt(option);
+      } else if (!OPTIONS.contains(option)) {
+        System.err.println("unknown argument '" + option + "'\n" + USAGE);
+        System.exit(2);
+      }
+    }
+    measure(BulkDocuments.generate(count, options.contains("shapes")), options);
   }
 
-  private static boolean isInSync(Device one, Device other) {
-    return documents(one) == documents(other);
+  private static void measure(List<Document> documents, List<String> options)
+      throws InterruptedException, SQLException {
+    boolean hasIndexes = options.contains("indexes");
+    PleachBulkRun pleachRun =
+        new PleachBulkRun(
+            options.contains("sqlite") ? Device::sqlite : Device::rocksDb,
+            options.contains("native") ? BulkFigures::useNativeSigner : builder -> {},
+            hasIndexes,
+            options.contains("private"));
+    List<Document> warmUp = documents.subList(0, Math.min(documents.size(), WARM_UP_DOCUMENTS_MAX));
+    List<BulkResult> pleach = new ArrayList<>();
+    List<BulkResult> sqlite = new ArrayList<>();
+    List<BulkResult> nitrite = new ArrayList<>();
+    for (int round = 0; round <= ROUNDS; round++) {
+      System.err.println(round == 0 ? "warming up" : "round " + round + " of " + ROUNDS);
+      try (ScratchDirectory scratch = ScratchDirectory.create()) {
+        List<Document> input = round == 0 ? warmUp : documents;
+        pleach.add(pleachRun.run(scratch.path(), input));
+        sqlite.add(new SqliteBulkRun(hasIndexes).run(scratch.path(), input));
+        nitrite.add(new NitriteBulkRun(hasIndexes).run(scratch.path(), input));
+      }
+    }
+    List.of(pleach, sqlite, nitrite).forEach(rounds -> rounds.remove(0));
+    print(documents, pleach, sqlite, nitrite);
   }
 
-  private static long documents(Device device) {
-    return device.pleach().replica().status().toCompletableFuture().join().documents();
+  private static void useNativeSigner(PleachOptions.Builder builder) {
+    builder.signatureProvider(AmazonCorrettoCryptoProvider.INSTANCE);
   }
 
-  private static List<String> words() {
-    Random random = new Random(1);
-    return IntStream.range(0, WORDS)
-        .mapToObj(
-            any ->
-                random
-                    .ints(2 + random.nextInt(8), 'a', 'z' + 1)
-                    .mapToObj(Character::toString)
-                    .collect(Collectors.joining()))
-        .toList();
+  private static void print(
+      List<Document> documents,
+      List<BulkResult> pleach,
+      List<BulkResult> sqlite,
+      List<BulkResult> nitrite) {
+    long json = BulkDocuments.jsonBytes(documents);
+    System.out.printf("%d documents of %d bytes%n", documents.size(), json / documents.size());
+    TextTable table = new TextTable();
+    table.add("us per document", "Java threads", "process", "SQLite", "ratio", "Nitrite", "ratio");
+    for (Phase phase : Phase.values()) {
+      double threads = median(pleach, result -> result.cost(phase).threadMicros());
+      double process = median(pleach, result -> result.cost(phase).processMicros());
+      double plain = median(sqlite, result -> result.cost(phase).threadMicros());
+      double other = median(nitrite, result -> result.cost(phase).threadMicros());
+      table.add(
+          phase.label,
+          format(threads),
+          format(process),
+          format(plain),
+          format(threads / plain),
+          format(other),
+          format(threads / other));
+    }
+    System.out.print(table);
+    System.out.printf(
+        "store size / JSON size: %s after the inserts, %s after one update of each; SQLite %s, %s%n",
+        format(median(pleach, result -> result.insertedBytes) / json),
+        format(median(pleach, result -> result.updatedBytes) / json),
+        format(median(sqlite, result -> result.insertedBytes) / json),
+        format(median(sqlite, result -> result.updatedBytes) / json));
   }
 
-  /**
-   * Returns a document of about 270 bytes of JSON. Its word frequencies are as skewed as in a
-   * natural language.
-   */
-  private static Document person(int number, List<String> words) {
-    Random random = new Random(number * 0x9e3779b97f4a7c15L);
-    List<String> chosenWords =
-        random.doubles(20).mapToObj(u -> words.get((int) Math.pow(WORDS, u) - 1)).toList();
-    return Document.of("_id", "person" + number)
-        .with("name", chosenWords.get(0) + " " + chosenWords.get(1))
-        .with("email", chosenWords.get(0) + number + "@example.org")
-        .with("age", 18 + random.nextInt(70))
-        .with("city", words.get(random.nextInt(500)))
-        .with("active", random.nextBoolean())
-        .with("tags", Value.of(List.of(Value.of(chosenWords.get(2)), Value.of(chosenWords.get(3)))))
-        .with("note", String.join(" ", chosenWords.subList(4, chosenWords.size())));
+  private static double median(List<BulkResult> rounds, ToDoubleFunction<BulkResult> figure) {
+    return Samples.median(rounds.stream().mapToDouble(figure).toArray());
   }
 
-  private static long timed(Runnable work) {
-    long startNanos = CpuClock.processNow();
-    work.run();
-    return CpuClock.processNow() - startNanos;
-  }
-
-  private static void print(String label, long nanos) {
-    System.out.printf(Locale.ROOT, "%s: %.1f s%n", label, nanos / 1e9);
+  private static String format(double value) {
+    return Double.isNaN(value) ? "" : String.format(Locale.ROOT, "%.1f", value);
   }
 }

@@ -3,7 +3,8 @@ package dev.pleach.benchmark.support;
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
-import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Measures the processor time of the measured part of an iteration. On a shared machine, processor
@@ -11,7 +12,8 @@ import java.util.Arrays;
  *
  * <p>JMH attributes every fixture to an iteration; the fixtures of a trial go to the first and the
  * last iteration. Expensive fixtures therefore exclude themselves with {@link #pause} and {@link
- * #resume}. Code that ends threads must pause first, because the time of an ended thread is lost.
+ * #resume}. Code that ends threads must pause first, because the time of an ended thread since the
+ * last resume is lost.
  */
 public final class CpuClock {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -19,7 +21,8 @@ public final class CpuClock {
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
   private static Reading sum = Reading.ZERO;
-  private static Reading since = Reading.ZERO;
+  private static Map<Long, Long> threadsAtResume = Map.of();
+  private static long processAtResume;
   private static boolean isRunning;
 
   private CpuClock() {}
@@ -38,10 +41,6 @@ public final class CpuClock {
     Reading plus(Reading more) {
       return new Reading(threadNanos + more.threadNanos, processNanos + more.processNanos);
     }
-
-    Reading minus(Reading less) {
-      return new Reading(threadNanos - less.threadNanos, processNanos - less.processNanos);
-    }
   }
 
   /** Resets the clock to zero and starts it. */
@@ -54,7 +53,8 @@ public final class CpuClock {
   /** Resumes the clock. Does nothing if the clock is running. */
   public static synchronized void resume() {
     if (!isRunning) {
-      since = now();
+      threadsAtResume = nanosByThread();
+      processAtResume = processNow();
       isRunning = true;
     }
   }
@@ -62,7 +62,8 @@ public final class CpuClock {
   /** Pauses the clock. Does nothing if the clock is paused. */
   public static synchronized void pause() {
     if (isRunning) {
-      sum = sum.plus(now().minus(since));
+      sum =
+          sum.plus(new Reading(threadNanosSince(threadsAtResume), processNow() - processAtResume));
       isRunning = false;
     }
   }
@@ -78,12 +79,21 @@ public final class CpuClock {
     return SYSTEM.getProcessCpuTime();
   }
 
-  private static Reading now() {
-    long threads =
-        Arrays.stream(THREADS.getAllThreadIds())
-            .map(THREADS::getThreadCpuTime)
-            .filter(nanos -> nanos > 0) // The time is -1 if the thread has ended in the meantime.
-            .sum();
-    return new Reading(threads, SYSTEM.getProcessCpuTime());
+  /** Returns the processor time of each live Java thread in nanoseconds, by thread id. */
+  public static Map<Long, Long> nanosByThread() {
+    Map<Long, Long> times = new HashMap<>();
+    for (long id : THREADS.getAllThreadIds()) {
+      long nanos = THREADS.getThreadCpuTime(id);
+      if (nanos >= 0) { // The time is -1 if the thread has ended in the meantime.
+        times.put(id, nanos);
+      }
+    }
+    return times;
+  }
+
+  private static long threadNanosSince(Map<Long, Long> before) {
+    return nanosByThread().entrySet().stream()
+        .mapToLong(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0L))
+        .sum();
   }
 }

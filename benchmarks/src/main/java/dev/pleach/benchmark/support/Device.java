@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -30,17 +31,20 @@ public final class Device implements AutoCloseable {
   private final Path folder;
   private final Function<SigningKey, Optional<Transport>> transports;
   private final Function<Path, Store> stores;
+  private final Consumer<PleachOptions.Builder> customizer;
   private Store store;
   private Pleach pleach;
 
   private Device(Path folder, Function<SigningKey, Optional<Transport>> transports) {
-    this(folder, transports, Device::rocksDb);
+    this(folder, transports, Device::rocksDb, options -> {});
   }
 
   private Device(
       Path folder,
       Function<SigningKey, Optional<Transport>> transports,
-      Function<Path, Store> stores) {
+      Function<Path, Store> stores,
+      Consumer<PleachOptions.Builder> customizer) {
+    this.customizer = customizer;
     this.stores = stores;
     this.folder = folder;
     this.transports = transports;
@@ -62,7 +66,7 @@ public final class Device implements AutoCloseable {
    * Opens a device on an in-memory network, with the store that {@code stores} opens in the folder.
    */
   public static Device onNetwork(InMemNetwork network, Path folder, Function<Path, Store> stores) {
-    return new Device(folder, key -> Optional.of(network.transport(key)), stores);
+    return new Device(folder, key -> Optional.of(network.transport(key)), stores, options -> {});
   }
 
   /** Starts a device that connects to other devices over libp2p on loopback. */
@@ -72,9 +76,16 @@ public final class Device implements AutoCloseable {
 
   /** Starts a device that uses libp2p on loopback, and opens its store with the given function. */
   public static Device overLibp2p(Path folder, Function<Path, Store> stores) {
+    return overLibp2p(folder, stores, options -> {});
+  }
+
+  /** Starts a device like {@link #overLibp2p(Path, Function)}, with further options. */
+  public static Device overLibp2p(
+      Path folder, Function<Path, Store> stores, Consumer<PleachOptions.Builder> customizer) {
     Libp2pOptions options =
         Libp2pOptions.defaults().withListen(new PeerAddress("/ip4/127.0.0.1/tcp/0"));
-    return new Device(folder, key -> Optional.of(Libp2pTransports.create(key, options)), stores);
+    return new Device(
+        folder, key -> Optional.of(Libp2pTransports.create(key, options)), stores, customizer);
   }
 
   private Store openStore() {
@@ -94,6 +105,7 @@ public final class Device implements AutoCloseable {
     PleachOptions.Builder options =
         PleachOptions.builder(store, keys).collectionsMax(Integer.MAX_VALUE);
     transports.apply(keys.peerKey()).ifPresent(options::transport);
+    customizer.accept(options);
     return Pleach.open(options.build());
   }
 
