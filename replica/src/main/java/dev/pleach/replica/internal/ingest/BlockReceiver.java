@@ -248,7 +248,11 @@ public final class BlockReceiver implements PeerLink.BlockSink {
       List<Rejection> malformed,
       int repaired,
       BlockValidator.Report report,
-      WriteBatch batch) {}
+      WriteBatch batch) {
+    ValidatedDelivery plusRepaired(int more) {
+      return new ValidatedDelivery(delivery, malformed, repaired + more, report, batch);
+    }
+  }
 
   /**
    * Validates a delivery. Returns empty if blocks of the document are not accepted here, or cannot
@@ -288,15 +292,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
         validated.entry(document).isPresent() ? restorer.restore(name.get(), received) : 0;
     if (restored > 0) {
       // The restoration has changed the document's stored record, so the validation starts again.
-      return validate(delivery, from, signatures)
-          .map(
-              again ->
-                  new ValidatedDelivery(
-                      delivery,
-                      again.malformed(),
-                      restored + again.repaired(),
-                      again.report(),
-                      again.batch()));
+      return validate(delivery, from, signatures).map(again -> again.plusRepaired(restored));
     }
     Set<Cid> authentic =
         BlockAuthenticator.authenticate(
