@@ -63,8 +63,11 @@ final class UndoContext {
   /**
    * Returns true if an increment of the step is a part of a currently visible number. A delete
    * removes the increments that its author has seen. Returns empty if the number has no path.
+   *
+   * @param acceptsCopies whether a later increment by the step's author counts too, because an undo
+   *     or redo may have restored the number with that increment
    */
-  Optional<Boolean> hasIncrementOfStep(Node number) {
+  Optional<Boolean> hasIncrementOfStep(Node number, boolean acceptsCopies) {
     return pathOf(number)
         .flatMap(state::visibleContainer)
         .filter(container -> container.node() instanceof Node.OfNumber)
@@ -73,7 +76,7 @@ final class UndoContext {
                 container.hasIncrement(
                     op ->
                         Causality.event(op) >= first
-                            && Causality.event(op) <= last
+                            && (acceptsCopies || Causality.event(op) <= last)
                             && events.author(Causality.event(op)).equals(events.author(last))));
   }
 

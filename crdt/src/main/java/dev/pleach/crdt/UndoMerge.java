@@ -219,7 +219,9 @@ final class UndoMerge extends ThreeWayMerge {
       return;
     }
     Optional<Boolean> isLive =
-        isSumOfIncrements(current) ? context.hasIncrementOfStep(current) : Optional.empty();
+        isSumOfIncrements(current)
+            ? context.hasIncrementOfStep(current, isSame(after, current))
+            : Optional.empty();
     if (isLive.orElseGet(() -> isCounter || hasSameBaseWrite(after, current))) {
       // A restored number has the rounded value that was visible.
       BigDecimal from = exact(isSame(after, current) ? current : after);

@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.Update;
@@ -26,6 +27,22 @@ class RedoIncrementTest {
 
       assertThat(team.collection(bob, "till").findById("x").orElseThrow().int64("tips"))
           .hasValue(10);
+    }
+  }
+
+  @Test
+  void redo_ofAnIncrementOfANumberThatARedoHasCreatedAgain_addsTheIncrement() {
+    try (Team team = new Team(false)) {
+      UndoManager undo = team.database(team.ann).undoManager();
+      Collection till = team.collection(team.ann, "till");
+      for (int tip : List.of(5, 2)) {
+        undo.beginStep();
+        till.updateOne(Filter.eq("_id", "x"), Update.inc("tips", tip));
+      }
+
+      assertThat(List.of(undo.undo(), undo.undo(), undo.redo(), undo.redo())).containsOnly(true);
+
+      assertThat(till.findById("x").orElseThrow().int64("tips")).hasValue(7);
     }
   }
 
