@@ -315,7 +315,8 @@ class SignalServerTest {
         pings.writeBytes(frame(9, "ping"));
       }
       pings.writeTo(nonReading.getOutputStream());
-      assertThat(readUntilClosed(nonReading)).contains("too-many-messages");
+      // The close reason may be lost, because closing a socket with unread input resets it.
+      assertThat(readUntilClosed(nonReading).split("ping", -1)).hasSizeLessThan(2_000);
       RecordingListener alice = new RecordingListener();
       WebSocket socket = open(server, alice);
       for (int i = 0; i < 50; i++) {
