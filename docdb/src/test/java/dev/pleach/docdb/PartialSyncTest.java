@@ -12,6 +12,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.StorageSync;
+import dev.pleach.replica.StoredMarks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -194,7 +195,7 @@ class PartialSyncTest {
     goOffline();
     phoneDatabase().evictCollection("mine", UnsentChanges.DISCARD);
 
-    assertThat(commits).noneMatch(phone.store().blocks()::contains);
+    assertThat(commits).noneMatch(StoredMarks.logicalView(phone.store()).blocks()::contains);
     List<String> records = new ArrayList<>();
     phone.store().states().forEach("", (name, value) -> records.add(name));
     assertThat(records)

@@ -17,6 +17,7 @@ import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.StorageException;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.Problem;
+import dev.pleach.replica.StoredMarks;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -64,7 +65,8 @@ class SyncTest {
     boolean isSafe = database.awaitPeers(write, 1, Duration.ofSeconds(60));
 
     assertThat(isSafe).isTrue();
-    assertThat(bob.store().heads().heads(messages.documentId("m1")).heads())
+    assertThat(
+            StoredMarks.logicalView(bob.store()).heads().heads(messages.documentId("m1")).heads())
         .isEqualTo(write.commits());
     atBob.awaitCollection("messages", TIMEOUT);
     WriteResult transactionResult =

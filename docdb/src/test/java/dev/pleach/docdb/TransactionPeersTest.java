@@ -7,6 +7,7 @@ import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.StoredMarks;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -81,7 +82,8 @@ class TransactionPeersTest {
           if (firstBatchStored.isDone()) {
             throw new StoreException("simulated power failure");
           }
-          if (!batch.headMoves().isEmpty() && batch.headMoves().size() < 2 * COUNT) {
+          long documents = StoredMarks.changedDocuments(batch);
+          if (documents > 0 && documents < 2 * COUNT) {
             firstBatchStored.complete(true);
           }
         });

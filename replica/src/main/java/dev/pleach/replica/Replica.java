@@ -36,6 +36,7 @@ import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.Workers;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.Selection;
+import dev.pleach.replica.internal.store.LogicalStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +71,9 @@ public final class Replica implements AutoCloseable {
 
   private Replica(ReplicaPorts providedPorts, ReplicaOptions options) {
     this.executor = new EngineExecutor(providedPorts.scheduler(), providedPorts.ticker());
-    this.ports = providedPorts.with(problems.reportingFailures(providedPorts.store()), executor);
+    this.ports =
+        providedPorts.with(
+            LogicalStore.of(problems.reportingFailures(providedPorts.store())), executor);
     this.engine = new Engine(ports, executor, options);
     engine.events().addListener(problems);
     executor.failure().thenAccept(this::stop);

@@ -17,6 +17,7 @@ import dev.pleach.port.StoredBlock;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LogicalStore;
 import dev.pleach.replica.internal.store.PackIndex;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ public final class StoreCheck {
   /** The maximum number of findings that a report lists. Further findings are only counted. */
   public static final int FINDINGS_MAX = 1_000;
 
-  private final Store store;
+  private final LogicalStore store;
   private final DocumentRows rows;
   private final StoredSignatureBlocks signatureBlocks;
   private final ChangeLog changeLog;
@@ -75,8 +76,8 @@ public final class StoreCheck {
     }
   }
 
-  private StoreCheck(Store store, LongConsumer progress) {
-    this.store = store;
+  private StoreCheck(Store source, LongConsumer progress) {
+    this.store = LogicalStore.of(source);
     this.rows = new DocumentRows(store);
     this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.changeLog = new ChangeLog(store.indexes());
@@ -128,6 +129,9 @@ public final class StoreCheck {
         });
     rows.forEachScopeDocument(
         (scope, document) -> {
+          if (!store.isIndexed(document)) {
+            addFinding("document " + document + " lacks its locator or its row in the change log");
+          }
           if (rows.entry(document).filter(entry -> entry.name().scope().equals(scope)).isEmpty()) {
             addFinding(
                 "document "

@@ -13,6 +13,7 @@ import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
 import dev.pleach.replica.internal.scope.StoredDocument;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LogicalStore;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -34,14 +35,14 @@ import java.util.function.Predicate;
  * export. Use {@link Archives} for a running replica.
  */
 public final class StoreExport {
-  private final Store store;
+  private final LogicalStore store;
   private final DocumentRows rows;
   private final StoredSignatureBlocks signatureBlocks;
   private final ChunkTable chunks;
   private final Predicate<ScopeId> scopes;
 
-  private StoreExport(Store store, Predicate<ScopeId> scopes) {
-    this.store = store;
+  private StoreExport(Store source, Predicate<ScopeId> scopes) {
+    this.store = LogicalStore.of(source);
     this.rows = new DocumentRows(store);
     this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.chunks = new ChunkTable(store);

@@ -33,6 +33,7 @@ import dev.pleach.replica.internal.store.BlockKey;
 import dev.pleach.replica.internal.store.BlockReader;
 import dev.pleach.replica.internal.store.CorruptionTracker;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LogicalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 import dev.pleach.replica.internal.store.Tombstones;
@@ -56,7 +57,7 @@ import java.util.TreeMap;
  * skipped. No replica may be open on the store. Use {@link Archives} for a running replica.
  */
 public final class StoreImport {
-  private final Store store;
+  private final LogicalStore store;
   private final DocumentRows rows;
   private final StoredSignatureBlocks signatureBlocks;
   private final CorruptionTracker corruption;
@@ -87,9 +88,9 @@ public final class StoreImport {
   private long added;
   private long skipped;
 
-  private StoreImport(Store store, PeerId self, TransferProgress progress) {
+  private StoreImport(Store source, PeerId self, TransferProgress progress) {
     ReplicaOptions options = ReplicaOptions.defaults();
-    this.store = store;
+    this.store = LogicalStore.of(source);
     this.rows = new DocumentRows(store);
     this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.progress = progress;

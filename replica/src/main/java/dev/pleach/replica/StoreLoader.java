@@ -9,6 +9,7 @@ import dev.pleach.port.Store;
 import dev.pleach.replica.internal.commit.WriteBatch;
 import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LogicalStore;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 
 /**
@@ -16,7 +17,8 @@ import dev.pleach.replica.internal.store.StoredSignatureBlocks;
  * simulation or a copy of the caller's own store. Untrusted blocks must be added only through a
  * {@link Replica}.
  *
- * <p>No replica may be open on the store. Not thread-safe.
+ * <p>New documents get the layout of format 5, with one record per block. No replica may be open on
+ * the store. Not thread-safe.
  *
  * @hidden
  */
@@ -24,16 +26,16 @@ import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 public final class StoreLoader {
   private static final int BLOCKS_PER_COMMIT = 4_096;
 
-  private final Store store;
+  private final LogicalStore store;
   private final DocumentRows rows;
   private final StoredSignatureBlocks signatureBlocks;
   private WriteBatch writeBatch;
 
   /** Creates a loader with no pending blocks. */
   public StoreLoader(Store store) {
-    this.store = store;
+    this.store = LogicalStore.expanded(store);
     ExcludedBlockMigration.migrate(store);
-    this.rows = new DocumentRows(store);
+    this.rows = new DocumentRows(this.store);
     this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.writeBatch = newWriteBatch();
   }

@@ -2,19 +2,26 @@ package dev.pleach.replica;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
+import dev.pleach.port.IndexStore;
+import dev.pleach.port.Store;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LogicalStore;
 import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.replica.internal.store.UnpackedBlocks;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * Identifies the blocks that a store contains only because they authenticate earlier blocks. The
- * ancestors of such blocks may be missing. Also decodes stored stubs. This class is for tools that
- * read a replica's store directly.
+ * ancestors of such blocks may be missing. Also decodes stored stubs and small documents. This
+ * class is for tools that read a replica's store directly.
  *
  * @hidden
  */
@@ -39,6 +46,32 @@ public final class StoredMarks {
     return row.index().equals(StoreSchema.Tables.STUBS)
         ? Optional.of(UnpackedBlocks.readKey(row.key()).cid())
         : Optional.empty();
+  }
+
+  /** Returns the number of documents whose blocks a batch for the store changes. */
+  public static long changedDocuments(Batch batch) {
+    return batch.headMoves().size()
+        + batch.indexRows().stream()
+            .filter(
+                row ->
+                    row.index().equals(StoreSchema.Tables.SMALL_BODIES) && row.value().isPresent())
+            .count();
+  }
+
+  /**
+   * Returns the blocks that are now stored for the small documents whose blocks a batch writes or
+   * deletes. Such blocks are in index rows.
+   */
+  public static Map<DocumentId, List<SignedBlock>> smallDocuments(Batch batch, IndexStore rows) {
+    return LogicalStore.smallDocumentsOf(batch, rows);
+  }
+
+  /**
+   * Returns a view of a store in which small documents have heads and blocks like other documents.
+   * The view has a cache and is not thread-safe, so get a new view after each change of the store.
+   */
+  public static Store logicalView(Store store) {
+    return LogicalStore.of(store);
   }
 
   /** Returns the stub that an index row stores, or empty for any other row. */

@@ -125,7 +125,9 @@ class AwaitPeersTest {
                           .thenApply(
                               isAcknowledged ->
                                   isAcknowledged
-                                      && bob.store.blocks().contains(write.commits().get(0))))
+                                      && StoredMarks.logicalView(bob.store)
+                                          .blocks()
+                                          .contains(write.commits().get(0))))
               .toCompletableFuture());
       scheduler.advance(Duration.ofMillis(50));
     }
@@ -156,7 +158,7 @@ class AwaitPeersTest {
       alice.write("long");
     }
     scheduler.advance(Duration.ofMinutes(2));
-    assertThat(alice.store.blocks().contains(first.get(0))).isFalse();
+    assertThat(StoredMarks.logicalView(alice.store).blocks().contains(first.get(0))).isFalse();
     CompletableFuture<Boolean> acknowledgement = await(first, 1, LONG_TIMEOUT);
 
     assertThat(await(bob.write("foreign"), 1, LONG_TIMEOUT)).isCompletedWithValue(false);

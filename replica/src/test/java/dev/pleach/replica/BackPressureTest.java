@@ -115,7 +115,11 @@ class BackPressureTest {
   @Test
   void framesAreConsumed_onlyOnceTheirBlocksAreStored() {
     Replica alice = open(1, InMemStore.create(), () -> {});
-    Replica bob = open(2, store, () -> wasStored.add(!store.heads().heads(DOCUMENT).isEmpty()));
+    Replica bob =
+        open(
+            2,
+            store,
+            () -> wasStored.add(!StoredMarks.logicalView(store).heads().heads(DOCUMENT).isEmpty()));
     scheduler.await(bob.addReplicator(alice.listenAddresses().get(0)));
     scheduler.advance(Duration.ofSeconds(5));
     wasStored.clear();

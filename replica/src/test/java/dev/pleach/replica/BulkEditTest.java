@@ -53,7 +53,11 @@ class BulkEditTest {
         .hasSize(200)
         .allMatch(
             documentCommits ->
-                store.blocks().get(documentCommits.get(0)).orElseThrow().isVerified());
+                StoredMarks.logicalView(store)
+                    .blocks()
+                    .get(documentCommits.get(0))
+                    .orElseThrow()
+                    .isVerified());
   }
 
   @Property(tries = 10, shrinking = ShrinkingMode.OFF)

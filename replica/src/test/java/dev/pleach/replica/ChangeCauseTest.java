@@ -95,6 +95,7 @@ class ChangeCauseTest {
     device.receive(sender, "a");
     DocumentId id = SubscribedReplica.id("a");
     device.store.corrupt(device.changesOf("a").get(0).added().get(0).cid());
+    device.crash();
     device
         .replica
         .engine
@@ -111,7 +112,7 @@ class ChangeCauseTest {
 
   @Test
   void subscriber_failedEditReachedTheStore_receivesReevaluated() {
-    device.failAfterWriting(batch -> !batch.blocks().isEmpty());
+    device.failAfterWriting(batch -> StoredMarks.changedDocuments(batch) > 0);
     assertThat(device.setTitle("a", "one")).isCompletedExceptionally();
     assertThat(device.changes).isEmpty();
 

@@ -7,10 +7,12 @@ import dev.pleach.port.BlockStore;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.ForwardingStore;
+import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.StoredBlock;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,8 +22,9 @@ import java.util.function.Consumer;
 
 /**
  * Wraps a store and simulates the corruption of selected blocks. Reading a corrupt block throws
- * {@link CorruptDataException}, as the store contract requires, until the block is written again.
- * Everything else is forwarded to the underlying store.
+ * {@link CorruptDataException}, as the store contract requires, until the block is written again. A
+ * corrupt block of a small document makes the whole body unreadable. Everything else is forwarded
+ * to the underlying store.
  *
  * <p>Thread-safe. {@link #close} leaves the underlying store open.
  */
@@ -120,6 +123,18 @@ public final class CorruptibleStore implements ForwardingStore {
     failsRowReads = fail;
   }
 
+  private void checkBody(byte[] key) {
+    reads.incrementAndGet();
+    Batch body = new Batch(List.of(), List.of(), List.of(IndexRow.delete("b", key)), List.of());
+    if (!corruptBlocks.isEmpty()
+        && StoredMarks.smallDocuments(body, store.indexes()).values().stream()
+            .flatMap(List::stream)
+            .anyMatch(signed -> corruptBlocks.contains(signed.block().cid()))) {
+      corruptReads.incrementAndGet();
+      throw new CorruptDataException("a body is corrupt (injected failure)");
+    }
+  }
+
   private void checkRowsReadable() {
     if (failsRowReads) {
       throw new StoreException("injected failure: rows cannot be read");
@@ -133,6 +148,9 @@ public final class CorruptibleStore implements ForwardingStore {
       @Override
       public Optional<byte[]> get(String index, byte[] key) {
         checkRowsReadable();
+        if (index.equals("b")) {
+          checkBody(key);
+        }
         return indexes.get(index, key);
       }
 

@@ -202,7 +202,8 @@ class PurgeGuardsTest {
                 writer.replica.edit(name, (editor, now) -> editor.set(Path.of("k"), Value.of(1))))
             .commits()
             .get(0);
-    SignedBlock original = writer.store.blocks().get(written).orElseThrow();
+    SignedBlock original =
+        StoredMarks.logicalView(writer.store).blocks().get(written).orElseThrow();
     RecordDocument record =
         sign(
             name,

@@ -25,6 +25,7 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LogicalStore;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -258,16 +259,18 @@ class ReplicaTest {
     join();
     await(replica.edit(List.of(incrementEdit(Histories.NAME), incrementEdit(otherDocument()))));
     DocumentId document = Histories.NAME.documentId();
-    DocumentRows rows = new DocumentRows(store);
+    DocumentRows rows = new DocumentRows(LogicalStore.of(store));
     DocumentRows.Entry entry = rows.entry(document).orElseThrow();
     IndexRow member = DocumentRows.putScopeDocument(Histories.NAME.scope(), document);
 
-    store.commit(
-        new Batch(
-            List.of(),
-            List.of(),
-            List.of(IndexRow.delete(member.index(), member.key())),
-            List.of()));
+    // Deleting a logical row expands the document.
+    LogicalStore.of(store)
+        .commit(
+            new Batch(
+                List.of(),
+                List.of(),
+                List.of(IndexRow.delete(member.index(), member.key())),
+                List.of()));
     assertCheckReports("is not listed in its scope");
     store.commit(new Batch(List.of(), List.of(), List.of(member), List.of()));
     assertStoreIsValid();
@@ -283,7 +286,7 @@ class ReplicaTest {
     store.commit(new Batch(List.of(), List.of(), List.of(record), List.of()));
     assertStoreIsValid();
 
-    Frontier heads = store.heads().heads(document);
+    Frontier heads = StoredMarks.logicalView(store).heads().heads(document);
     store.commit(
         new Batch(
             List.of(),

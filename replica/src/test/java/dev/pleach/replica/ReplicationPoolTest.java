@@ -162,10 +162,13 @@ class ReplicationPoolTest {
           public void changed(PoolPeer peer) {
             if (peer.state() == PoolPeer.State.IN_SYNC) {
               equalWhenNotified.add(
-                  bob.store
+                  StoredMarks.logicalView(bob.store)
                       .heads()
                       .heads(Histories.name("doc").documentId())
-                      .equals(alice.store.heads().heads(Histories.name("doc").documentId())));
+                      .equals(
+                          StoredMarks.logicalView(alice.store)
+                              .heads()
+                              .heads(Histories.name("doc").documentId())));
             }
           }
         });

@@ -15,6 +15,12 @@ import java.util.List;
 final class StoreCopy {
   private static final List<String> INDEXES =
       List.of(
+          "h",
+          "b",
+          "l",
+          "c",
+          "alias",
+          "spare-alias",
           "doc",
           "scope",
           "seq",

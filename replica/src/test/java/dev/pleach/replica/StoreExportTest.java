@@ -106,14 +106,20 @@ class StoreExportTest {
 
   private static Map<Cid, byte[]> blocksOf(Store store) {
     Map<Cid, byte[]> blocks = new TreeMap<>();
-    store.blocks().forEach(stored -> blocks.put(stored.cid(), stored.bytes()));
+    StoredMarks.logicalView(store)
+        .blocks()
+        .forEach(stored -> blocks.put(stored.cid(), stored.bytes()));
     return blocks;
   }
 
   private static void assertSameContents(Store one, Store other) {
     assertThat(blocksOf(one).keySet()).isEqualTo(blocksOf(other).keySet());
-    one.heads()
-        .forEach((document, heads) -> assertThat(other.heads().heads(document)).isEqualTo(heads));
+    StoredMarks.logicalView(one)
+        .heads()
+        .forEach(
+            (document, heads) ->
+                assertThat(StoredMarks.logicalView(other).heads().heads(document))
+                    .isEqualTo(heads));
     StoreCheck.Report check = StoreCheck.run(other, blocks -> {});
     assertThat(check.findings()).isEmpty();
   }

@@ -47,7 +47,12 @@ class StoreOutageTest {
             .edit(Histories.NAME, (editor, now) -> editor.set(Path.of("n"), Value.of(1)));
     alice.replica().close(); // The scheduler runs no tasks.
     assertFails(edit, ReplicaClosedException.class);
-    assertThat(server.store().heads().heads(Histories.NAME.documentId()).heads()).isEmpty();
+    assertThat(
+            StoredMarks.logicalView(server.store())
+                .heads()
+                .heads(Histories.NAME.documentId())
+                .heads())
+        .isEmpty();
   }
 
   @Test

@@ -17,6 +17,7 @@ import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.StoredMarks;
 import dev.pleach.simulator.internal.storage.DiskContents;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -161,7 +162,9 @@ public final class EnginePeer implements SimulatedPeer {
 
   private PeerHoldings holdingsOf(ReplicaStatus status) {
     Set<String> storedCids = new HashSet<>();
-    ports.store().blocks().forEach(block -> storedCids.add(block.cid().toString()));
+    StoredMarks.logicalView(ports.store())
+        .blocks()
+        .forEach(block -> storedCids.add(block.cid().toString()));
     NavigableMap<byte[], byte[]> packs = DiskContents.newRows();
     ports
         .store()

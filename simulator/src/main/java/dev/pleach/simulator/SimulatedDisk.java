@@ -141,7 +141,10 @@ public final class SimulatedDisk {
     }
   }
 
-  /** Sets the listener that receives each batch after the batch has become durable. */
+  /**
+   * Sets the listener that receives each batch after the batch has become durable. The batch also
+   * lists the blocks and heads that the engine has stored in index rows of small documents.
+   */
   public void watch(Consumer<? super Batch> listener) {
     commitListener = listener;
   }
@@ -175,11 +178,11 @@ public final class SimulatedDisk {
 
   /** Returns the durable heads, ordered by document id. */
   public Map<DocumentId, Frontier> heads() {
-    return new TreeMap<>(contents.heads);
+    return new TreeMap<>(contents.allHeads);
   }
 
   Frontier heads(DocumentId document) {
-    return contents.heads.getOrDefault(document, Frontier.EMPTY);
+    return contents.allHeads.getOrDefault(document, Frontier.EMPTY);
   }
 
   /** Returns all state records. */
@@ -215,9 +218,9 @@ public final class SimulatedDisk {
     Optional<HeadMove> staleMove =
         batch.headMoves().stream().filter(move -> !contents.isAsExpected(move)).findFirst();
     if (staleMove.isEmpty()) {
-      contents.write(batch);
+      Batch written = contents.write(batch);
       commits++;
-      commitListener.accept(batch);
+      commitListener.accept(written);
     }
     if (crashes) {
       throw cutPower();

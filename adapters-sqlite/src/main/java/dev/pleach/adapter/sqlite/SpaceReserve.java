@@ -31,6 +31,9 @@ final class SpaceReserve {
   /** A batch with more bytes of rows is taken for new data, such as a part of an attachment. */
   private static final int BOOKKEEPING_BYTES_MAX = 4_096;
 
+  /** The table with the blocks of small documents (docs/spec/store-format.md). */
+  private static final String SMALL_BODIES = "b";
+
   private final Path store;
   private final Path file;
 
@@ -48,7 +51,12 @@ final class SpaceReserve {
                 .anyMatch(type -> type == Block.TYPE_ERASURE || type == Block.TYPE_PURGE);
     return removes
         || batch.headMoves().stream().anyMatch(move -> move.next().isEmpty())
-        || (batch.blocks().isEmpty() && bytesOf(batch) <= BOOKKEEPING_BYTES_MAX);
+        || (!addsBlocks(batch) && bytesOf(batch) <= BOOKKEEPING_BYTES_MAX);
+  }
+
+  private static boolean addsBlocks(Batch batch) {
+    return !batch.blocks().isEmpty()
+        || batch.indexRows().stream().anyMatch(row -> row.index().equals(SMALL_BODIES));
   }
 
   /** Returns the approximate size of the data that a batch adds. */

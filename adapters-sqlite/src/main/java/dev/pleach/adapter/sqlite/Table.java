@@ -27,9 +27,10 @@ enum Table {
   /** The number of rows that {@link #putGroup} writes with one statement. */
   static final int GROUP_ROWS = 32;
 
+  /** The column has a short name, because the driver decodes the name for each query. */
   private static final String VALUE =
       "CASE typeof(value) WHEN 'integer'"
-          + " THEN (SELECT bytes FROM long_values WHERE id = value) ELSE value END";
+          + " THEN (SELECT bytes FROM long_values WHERE id = value) ELSE value END AS v";
 
   final String create;
   final String scan;

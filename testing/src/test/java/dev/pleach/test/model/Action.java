@@ -50,6 +50,7 @@ enum Action {
 
   SNAPSHOT_OR_RESTORE(5, DeviceActions::snapshotOrRestore, Feature.SNAPSHOTS),
   CRASH(5, DeviceActions::crash, Feature.CRASHES),
+  START_ON_OLD_FORMAT(4, DeviceActions::startOnOldFormat, Feature.OLD_FORMAT),
   FILL_OR_FREE_DISK(4, DeviceActions::fillOrFreeDisk, Feature.FULL_DISK),
   CHANGE_TIME(3, DeviceActions::changeTime, Feature.CLOCKS),
   DEGRADE_NETWORK(3, NetworkActions::degrade, Feature.FRAME_LOSS);

@@ -1,9 +1,16 @@
 package dev.pleach.test.model;
 
 import dev.pleach.docdb.Document;
+import dev.pleach.port.Batch;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.Store;
+import dev.pleach.replica.StoredMarks;
 import dev.pleach.simulator.CrashPoint;
 import dev.pleach.simulator.SeededRandom;
+import dev.pleach.test.NetworkInspector;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +42,34 @@ final class DeviceActions {
                 + ", and now "
                 + Checks.abbreviate(after));
     run.checkSettled();
+  }
+
+  /** The conversion begins ten seconds after the start, so it may overlap with any later step. */
+  static void startOnOldFormat(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    run.log(peer + " loses power, and starts on a store of format 5");
+    peer.device.crash();
+    try (Store store = NetworkInspector.disk(peer.device).open()) {
+      expandAllDocuments(StoredMarks.logicalView(store));
+    }
+    peer.device.restart();
+    run.network.pass(Duration.ofSeconds(random.between(6, 11)));
+  }
+
+  /** A document without its row in the table of scopes cannot be small, and stays expanded. */
+  private static void expandAllDocuments(Store store) {
+    List<IndexRow> rows = new ArrayList<>();
+    store
+        .indexes()
+        .scan(
+            "scope",
+            new byte[0],
+            new byte[0],
+            (key, value) -> rows.add(IndexRow.put("scope", key, value)));
+    List<IndexRow> deletions =
+        rows.stream().map(row -> IndexRow.delete("scope", row.key())).toList();
+    store.commit(new Batch(List.of(), List.of(), deletions, List.of()));
+    store.commit(new Batch(List.of(), List.of(), rows, List.of(StateRecord.delete("converted"))));
   }
 
   static void crash(Run run, SeededRandom random) {

@@ -41,7 +41,9 @@ enum Feature {
   /** Purges in the background, on several devices at once. */
   RETENTION,
   /** Makes other calls while a call of several tasks runs. */
-  LARGE_CALLS;
+  LARGE_CALLS,
+  /** Restarts devices on a store without small documents, which the engine then converts. */
+  OLD_FORMAT;
 
   /** Parses names that are joined by {@code +}. */
   static Set<Feature> parse(String names) {

@@ -26,8 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
  *   <li>No head of the new frontier is a parent or the {@code back} of a block in the batch.
  *   <li>Every new block in the batch is a head of its document or is linked by another new block,
  *       so every block is reachable from the heads.
- *   <li>A dropped block must have been stored, and the batch must either write a replacement or
- *       remove a document.
+ *   <li>A dropped block must have been stored, unless the batch deletes an index row, which may
+ *       have contained the block. The batch must either write a replacement or remove a document.
  *   <li>No method is called after {@code close}.
  * </ul>
  *
@@ -39,6 +39,9 @@ public final class AssertingStore implements ForwardingStore {
 
   /** The dropped blocks, which heads and links may still refer to. */
   private final Map<Cid, Block> dropped = new ConcurrentHashMap<>();
+
+  /** The dropped blocks that were stored in index rows, so that only their CIDs are known. */
+  private final Set<Cid> droppedFromRows = ConcurrentHashMap.newKeySet();
 
   private volatile boolean closed;
 
@@ -55,8 +58,9 @@ public final class AssertingStore implements ForwardingStore {
   public CommitResult commit(Batch batch) {
     Store open = inner();
     BatchValidator validator = new BatchValidator(batch);
+    Map<Cid, Block> nowDropped = validator.dropped();
     validator.run();
-    dropped.putAll(validator.dropped());
+    dropped.putAll(nowDropped);
     return open.commit(batch);
   }
 
@@ -98,14 +102,22 @@ public final class AssertingStore implements ForwardingStore {
       }
       for (Cid cid : added.keySet()) {
         require(
-            heads.contains(cid) || linked.contains(cid) || store.blocks().contains(cid),
+            heads.contains(cid)
+                || linked.contains(cid)
+                || store.blocks().contains(cid)
+                || batch.dropped().stream().anyMatch(droppedFromRows::contains),
             "block " + cid + " is stored but is not reachable from any head");
       }
     }
 
     Map<Cid, Block> dropped() {
       Map<Cid, Block> droppedBlocks = new HashMap<>();
+      boolean deletesRows = batch.indexRows().stream().anyMatch(row -> row.value().isEmpty());
       for (Cid cid : batch.dropped()) {
+        if (deletesRows && !store.blocks().contains(cid)) {
+          droppedFromRows.add(cid);
+          continue;
+        }
         droppedBlocks.put(cid, find(cid, "block " + cid + " is dropped but was never stored"));
       }
       require(
@@ -118,6 +130,9 @@ public final class AssertingStore implements ForwardingStore {
 
     private void checkLinks(Block block) {
       for (Cid link : block.links()) {
+        if (droppedFromRows.contains(link)) {
+          continue;
+        }
         Block linkedBlock =
             find(link, "block " + block.cid() + " is stored before its link " + link);
         require(
@@ -127,6 +142,9 @@ public final class AssertingStore implements ForwardingStore {
     }
 
     private void checkHead(DocumentId document, Cid head) {
+      if (droppedFromRows.contains(head)) {
+        return;
+      }
       Block block = find(head, "head " + head + " of " + document + " is not stored");
       require(
           block.document().equals(document),

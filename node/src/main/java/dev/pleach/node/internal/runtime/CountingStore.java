@@ -5,6 +5,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.ForwardingStore;
 import dev.pleach.port.Store;
+import dev.pleach.replica.StoredMarks;
 
 /** Wraps a store to count commits and measure their duration. */
 record CountingStore(Store inner, Counters counters) implements ForwardingStore {
@@ -15,7 +16,7 @@ record CountingStore(Store inner, Counters counters) implements ForwardingStore 
       CommitResult result = inner.commit(batch);
       if (result instanceof CommitResult.Committed) {
         counters.add(Count.COMMITS, 1);
-        counters.add(Count.WRITES, batch.headMoves().size());
+        counters.add(Count.WRITES, StoredMarks.changedDocuments(batch));
       }
       return result;
     } catch (RuntimeException e) {

@@ -3,6 +3,7 @@ package dev.pleach.node.internal.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.io.Closer;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStore;
@@ -21,6 +22,7 @@ import dev.pleach.node.CommandRun;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
+import dev.pleach.replica.ReplicaRoots;
 import dev.pleach.replica.Retention;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,6 +33,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,6 +65,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>The folder of format 5 has the same databases and notes, but the purges have left stubs. The
  * stubs of "once" are in a pack. The second purge of "twice" has superseded the first record. Each
  * purged note had a field "former", and the collections have a retention of 100 years.
+ *
+ * <p>The folder of format 6 is the converted folder of format 5. Each database also has a
+ * collection "people" of small documents with an index. Two devices have edited "both"
+ * concurrently, and the view keys of "tagged" are too long for its header.
  */
 class OldFormatsTest {
   @TempDir private Path folder;
@@ -72,6 +80,7 @@ class OldFormatsTest {
     unpack("/golden/format-3.zip");
     unpack("/golden/format-4.zip");
     unpack("/golden/format-5.zip");
+    unpack("/golden/format-6.zip");
     unpack("/golden/generations.zip");
   }
 
@@ -205,7 +214,7 @@ class OldFormatsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"generations", "format-5"})
+  @ValueSource(strings = {"generations", "format-5", "format-6"})
   @Tag("long")
   void purgedDocuments_areCompleteAndEditableAndSyncToNewDevice(String data) {
     assertVerifies(data);
@@ -229,6 +238,64 @@ class OldFormatsTest {
       }
       assertVerifies(data);
     }
+  }
+
+  @Test
+  void format6_smallDocuments_areCompleteAndTheirIndexIsUpdated() {
+    DataDirectory directory = DataDirectory.of(folder.resolve("format-6"));
+    try (Store store = directory.openStore();
+        Pleach pleach = open(store, directory.keys(), InMemNetwork.create())) {
+      assertThat(pleach.databases()).hasSize(2);
+      for (Database database : pleach.databases()) {
+        Collection people = database.collection("people");
+        assertThat(people.history("both")).hasSize(4);
+        assertThat(people.find(Filter.eq("tags", "tag0")).toList()).hasSize(3);
+        people.updateMany(Filter.all(), Update.unset("tags"));
+        assertThat(people.find(Filter.eq("tags", "tag0")).toList()).isEmpty();
+        assertThat(people.find().toList())
+            .containsExactly(
+                Document.of("_id", "both").with("count", 111),
+                Document.of("_id", "plain").with("count", 0),
+                Document.of("_id", "tagged").with("count", 0));
+      }
+    }
+    assertVerifies("format-6");
+  }
+
+  /** The stores are open together, because each conversion starts after a delay. */
+  @Test
+  @Tag("long")
+  void earlierFormats_conversion_keepsAllDocuments() throws IOException {
+    List<String> folders =
+        List.of("alice", "dave", "format-3", "format-4", "generations", "format-5");
+    try (Closer closer = Closer.create()) {
+      Map<Store, Pleach> opened = new LinkedHashMap<>();
+      Map<Store, ReplicaRoots> roots = new HashMap<>();
+      for (String data : folders) {
+        DataDirectory directory = DataDirectory.of(folder.resolve(data));
+        Store store = directory.openStore();
+        closer.register(store::close);
+        Pleach pleach = open(store, directory.keys(), InMemNetwork.create());
+        closer.register(pleach::close);
+        opened.put(store, pleach);
+        roots.put(store, pleach.replica().roots().toCompletableFuture().join());
+      }
+      for (Store store : opened.keySet()) {
+        await("the store is converted").until(() -> store.states().get("converted").isPresent());
+        assertThat(store.states().get("scope/format 6 (this store needs a later release)"))
+            .isPresent();
+        opened.get(store).close();
+        try (Pleach again =
+            open(
+                store,
+                InMemKeyStore.create(new SecureRandom()::nextBytes),
+                InMemNetwork.create())) {
+          assertThat(again.replica().roots().toCompletableFuture().join().stateRoot())
+              .isEqualTo(roots.get(store).stateRoot());
+        }
+      }
+    }
+    folders.forEach(this::assertVerifies);
   }
 
   private static Pleach open(Store store, KeyStore keys, InMemNetwork network) {

@@ -103,6 +103,7 @@ public final class Committer {
 
   /** Makes all stored blocks of a document visible before a local edit. */
   void prepareEdit(DocumentId document) {
+    local.blocks().requireAppendable(document);
     releaser.releaseForEdit(document);
   }
 

@@ -66,11 +66,17 @@ final class SteppedCommit<R> {
    * @throws RuntimeException if an edit or the store throws it
    */
   Optional<List<R>> step() {
+    boolean continues = false;
+    context.local().store().setCacheEnlarged(true);
     try {
-      return createOrCommit();
+      Optional<List<R>> results = createOrCommit();
+      continues = results.isEmpty();
+      return results;
     } catch (RuntimeException | Error e) {
       abandon(e);
       throw e;
+    } finally {
+      context.local().store().setCacheEnlarged(continues);
     }
   }
 

@@ -52,11 +52,11 @@ public final class WriteBatch {
     private final Frontier headsBefore;
     private final TreeSet<Cid> heads;
     private final boolean isNew;
-    private final List<SignedBlock> added = new ArrayList<>();
-    private final List<Block> blocks = new ArrayList<>();
-    private final Set<AuthorId> authors = new HashSet<>();
-    private final Set<Cid> addedTips = new HashSet<>();
-    private final Set<Cid> continuedTips = new HashSet<>();
+    private final List<SignedBlock> added = new ArrayList<>(1);
+    private final List<Block> blocks = new ArrayList<>(1);
+    private final Set<AuthorId> authors = new HashSet<>(2);
+    private final Set<Cid> addedTips = new HashSet<>(2);
+    private final Set<Cid> continuedTips = new HashSet<>(2);
     private Optional<DocumentSnapshot> stateBefore = Optional.empty();
     private Optional<DocumentSnapshot> storedState = Optional.empty();
     private Optional<DocumentSnapshot> stateAfter = Optional.empty();

@@ -87,6 +87,7 @@ import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.store.SmallDocumentConverter;
 import dev.pleach.replica.internal.view.ViewManager;
 import java.util.ArrayList;
 import java.util.List;
@@ -469,6 +470,11 @@ public final class Engine {
     purges.resume();
     members.resume();
     OldStatesCleanup.delete(ports.store(), jobs);
+    var converter = new SmallDocumentConverter(local.store(), views::keyPrefixes);
+    if (!converter.isDone()) {
+      jobs.register(JobRunner.Policy.THROTTLED, converter::step)
+          .startAfter(SmallDocumentConverter.START_DELAY);
+    }
   }
 
   public Changes changes(ScopeId scope, Position after, int max) {

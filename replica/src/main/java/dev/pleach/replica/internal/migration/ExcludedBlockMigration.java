@@ -15,6 +15,7 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.commit.WriteBatch;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LogicalStore;
 import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 import java.util.ArrayList;
@@ -59,13 +60,13 @@ public final class ExcludedBlockMigration {
   private static final int BLOCKS_PER_BATCH = 1_024;
   private static final long BYTES_PER_BATCH = 4 << 20;
 
-  private final Store store;
+  private final LogicalStore store;
   private final DocumentRows rows;
   private long blocks;
   private long documents;
 
-  private ExcludedBlockMigration(Store store) {
-    this.store = store;
+  private ExcludedBlockMigration(Store source) {
+    this.store = LogicalStore.expanded(source);
     this.rows = new DocumentRows(store);
   }
 

@@ -111,7 +111,7 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
     List<DocumentId> page = new ArrayList<>();
     local
         .rows()
-        .forEachEntry(
+        .forEachExpandedEntry(
             from,
             (document, entry) -> {
               page.add(document);

@@ -14,10 +14,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /**
- * Finds the documents that contain given commits, one step at a time. A block has its own record
- * for at least some seconds. Later it may be in a pack, in which case the documents that have packs
+ * Finds the documents that contain given commits, one step at a time. A recent block has its own
+ * record or is in a cached small document. Otherwise the packs, the stubs and all small documents
  * are searched. A stub can claim any CID, so stubs count only for a commit whose original is not
  * stored, and then all documents with such a stub count. Must be used only on the engine thread.
  */
@@ -26,30 +28,64 @@ final class CommitSearch implements BackgroundJob {
 
   private final UnpackedBlocks blocks;
   private final PackStore packs;
-  private final Iterator<Cid> commits;
+  private final BackgroundJob search;
+  private Iterator<Cid> unchecked;
   private final Set<Cid> withoutOriginal = new HashSet<>();
   private final List<BlockKey> stubs = new ArrayList<>();
-  private final Set<DocumentId> found = new LinkedHashSet<>();
+  private final Set<DocumentId> found = new TreeSet<>();
   private Optional<DocumentId> lastPacked = Optional.empty();
   private Optional<BlockKey> lastStub = Optional.empty();
 
   CommitSearch(UnpackedBlocks blocks, PackStore packs, List<Cid> commits) {
     this.blocks = blocks;
     this.packs = packs;
-    this.commits = commits.iterator();
+    withoutOriginal.addAll(commits);
+    unchecked = commits.iterator();
+    BooleanSupplier smallDocuments = blocks.smallDocumentScan(this::onOriginal);
+    // A small document may be expanded between two steps, so the other places are searched twice.
+    search =
+        BackgroundJob.inOrder(
+            List.of(
+                this::searchRecent,
+                this::searchExpanded,
+                smallDocuments::getAsBoolean,
+                this::restart,
+                this::searchExpanded));
   }
 
   @Override
   public boolean step() {
-    if (commits.hasNext()) {
-      Cid commit = commits.next();
-      blocks
-          .documentOfOriginal(commit)
-          .ifPresentOrElse(found::add, () -> withoutOriginal.add(commit));
-      return true;
+    return !withoutOriginal.isEmpty() && search.step();
+  }
+
+  private void onOriginal(DocumentId document, Cid cid) {
+    if (withoutOriginal.remove(cid)) {
+      found.add(document);
     }
-    return !withoutOriginal.isEmpty()
-        && ((lastStub.isEmpty() && searchNextPacks()) || searchNextStubs());
+  }
+
+  private boolean searchRecent() {
+    blocks.forEachRecentSmallBlock(
+        signed -> onOriginal(signed.block().document(), signed.block().cid()));
+    return false;
+  }
+
+  private boolean restart() {
+    unchecked = List.copyOf(withoutOriginal).iterator();
+    lastPacked = Optional.empty();
+    lastStub = Optional.empty();
+    return false;
+  }
+
+  private boolean searchExpanded() {
+    if (!unchecked.hasNext()) {
+      return (lastStub.isEmpty() && searchNextPacks()) || searchNextStubs();
+    }
+    Cid commit = unchecked.next();
+    if (withoutOriginal.contains(commit)) {
+      blocks.documentOfOriginal(commit).ifPresent(document -> onOriginal(document, commit));
+    }
+    return true;
   }
 
   private boolean searchNextPacks() {
@@ -64,8 +100,7 @@ final class CommitSearch implements BackgroundJob {
       if (index.findReadable(commit).filter(signed -> signed.block().isStub()).isPresent()) {
         stubs.add(new BlockKey(document, commit));
       } else {
-        withoutOriginal.remove(commit);
-        found.add(document);
+        onOriginal(document, commit);
       }
     }
   }

@@ -79,7 +79,7 @@ final class RecordCatalog implements ReplicaEvents.Listener {
     List<DocumentName> records = new ArrayList<>();
     local
         .rows()
-        .forEachEntry(
+        .forEachExpandedEntry(
             from,
             (id, entry) -> {
               if (entry.name().rootType() == PurgeRecord.ROOT_TYPE) {

@@ -111,6 +111,19 @@ public final class BlockReader {
     }
   }
 
+  /**
+   * Checks that blocks can be added to a document. Adding a block to a small document rewrites all
+   * its blocks.
+   *
+   * @throws CorruptDataException if those blocks are unreadable; the corruption is reported to the
+   *     tracker
+   */
+  public void requireAppendable(DocumentId document) {
+    if (rows.unpacked().hasUnreadableBody(document)) {
+      throw report(document, new CorruptDataException("its blocks cannot be read; run verify"));
+    }
+  }
+
   private CorruptDataException report(DocumentId document, CorruptDataException cause) {
     corruption.reportSuspect(document, cause);
     return new CorruptDataException("document " + document + ": " + cause.getMessage(), cause);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Lists the documents of each scope in the order of their last change, with one row per document. A
@@ -79,8 +80,7 @@ public final class ChangeLog {
    * record has no such number.
    */
   public boolean isListed(DocumentId document, DocumentRows.Entry entry) {
-    byte[] key = key(entry.name().scope(), entry.lastChange(), document.bytes());
-    return entry.lastChange() == 0 || index.get(TABLE, key).isPresent();
+    return rowOf(document, entry).map(row -> index.get(TABLE, row.key()).isPresent()).orElse(true);
   }
 
   /**
@@ -98,6 +98,14 @@ public final class ChangeLog {
       changes.add(sequence.row());
     }
     return changes;
+  }
+
+  /** Returns the row that lists a document, or empty if its last change is not recorded. */
+  static Optional<IndexRow> rowOf(DocumentId document, DocumentRows.Entry entry) {
+    byte[] key = key(entry.name().scope(), entry.lastChange(), document.bytes());
+    return entry.lastChange() == 0
+        ? Optional.empty()
+        : Optional.of(IndexRow.put(TABLE, key, new byte[0]));
   }
 
   /** Returns the deletions of all index rows of a document. */

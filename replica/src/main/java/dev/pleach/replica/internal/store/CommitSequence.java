@@ -1,8 +1,10 @@
 package dev.pleach.replica.internal.store;
 
+import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * The commit sequence number of a store, which increases with each batch that changes documents.
@@ -27,6 +29,16 @@ public record CommitSequence(long current, long changeLogStart) {
             in ->
                 new CommitSequence(in.getLong(), in.hasRemaining() ? in.getLong() : in.getLong(0)))
         .orElse(new CommitSequence(0, 0));
+  }
+
+  /** Returns the number that a batch stores, or empty if the batch leaves the number unchanged. */
+  static Optional<Long> writtenBy(Batch batch) {
+    for (IndexRow row : batch.indexRows()) {
+      if (row.index().equals(TABLE)) {
+        return row.value().map(value -> ByteBuffer.wrap(value).getLong());
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the sequence number of the next batch. */

@@ -42,7 +42,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The content of an unreadable pack is unknown. In that case the repair first needs the blocks
  * that the heads and the readable blocks link to, and then the ancestors of each block that
- * arrives. No other block of the document is accepted in the meantime.
+ * arrives. No other block of the document is accepted in the meantime. The unreadable body of a
+ * small document counts as an unreadable pack.
  */
 public final class CorruptionTracker {
   static final String RECORD = StoreSchema.Records.CORRUPT_DOCUMENTS;
@@ -59,8 +60,10 @@ public final class CorruptionTracker {
    *
    * @param blocks the blocks that must be restored
    * @param hasUnreadablePack whether some of the blocks were in an unreadable pack
+   * @param unwritten the restored blocks of a small document, which are written all at once
    */
-  private record Mark(ScopeId scope, Set<Cid> blocks, boolean hasUnreadablePack) {}
+  private record Mark(
+      ScopeId scope, Set<Cid> blocks, boolean hasUnreadablePack, Map<Cid, SignedBlock> unwritten) {}
 
   private final Store store;
   private final DocumentRows rows;
@@ -218,7 +221,10 @@ public final class CorruptionTracker {
         if (hasUnreadablePack) {
           bad.addAll(findMissingBlocks(document));
         }
-        mark = Optional.of(new Mark(entry.get().name().scope(), bad, hasUnreadablePack));
+        mark =
+            Optional.of(
+                new Mark(
+                    entry.get().name().scope(), bad, hasUnreadablePack, new LinkedHashMap<>()));
       }
     } catch (CorruptDataException e) {
       LOG.error("the rows of document {} cannot be read: {}", document.hex(), e.getMessage());
@@ -317,7 +323,7 @@ public final class CorruptionTracker {
       return List.of();
     }
     Set<Cid> missing = new TreeSet<>(mark.blocks());
-    Map<Cid, SignedBlock> restored = new LinkedHashMap<>();
+    Map<Cid, SignedBlock> restored = new LinkedHashMap<>(mark.unwritten());
     for (int i = received.size() - 1; i >= 0; i--) { // Descendants before ancestors.
       SignedBlock signed = received.get(i);
       Cid cid = signed.block().cid();
@@ -336,32 +342,41 @@ public final class CorruptionTracker {
       return List.of();
     }
     boolean isRepaired = missing.isEmpty();
+    boolean mustWait = !isRepaired && rows.unpacked().hasUnreadableBody(document);
+    if (mustWait) {
+      mark.unwritten().putAll(restored);
+    } else {
+      writeRestored(document, mark, restored.values(), isRepaired);
+      mark.unwritten().clear();
+    }
+    mark.blocks().clear();
+    mark.blocks().addAll(missing);
+    if (isRepaired) {
+      rows.packs().invalidate(document);
+      finishRepair(document, mark);
+    }
+    return mustWait ? List.of() : List.copyOf(restored.keySet());
+  }
+
+  private void writeRestored(
+      DocumentId document, Mark mark, Collection<SignedBlock> restored, boolean isRepaired) {
     List<StateRecord> records =
         isRepaired ? List.of(StateRecord.delete(recordName(document))) : List.of();
     List<IndexRow> changed =
         new ArrayList<>(isRepaired ? changeLog.listAgain(List.of(document)) : List.of());
     if (mark.hasUnreadablePack()) {
-      changed.addAll(rowsForUnpackedBlocks(document, restored.values(), isRepaired));
+      changed.addAll(rowsForUnpackedBlocks(document, restored, isRepaired));
     }
     // A restored original may have to be purged again.
-    if (restored.values().stream().anyMatch(signed -> !signed.block().isStub())) {
+    if (restored.stream().anyMatch(signed -> !signed.block().isStub())) {
       changed.addAll(
           PurgeIndex.rowsToReapply(store, new PurgeIndex.Target(mark.scope(), document)));
     }
     store.commit(
         Batch.of(
             List.of(
-                rows.unpacked().replace(document, restored.values()),
+                rows.unpacked().replace(document, restored),
                 new Batch(List.of(), List.of(), changed, records))));
-
-    mark.blocks().clear();
-    mark.blocks().addAll(missing);
-
-    if (isRepaired) {
-      rows.packs().invalidate(document);
-      finishRepair(document, mark);
-    }
-    return List.copyOf(restored.keySet());
   }
 
   private boolean isStored(DocumentId document, Cid cid) {

@@ -11,7 +11,6 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
-import dev.pleach.port.Store;
 import dev.pleach.replica.Conviction;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,9 +23,9 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * Reads the index rows that describe documents and their blocks, and builds the writes of those
- * rows. In the following layouts, sizes are in bytes, d is the document id, s is the sequence
- * number, and all numbers are big-endian:
+ * Reads the {@linkplain LogicalStore logical} rows that describe documents and their blocks, and
+ * builds the writes of those rows. In the following layouts, sizes are in bytes, d is the document
+ * id, s is the sequence number, and all numbers are big-endian:
  *
  * <ul>
  *   <li>{@code doc}: d(32) → scope(32) root type(1) idHash(32) number of blocks(8) latest
@@ -63,12 +62,14 @@ public final class DocumentRows {
   private static final int ID_BYTES = 32;
 
   private final IndexStore index;
+  private final IndexStore expanded;
   private final PackStore packs;
   private final UnpackedBlocks unpacked;
 
-  public DocumentRows(Store store) {
+  public DocumentRows(LogicalStore store) {
     this.index = store.indexes();
-    this.packs = new PackStore(index);
+    this.expanded = store.inner().indexes();
+    this.packs = new PackStore(store);
     this.unpacked = new UnpackedBlocks(store);
   }
 
@@ -123,7 +124,7 @@ public final class DocumentRows {
     return IndexRow.put(DOC, document.bytes(), value);
   }
 
-  private static Entry readEntry(byte[] value) {
+  static Entry readEntry(byte[] value) {
     ByteBuffer in = ByteBuffer.wrap(value);
     ScopeId scope = ScopeId.of(readBytes(in, ID_BYTES));
     int rootType = in.get() & 0xff;
@@ -188,6 +189,15 @@ public final class DocumentRows {
   /** Visits documents in id order, starting at {@code from}, until the visitor returns false. */
   public void forEachEntry(byte[] from, BiPredicate<DocumentId, Entry> visitor) {
     index.scan(
+        DOC, EMPTY, from, (key, value) -> visitor.test(DocumentId.of(key), readEntry(value)));
+  }
+
+  /**
+   * Visits documents like {@link #forEachEntry(byte[], BiPredicate)}, but omits the small
+   * documents. A long history or a purge record is never a small document.
+   */
+  public void forEachExpandedEntry(byte[] from, BiPredicate<DocumentId, Entry> visitor) {
+    expanded.scan(
         DOC, EMPTY, from, (key, value) -> visitor.test(DocumentId.of(key), readEntry(value)));
   }
 
@@ -429,13 +439,13 @@ public final class DocumentRows {
 
   private List<BlockPosition> scanPositions(String table, byte[] prefix) {
     List<BlockPosition> found = new ArrayList<>();
-    index.scan(
-        table,
-        prefix,
-        prefix,
-        (key, value) ->
-            found.add(new BlockPosition(readBlockKey(key), ByteBuffer.wrap(value).getLong())));
+    index.scan(table, prefix, prefix, (key, value) -> found.add(readPosition(key, value)));
     return found;
+  }
+
+  /** Decodes a row of the table {@code seq} or {@code tip}. */
+  static BlockPosition readPosition(byte[] key, byte[] value) {
+    return new BlockPosition(readBlockKey(key), ByteBuffer.wrap(value).getLong());
   }
 
   private static byte[] blockKey(Tip tip, DocumentId document) {

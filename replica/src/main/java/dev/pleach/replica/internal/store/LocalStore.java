@@ -14,7 +14,7 @@ import java.util.Optional;
  * corruption marks. Must be used only on the engine thread.
  */
 public final class LocalStore {
-  private final Store store;
+  private final LogicalStore store;
   private final DocumentRows rows;
   private final StoredSignatureBlocks signatureBlocks;
   private final CorruptionTracker corruption;
@@ -23,8 +23,8 @@ public final class LocalStore {
   private final PurgeIndex purges;
 
   /** Opens the documents of a store. Corruption and repairs are reported to {@code events}. */
-  public LocalStore(Store store, ReplicaEvents events) {
-    this.store = store;
+  public LocalStore(Store source, ReplicaEvents events) {
+    this.store = LogicalStore.of(source);
     this.rows = new DocumentRows(store);
     this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.corruption = new CorruptionTracker(store, rows, events);
@@ -46,7 +46,7 @@ public final class LocalStore {
     return purges;
   }
 
-  public Store store() {
+  public LogicalStore store() {
     return store;
   }
 

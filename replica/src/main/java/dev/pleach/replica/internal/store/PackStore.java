@@ -44,6 +44,7 @@ public final class PackStore {
   private record PackKey(DocumentId document, long firstOrdinal) {}
 
   private final IndexStore index;
+  private final SmallDocumentReader small;
   private final Cache<PackKey, Pack> packs =
       CacheBuilder.newBuilder()
           .concurrencyLevel(1)
@@ -60,8 +61,9 @@ public final class PackStore {
       new PackIndex(firstOrdinal -> new Pack(firstOrdinal, List.of()));
   private boolean mayHavePacks;
 
-  PackStore(IndexStore index) {
-    this.index = index;
+  PackStore(LogicalStore store) {
+    this.index = store.indexes();
+    this.small = store.smallDocuments();
     index.scan(
         PACK,
         new byte[0],
@@ -91,14 +93,23 @@ public final class PackStore {
    * Returns the index of a document's packed blocks. The index is empty for almost all documents.
    */
   public PackIndex indexOf(DocumentId document) {
+    Optional<SmallDocument> header = small.find(document);
+    if (header.isPresent()) { // The only pack of a small document stands for an unreadable body.
+      return small.body(header.get()).isEmpty() ? readIndex(document) : emptyIndex;
+    }
     if (!mayHavePacks) {
       return emptyIndex;
     }
     PackIndex cached = packIndexes.getIfPresent(document);
-    return cached != null ? cached : buildIndex(document);
+    if (cached != null) {
+      return cached;
+    }
+    PackIndex read = readIndex(document);
+    packIndexes.put(document, read);
+    return read;
   }
 
-  private PackIndex buildIndex(DocumentId document) {
+  private PackIndex readIndex(DocumentId document) {
     PackIndex found = new PackIndex(firstOrdinal -> loadPack(document, firstOrdinal));
     forEachRow(
         document,
@@ -113,7 +124,7 @@ public final class PackStore {
             found.markUnreadable();
           }
         });
-    packIndexes.put(document, found);
+
     return found;
   }
 
@@ -216,7 +227,10 @@ public final class PackStore {
   public void invalidate(DocumentId document) {
     mayHavePacks = true;
     packIndexes.invalidate(document);
-    packs.asMap().keySet().removeIf(packKey -> packKey.document().equals(document));
+    // In a web page, the map is only a copy of the cache.
+    packs.asMap().keySet().stream()
+        .filter(packKey -> packKey.document().equals(document))
+        .forEach(packs::invalidate);
   }
 
   /**

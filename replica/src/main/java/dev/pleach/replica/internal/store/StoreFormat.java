@@ -15,6 +15,9 @@ public final class StoreFormat {
   private static final String WITH_PACKS = PREFIX + "4 (this store needs a later release)";
   private static final String WITH_STUBS = PREFIX + "5 (this store needs a later release)";
 
+  private static final String WITH_SMALL_DOCUMENTS =
+      PREFIX + "6 (this store needs a later release)";
+
   private StoreFormat() {}
 
   /** Returns the record to include in every batch that releases of format 3 would misread. */
@@ -25,6 +28,11 @@ public final class StoreFormat {
   /** Returns the record to include in every batch that stores a stub. */
   static StateRecord stubRecord() {
     return StateRecord.put(WITH_STUBS, new byte[] {5});
+  }
+
+  /** Returns the record to include in the batch that stores the first small document. */
+  static StateRecord smallDocumentRecord() {
+    return StateRecord.put(WITH_SMALL_DOCUMENTS, new byte[] {6});
   }
 
   /** Returns true if a store may contain stubs. */
@@ -38,12 +46,15 @@ public final class StoreFormat {
    * @throws StoreException if the record specifies a later format
    */
   public static boolean isFormatRecord(String record) {
-    boolean isKnown = record.equals(WITH_PACKS) || record.equals(WITH_STUBS);
+    boolean isKnown =
+        record.equals(WITH_PACKS)
+            || record.equals(WITH_STUBS)
+            || record.equals(WITH_SMALL_DOCUMENTS);
     if (record.startsWith(PREFIX) && !isKnown) {
       throw new StoreException(
           "the store has the record '"
               + record
-              + "', and this release reads formats up to 5: use the release that wrote it");
+              + "', and this release reads formats up to 6: use the release that wrote it");
     }
     return isKnown;
   }

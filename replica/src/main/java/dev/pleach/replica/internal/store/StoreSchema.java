@@ -12,6 +12,24 @@ public final class StoreSchema {
 
   /** The names of the index tables. */
   public static final class Tables {
+    /** The headers of small documents. The four names are short, because every key repeats one. */
+    public static final String SMALL_HEADERS = "h";
+
+    /** The blocks of small documents. */
+    public static final String SMALL_BODIES = "b";
+
+    /** The scope of each small document. */
+    public static final String SMALL_LOCATORS = "l";
+
+    /** The small documents of each scope in the order of their last change. */
+    public static final String SMALL_CHANGES = "c";
+
+    /** The ids that the rows of small documents abbreviate. */
+    public static final String ALIASES = "alias";
+
+    /** A copy of the aliases. The name puts the copy into other pages than the original. */
+    public static final String ALIAS_COPIES = "spare-alias";
+
     /** The name, block count and last change of each document. */
     public static final String DOCUMENTS = "doc";
 
@@ -118,6 +136,9 @@ public final class StoreSchema {
 
     /** Present after all documents were checked once for packing. */
     public static final String ALL_PACKED = "packed";
+
+    /** The progress of the conversion of earlier formats to small documents. */
+    public static final String CONVERSION = "converted";
 
     /** The author keys that this device has signed with. */
     public static final String AUTHORS = "author/";

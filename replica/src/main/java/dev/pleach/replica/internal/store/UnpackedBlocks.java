@@ -11,13 +11,16 @@ import dev.pleach.port.BlockStore;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
-import dev.pleach.port.Store;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Reads the blocks that are in no pack, and builds their writes. An original is a record of the
@@ -33,10 +36,10 @@ public final class UnpackedBlocks {
   private static final int ID_BYTES = 32;
   private static final int CHECKSUM_BYTES = 8;
 
-  private final Store store;
+  private final LogicalStore store;
   private boolean mayHaveStubs;
 
-  UnpackedBlocks(Store store) {
+  UnpackedBlocks(LogicalStore store) {
     this.store = store;
     this.mayHaveStubs = StoreFormat.mayHaveStubs(store.states());
   }
@@ -67,21 +70,53 @@ public final class UnpackedBlocks {
     try {
       return original(document, cid).isPresent() || stubRow(document, cid).isPresent();
     } catch (CorruptDataException e) {
-      return store.blocks().contains(cid);
+      return store.inner().blocks().contains(cid);
     }
   }
 
   private Optional<SignedBlock> original(DocumentId document, Cid cid) {
-    return store.blocks().get(cid).filter(signed -> signed.block().document().equals(document));
+    return store.block(document, cid);
   }
 
   private Optional<byte[]> stubRow(DocumentId document, Cid cid) {
     return mayHaveStubs ? store.indexes().get(TABLE, key(document, cid)) : Optional.empty();
   }
 
-  /** Returns the document that contains the original with a CID, if that original is unpacked. */
+  /** Returns the document of an original that has a record of its own. */
   public Optional<DocumentId> documentOfOriginal(Cid cid) {
-    return store.blocks().get(cid).map(signed -> signed.block().document());
+    return store.inner().blocks().get(cid).map(signed -> signed.block().document());
+  }
+
+  /** Returns true for a small document whose blocks are unreadable. */
+  boolean hasUnreadableBody(DocumentId document) {
+    SmallDocumentReader small = store.smallDocuments();
+    return small.find(document).filter(header -> small.body(header).isEmpty()).isPresent();
+  }
+
+  /** Visits the blocks of the small documents that were recently written or read. */
+  public void forEachRecentSmallBlock(Consumer<SignedBlock> visitor) {
+    store.smallDocuments().cache().forEachBlock(visitor);
+  }
+
+  /**
+   * Returns a function that visits the CIDs of the next small document at each call, and returns
+   * false after the last document.
+   */
+  public BooleanSupplier smallDocumentScan(BiConsumer<DocumentId, Cid> visitor) {
+    SmallDocumentReader small = store.smallDocuments();
+    Iterator<SmallDocument> documents = small.inStoredOrder();
+    return () -> {
+      if (!documents.hasNext()) {
+        return false;
+      }
+      SmallDocument next = documents.next();
+      if (next.tips().size() == next.entry().blockCount()) {
+        next.tips().forEach(position -> visitor.accept(next.id(), position.tip().cid()));
+      } else {
+        small.body(next).forEach(signed -> visitor.accept(next.id(), signed.block().cid()));
+      }
+      return true;
+    };
   }
 
   /** Returns at most {@code max} stubs of all documents that follow a stub, or the first stubs. */

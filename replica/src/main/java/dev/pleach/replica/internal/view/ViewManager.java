@@ -550,6 +550,17 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
     }
   }
 
+  /** Returns the key prefixes of a scope's views, except of those whose rows are being deleted. */
+  public List<byte[]> keyPrefixes(ScopeId scope) {
+    return records(scope).entrySet().stream()
+        .filter(view -> view.getValue().stage() == Stage.FOLLOWING)
+        .map(
+            view ->
+                new ViewTable(store.indexes(), view.getKey(), view.getValue().rebuilds())
+                    .keyPrefix())
+        .toList();
+  }
+
   private Map<String, ViewRecord> records(ScopeId scope) {
     Map<String, ViewRecord> found = new TreeMap<>();
     store

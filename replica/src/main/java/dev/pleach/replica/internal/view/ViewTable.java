@@ -51,6 +51,10 @@ public final class ViewTable {
     this.name = Arrays.copyOf(Digest.sha256(full).bytes(), PREFIX_BYTES);
   }
 
+  byte[] keyPrefix() {
+    return name.clone();
+  }
+
   /** Visits the rows with a key. Always returns true. */
   public boolean get(byte[] key, Predicate<ViewRow> visitor) {
     byte[] prefix = concat(name, terminated(key));
@@ -201,16 +205,38 @@ public final class ViewTable {
   List<IndexRow> clear(Optional<IndexRow> last, int max) {
     List<IndexRow> changes = new ArrayList<>();
     boolean isViewClear = last.filter(row -> row.index().equals(BY_DOCUMENT_TABLE)).isPresent();
-    for (String table :
-        isViewClear ? List.of(BY_DOCUMENT_TABLE) : List.of(ROWS_TABLE, BY_DOCUMENT_TABLE)) {
-      byte[] from = last.filter(row -> row.index().equals(table)).map(IndexRow::key).orElse(name);
+    byte[] from = last.map(IndexRow::key).orElse(name);
+    if (!isViewClear) {
       index.scan(
-          table,
+          ROWS_TABLE,
           name,
           from,
-          (key, value) -> changes.size() < max && changes.add(IndexRow.delete(table, key)));
+          (key, value) -> {
+            // The keys in the headers of small documents cannot be scanned by view.
+            changes.add(IndexRow.delete(BY_DOCUMENT_TABLE, byDocumentKey(key)));
+            changes.add(IndexRow.delete(ROWS_TABLE, key));
+            return changes.size() < max;
+          });
+    }
+    if (changes
+        .isEmpty()) { // Earlier builds deleted these rows last, and may have been interrupted.
+      index.scan(
+          BY_DOCUMENT_TABLE,
+          name,
+          isViewClear ? from : name,
+          (key, value) ->
+              changes.add(IndexRow.delete(BY_DOCUMENT_TABLE, key)) && changes.size() < max);
     }
     return changes;
+  }
+
+  private byte[] byDocumentKey(byte[] rowKey) {
+    int idStart = rowKey.length - ID_BYTES;
+    return ByteBuffer.allocate(rowKey.length)
+        .put(name)
+        .put(rowKey, idStart, ID_BYTES)
+        .put(rowKey, PREFIX_BYTES, idStart - PREFIX_BYTES)
+        .array();
   }
 
   private byte[] rowKey(byte[] key, DocumentId document) {

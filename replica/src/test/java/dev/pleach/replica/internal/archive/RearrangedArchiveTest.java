@@ -17,6 +17,7 @@ import dev.pleach.replica.StoreCheck;
 import dev.pleach.replica.StoreExport;
 import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.StoreLoader;
+import dev.pleach.replica.StoredMarks;
 import dev.pleach.replica.internal.ingest.ReceiverFixture;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -175,11 +176,13 @@ class RearrangedArchiveTest {
   }
 
   private static void assertSame(Store copy, Store original, long seed) {
-    original
+    StoredMarks.logicalView(original)
         .heads()
         .forEach(
             (document, heads) ->
-                assertThat(copy.heads().heads(document)).as("seed %d", seed).isEqualTo(heads));
+                assertThat(StoredMarks.logicalView(copy).heads().heads(document))
+                    .as("seed %d", seed)
+                    .isEqualTo(heads));
     assertThat(ReceiverFixture.acceptedCids(copy))
         .isEqualTo(ReceiverFixture.acceptedCids(original));
     assertThat(StoreCheck.run(copy, count -> {}).findings()).as("seed %d", seed).isEmpty();

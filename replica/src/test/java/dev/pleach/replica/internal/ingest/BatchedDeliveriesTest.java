@@ -14,6 +14,7 @@ import dev.pleach.replica.CorruptibleStore;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.StoreCheck;
+import dev.pleach.replica.StoredMarks;
 import dev.pleach.testkit.asserting.FaultyStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +59,9 @@ class BatchedDeliveriesTest {
     names.forEach(name -> addDelivery(name, first(name)));
     assertThat(receiveAll(store)).extracting(DeliveryResult::added).containsExactly(1, 1, 1);
     assertThat(store.commits()).isEqualTo(1);
-    assertThat(names).allMatch(name -> !store.heads().heads(name.documentId()).isEmpty());
+    assertThat(names)
+        .allMatch(
+            name -> !StoredMarks.logicalView(store).heads().heads(name.documentId()).isEmpty());
     assertThat(StoreCheck.run(store, blocks -> {}).findings()).isEmpty();
   }
 
@@ -132,6 +135,8 @@ class BatchedDeliveriesTest {
     List<DocumentName> names = List.of(Histories.name("a"), Histories.name("b"));
     names.forEach(name -> addDelivery(name, first(name)));
     assertThat(receiveAll(failing)).allMatch(DeliveryResult::isRefused).hasSize(2);
-    assertThat(names).allMatch(name -> delegate.heads().heads(name.documentId()).isEmpty());
+    assertThat(names)
+        .allMatch(
+            name -> StoredMarks.logicalView(delegate).heads().heads(name.documentId()).isEmpty());
   }
 }

@@ -20,6 +20,7 @@ import dev.pleach.replica.Histories;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StoreCheck;
+import dev.pleach.replica.StoredMarks;
 import dev.pleach.replica.internal.commit.ForkTracker;
 import dev.pleach.replica.internal.commit.StandaloneCommitter;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -87,7 +88,7 @@ class BlockValidatorTest {
   }
 
   private Frontier heads() {
-    return store.heads().heads(Histories.NAME.documentId());
+    return StoredMarks.logicalView(store).heads().heads(Histories.NAME.documentId());
   }
 
   private static SignedBlock unsigned(SignedBlock block) {
@@ -229,8 +230,8 @@ class BlockValidatorTest {
             new SignedBlock(forged, Optional.empty()),
             SignedBlock.sign(malicious, Histories.key(2))));
 
-    assertThat(store.blocks().contains(forged.cid())).isFalse();
-    assertThat(store.blocks().contains(malicious.cid())).isFalse();
+    assertThat(StoredMarks.logicalView(store).blocks().contains(forged.cid())).isFalse();
+    assertThat(StoredMarks.logicalView(store).blocks().contains(malicious.cid())).isFalse();
   }
 
   @Test

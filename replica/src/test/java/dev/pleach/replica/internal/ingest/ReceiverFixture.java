@@ -17,6 +17,7 @@ import dev.pleach.replica.Histories;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StoreCheck;
+import dev.pleach.replica.StoredMarks;
 import dev.pleach.replica.internal.commit.ForkTracker;
 import dev.pleach.replica.internal.commit.StandaloneCommitter;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -24,6 +25,7 @@ import dev.pleach.replica.internal.scope.StoredDocument;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.LogicalStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -97,7 +99,7 @@ public final class ReceiverFixture {
   }
 
   Frontier heads() {
-    return store.heads().heads(DOC);
+    return StoredMarks.logicalView(store).heads().heads(DOC);
   }
 
   public boolean isForked(int author) {
@@ -119,7 +121,7 @@ public final class ReceiverFixture {
 
   public static Set<Cid> acceptedCids(Store store) {
     Set<Cid> cids = new TreeSet<>();
-    new DocumentRows(store).allBlocks(DOC).forEach(tip -> cids.add(tip.cid()));
+    new DocumentRows(LogicalStore.of(store)).allBlocks(DOC).forEach(tip -> cids.add(tip.cid()));
     return cids;
   }
 

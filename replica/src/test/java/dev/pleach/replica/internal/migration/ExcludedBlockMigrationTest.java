@@ -12,6 +12,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LogicalStore;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +40,7 @@ class ExcludedBlockMigrationTest {
     store.commit(new Batch(List.of(), List.of(), rows, List.of(proof)));
 
     ExcludedBlockMigration.migrate(store);
-    DocumentRows remaining = new DocumentRows(store);
+    DocumentRows remaining = new DocumentRows(LogicalStore.of(store));
     assertThat(remaining.entry(document)).isEmpty();
     assertThat(remaining.isInScope(scope, document)).isFalse();
     assertThat(store.states().get(proof.name())).isEmpty();

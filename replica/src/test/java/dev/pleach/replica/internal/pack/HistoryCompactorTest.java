@@ -29,8 +29,10 @@ import dev.pleach.replica.StoreCheck;
 import dev.pleach.replica.StoreExport;
 import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.StoreLoader;
+import dev.pleach.replica.StoredMarks;
 import dev.pleach.replica.internal.scope.StoredDocument;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LogicalStore;
 import dev.pleach.replica.internal.store.PackRules;
 import dev.pleach.replica.internal.store.PackStore;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
@@ -129,7 +131,7 @@ class HistoryCompactorTest {
 
     int records() {
       List<StoredBlock> found = new ArrayList<>();
-      store.blocks().forEach(found::add);
+      StoredMarks.logicalView(store).blocks().forEach(found::add);
       return found.size();
     }
 
@@ -207,7 +209,7 @@ class HistoryCompactorTest {
   }
 
   private static StoredDocument view(Store store) {
-    DocumentRows rows = new DocumentRows(store);
+    DocumentRows rows = new DocumentRows(LogicalStore.of(store));
     DocumentRows.Entry entry = rows.entry(DOC).orElseThrow();
     return new StoredDocument(store, rows, new StoredSignatureBlocks(rows), DOC, entry);
   }
@@ -223,7 +225,8 @@ class HistoryCompactorTest {
           batch.forEach(block -> loader.add(Histories.NAME, block));
           loader.finish();
         }
-        states.add(stores.get(0).heads().heads(DOC).stateDigest().prefix64());
+        states.add(
+            StoredMarks.logicalView(stores.get(0)).heads().heads(DOC).stateDigest().prefix64());
       }
       Peer packing = new Peer(10 + (int) seed, stores.get(1));
       scheduler.advance(LONG_IDLE);
@@ -288,7 +291,8 @@ class HistoryCompactorTest {
       alice.replace(100_000, 2);
       scheduler.advance(LONG_IDLE);
     }
-    List<PackStore.Row> packs = new DocumentRows(alice.store).packs().rows(DOC, 0, Long.MAX_VALUE);
+    List<PackStore.Row> packs =
+        new DocumentRows(LogicalStore.of(alice.store)).packs().rows(DOC, 0, Long.MAX_VALUE);
     assertThat(packs)
         .extracting(pack -> BlockColumns.read(DOC, pack.columns()).size())
         .hasSizeLessThan(6)

@@ -43,7 +43,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the detection and repair of corrupt blocks in the store of one of several replicas. */
 @Tag("long")
@@ -55,6 +55,9 @@ class CorruptionTrackerTest {
   private final Peer alice = new Peer(1);
   private final Peer bob = new Peer(2);
   private final Peer carol = new Peer(3);
+
+  /** If true, each block is too large for a small document, so that it has a record of its own. */
+  private boolean hasLargeBlocks;
 
   private final class Peer {
     private final CorruptibleStore store = new CorruptibleStore(InMemStore.create());
@@ -90,7 +93,14 @@ class CorruptionTrackerTest {
     void write(String document) {
       scheduler.await(
           replica.edit(
-              Histories.name(document), (editor, now) -> editor.addToCounter(Path.of("n"), 1)));
+              Histories.name(document),
+              (editor, now) -> {
+                editor.addToCounter(Path.of("n"), 1);
+                if (hasLargeBlocks) {
+                  editor.set(
+                      Path.of("padding"), Value.of("x".repeat(SmallDocument.BLOCK_BYTES_MAX)));
+                }
+              }));
     }
 
     long count(String document) {
@@ -162,9 +172,14 @@ class CorruptionTrackerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {5, 160})
-  void corruptBlock_peerHasIt_isRepairedWithoutBlockingOtherDocuments(int documents) {
+  @CsvSource({"5, true", "5, false", "160, false"})
+  void corruptBlock_peerHasIt_isRepairedWithoutBlockingOtherDocuments(
+      int documents, boolean isLarge) {
+    hasLargeBlocks = isLarge;
     diverge(documents);
+    if (!isLarge) { // The body also contains the block that Bob lacks.
+      connect(carol, alice);
+    }
     Cid shared = alice.blocks(document(2)).get(0);
     alice.restart();
     alice.corrupt(shared);
@@ -181,8 +196,10 @@ class CorruptionTrackerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {5, 160})
-  void corruptBlock_noPeerHasIt_excludesTheDocumentAndKeepsTheConnection(int documents) {
+  @CsvSource({"5, true", "5, false", "160, false"})
+  void corruptBlock_noPeerHasIt_excludesTheDocumentAndKeepsTheConnection(
+      int documents, boolean isLarge) {
+    hasLargeBlocks = isLarge;
     diverge(documents);
     List<Cid> own = alice.blocks(document(2));
     Cid lost = own.get(own.size() - 1);
@@ -283,6 +300,7 @@ class CorruptionTrackerTest {
    */
   @Test
   void edit_whileDocumentIsCorrupt_isRetained() {
+    hasLargeBlocks = true;
     alice.write("d");
     connect(bob, alice);
     advanceSeconds(5);
@@ -305,6 +323,7 @@ class CorruptionTrackerTest {
   /** The author's own last block is corrupt, and a block of another author depends on it. */
   @Test
   void edit_ownLastBlockIsCorrupt_isRetained() {
+    hasLargeBlocks = true;
     alice.write("d");
     connect(bob, alice);
     advanceSeconds(5);
@@ -346,7 +365,8 @@ class CorruptionTrackerTest {
   @Test
   void corruptBlock_resentWithoutSignature_isNotRepaired() {
     CorruptibleStore store = new CorruptibleStore(InMemStore.create());
-    ReceiverFixture side = new ReceiverFixture(store, ReplicaOptions.defaults());
+    ReceiverFixture side =
+        new ReceiverFixture(LogicalStore.expanded(store), ReplicaOptions.defaults());
     Histories histories = new Histories(Histories.NAME);
     SignedBlock parent = histories.next(1);
     SignedBlock block = histories.next(1);
@@ -385,11 +405,12 @@ class CorruptionTrackerTest {
   }
 
   private static byte[] encode(DocumentSnapshot state) {
-    return state.toValue().toString().getBytes(StandardCharsets.UTF_8);
+    return state.get(Path.of("n")).toString().getBytes(StandardCharsets.UTF_8);
   }
 
   @Test
   void repairedDocument_appearsInViewsAndTheChangeFeed() {
+    hasLargeBlocks = true;
     diverge(5);
     Cid shared = alice.blocks(document(2)).get(0);
     alice.restart();

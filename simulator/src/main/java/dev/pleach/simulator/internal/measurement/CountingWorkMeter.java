@@ -9,6 +9,7 @@ import dev.pleach.port.ForwardingStore;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoredBlock;
+import dev.pleach.replica.StoredMarks;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -55,7 +56,10 @@ public final class CountingWorkMeter implements FloodCase.WorkMeter {
 
     @Override
     public CommitResult commit(Batch batch) {
-      totalNanos += COMMIT_NANOS + BLOCK_WRITE_NANOS * batch.blocks().size();
+      totalNanos +=
+          COMMIT_NANOS
+              + BLOCK_WRITE_NANOS
+                  * Math.max(batch.blocks().size(), StoredMarks.changedDocuments(batch));
       return store.commit(batch);
     }
 

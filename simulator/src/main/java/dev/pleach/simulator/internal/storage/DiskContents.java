@@ -8,16 +8,22 @@ import dev.pleach.dag.history.BlockColumns;
 import dev.pleach.port.Batch;
 import dev.pleach.port.HeadMove;
 import dev.pleach.port.IndexRow;
+import dev.pleach.port.IndexStore;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.StoredMarks;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
@@ -32,18 +38,22 @@ public final class DiskContents {
   /** The blocks that are stored as individual records. */
   final Map<Cid, SignedBlock> blocks = new LinkedHashMap<>();
 
-  /** All blocks, both individual and packed, in the order of arrival. */
+  /** All blocks, including those in index rows, in the order of arrival. */
   public final Map<Cid, SignedBlock> allBlocks = new LinkedHashMap<>();
 
   public final ConcurrentSkipListMap<DocumentId, Frontier> heads = new ConcurrentSkipListMap<>();
   public final Map<String, ConcurrentSkipListMap<byte[], byte[]>> indexes = new LinkedHashMap<>();
   public final ConcurrentSkipListMap<byte[], byte[]> states = newRows();
 
+  /** The heads of all documents, including the small documents, whose heads are in index rows. */
+  public final Map<DocumentId, Frontier> allHeads = new HashMap<>();
+
   public DiskContents copy() {
     DiskContents copy = new DiskContents();
     copy.blocks.putAll(blocks);
     copy.allBlocks.putAll(allBlocks);
     copy.heads.putAll(heads);
+    copy.allHeads.putAll(allHeads);
     // The clone of an emptied ConcurrentSkipListMap shares its nodes with the original.
     indexes.forEach((name, rows) -> copy.rows(name).putAll(rows));
     copy.states.putAll(states);
@@ -66,7 +76,46 @@ public final class DiskContents {
     return heads.getOrDefault(move.document(), Frontier.EMPTY).equals(move.expected());
   }
 
-  public void write(Batch batch) {
+  /** Writes a batch, and returns the batch with the blocks and heads of small documents listed. */
+  public Batch write(Batch batch) {
+    IndexStore rows = new DiskIndexes(() -> this);
+    Set<Cid> formerlySmall = new HashSet<>();
+    StoredMarks.smallDocuments(batch, rows)
+        .values()
+        .forEach(body -> body.forEach(signed -> formerlySmall.add(signed.block().cid())));
+    writeTables(batch);
+    List<SignedBlock> added = new ArrayList<>(batch.blocks());
+    Set<Cid> dropped = new LinkedHashSet<>(batch.dropped());
+    Map<DocumentId, Frontier> nextHeads = new LinkedHashMap<>();
+    batch.headMoves().forEach(move -> nextHeads.put(move.document(), move.next()));
+    StoredMarks.smallDocuments(batch, rows)
+        .forEach(
+            (document, body) -> {
+              added.addAll(body);
+              nextHeads.put(
+                  document, Frontier.EMPTY.withAll(body.stream().map(SignedBlock::block).toList()));
+            });
+    added.forEach(signed -> allBlocks.putIfAbsent(signed.block().cid(), signed));
+    // Blocks that only change their form are neither added nor dropped.
+    added.removeIf(
+        signed ->
+            formerlySmall.remove(signed.block().cid()) || dropped.remove(signed.block().cid()));
+    formerlySmall.stream().filter(cid -> !dropped.contains(cid)).forEach(allBlocks::remove);
+    return new Batch(
+        added, moveAllHeads(nextHeads), batch.indexRows(), batch.states(), List.copyOf(dropped));
+  }
+
+  private List<HeadMove> moveAllHeads(Map<DocumentId, Frontier> nextHeads) {
+    List<HeadMove> moves = new ArrayList<>();
+    nextHeads.forEach(
+        (document, next) -> {
+          moves.add(new HeadMove(document, allHeads.getOrDefault(document, Frontier.EMPTY), next));
+          allHeads.compute(document, (id, old) -> next.isEmpty() ? null : next);
+        });
+    return moves;
+  }
+
+  private void writeTables(Batch batch) {
     batch.blocks().forEach(this::write);
     batch.headMoves().forEach(this::write);
     batch.dropped().forEach(blocks::remove);

@@ -20,9 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.function.BiConsumer;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -33,7 +31,7 @@ public final class SimulatedStore implements Store {
   private final DiskContents contents;
   private final Blocks blocks = new Blocks();
   private final Heads heads = new Heads();
-  private final Indexes indexes = new Indexes();
+  private final IndexStore indexes = new DiskIndexes(this::requireContents);
   private final States states = new States();
   private boolean open = true;
 
@@ -86,7 +84,7 @@ public final class SimulatedStore implements Store {
     open = false;
   }
 
-  private static boolean startsWith(byte[] key, byte[] prefix) {
+  static boolean startsWith(byte[] key, byte[] prefix) {
     return key.length >= prefix.length
         && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
   }
@@ -120,30 +118,6 @@ public final class SimulatedStore implements Store {
     @Override
     public void forEach(BiConsumer<? super DocumentId, ? super Frontier> visitor) {
       requireContents().heads.forEach(visitor);
-    }
-  }
-
-  private final class Indexes implements IndexStore {
-    @Override
-    public Optional<byte[]> get(String index, byte[] key) {
-      return Optional.ofNullable(requireContents().rows(index).get(key)).map(byte[]::clone);
-    }
-
-    @Override
-    public void scan(
-        String index,
-        byte[] prefix,
-        byte[] from,
-        BiPredicate<? super byte[], ? super byte[]> visitor) {
-      byte[] first = Arrays.compareUnsigned(prefix, from) > 0 ? prefix : from;
-      ConcurrentNavigableMap<byte[], byte[]> rows =
-          requireContents().rows(index).tailMap(first, true);
-      for (Map.Entry<byte[], byte[]> row : rows.entrySet()) {
-        if (!startsWith(row.getKey(), prefix)
-            || !visitor.test(row.getKey().clone(), row.getValue().clone())) {
-          return;
-        }
-      }
     }
   }
 

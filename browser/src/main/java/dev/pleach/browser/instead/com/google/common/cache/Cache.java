@@ -12,5 +12,6 @@ public interface Cache<K, V> {
 
   long size();
 
+  /** Returns a copy. Unlike in Guava, changing the map does not change the cache. */
   ConcurrentMap<K, V> asMap();
 }
