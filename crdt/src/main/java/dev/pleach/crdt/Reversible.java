@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -22,11 +23,20 @@ public final class Reversible {
   private final Cid first;
   private final Cid last;
 
-  /** True if the edit reverted another edit, so that reverting this edit is a redo. */
+  /** The Lamport number at which the original edit starts. An undo or redo inherits the number. */
+  private final long originalStart;
+
+  /** True if the edit reverted an original edit or a redo, so that reverting it is a redo. */
   private final boolean isUndo;
 
   private Reversible(
-      DocumentSnapshot before, DocumentSnapshot after, Cid first, Cid last, boolean isUndo) {
+      DocumentSnapshot before,
+      DocumentSnapshot after,
+      Cid first,
+      Cid last,
+      long originalStart,
+      boolean isUndo) {
+    this.originalStart = originalStart;
     this.isUndo = isUndo;
     this.before = before;
     this.after = after;
@@ -39,6 +49,7 @@ public final class Reversible {
     private final DocumentSnapshot before;
     private final int eventCount;
     private Consumer<Causality> onMerged = any -> {};
+    private OptionalLong originalStart = OptionalLong.empty();
     private boolean isUndo;
 
     private Start(DocumentEditor editor) {
@@ -62,7 +73,13 @@ public final class Reversible {
       onMerged.accept(editor.state().causality());
       DocumentSnapshot after = editor.state().snapshot();
       return Optional.of(
-          new Reversible(before, after, events.id(eventCount), events.id(count - 1), isUndo));
+          new Reversible(
+              before,
+              after,
+              events.id(eventCount),
+              events.id(count - 1),
+              originalStart.orElse(events.lamport(eventCount)),
+              isUndo));
     }
   }
 
@@ -74,12 +91,24 @@ public final class Reversible {
   public static final class Copies {
     private final Map<Long, Long> originals = new HashMap<>();
 
+    /**
+     * Maps the fingerprint of each increment that has restored a number to the Lamport number of
+     * the edit that first created the number. The increment is a copy of all increments that the
+     * author made in between.
+     */
+    private final Map<Long, Long> incrementStarts = new HashMap<>();
+
     /** Creates an empty mapping. */
     public Copies() {}
 
     /** Returns the fingerprint of the original of a copy, or the argument if it is not a copy. */
     long original(long copy) {
       return originals.getOrDefault(copy, copy);
+    }
+
+    /** Returns true if an increment is a copy of those of the earlier edit at a Lamport number. */
+    boolean restoresIncrementsAt(long increment, long lamport) {
+      return incrementStarts.getOrDefault(increment, Long.MAX_VALUE) <= lamport;
     }
   }
 
@@ -100,7 +129,14 @@ public final class Reversible {
   @SuppressWarnings("ReferenceEquality") // snapshots share the root until a change
   public Optional<Reversible> joined(Reversible next) {
     return after.root() == next.before.root()
-        ? Optional.of(new Reversible(before, next.after, first, next.last, isUndo && next.isUndo))
+        ? Optional.of(
+            new Reversible(
+                before,
+                next.after,
+                first,
+                next.last,
+                Math.min(originalStart, next.originalStart),
+                isUndo && next.isUndo))
         : Optional.empty();
   }
 
@@ -129,7 +165,8 @@ public final class Reversible {
    */
   public Start undo(DocumentEditor editor, Copies copies) {
     Start start = new Start(editor);
-    start.isUndo = true;
+    start.isUndo = !isUndo;
+    start.originalStart = OptionalLong.of(originalStart);
     OptionalInt from = editor.events().find(first);
     OptionalInt to = editor.events().find(last);
     if (from.isPresent() && to.isPresent()) {
@@ -142,6 +179,10 @@ public final class Reversible {
             context.copied.forEach(
                 (op, write) ->
                     copies.originals.put(causality.fingerprint(out.op(op, event)), write));
+            context.restoredIncrements.forEach(
+                op ->
+                    copies.incrementStarts.put(
+                        causality.fingerprint(out.op(op, event)), originalStart));
           };
     }
     return start;

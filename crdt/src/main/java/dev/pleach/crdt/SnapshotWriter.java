@@ -132,14 +132,17 @@ final class SnapshotWriter {
 
   /**
    * Adds exactly the given amount, with several ops if a single value cannot represent the amount.
+   * Returns the last op.
    */
-  static void add(Target target, BigDecimal sum, boolean isCounter) {
+  static OpId add(Target target, BigDecimal sum, boolean isCounter) {
     BigDecimal rest = sum;
+    OpId last;
     do {
       Value part = isCounter ? new Node.OfCounter(rest).value() : Numbers.toValue(rest);
-      target.emitValue(OpKind.ADD, part);
+      last = target.emitValue(OpKind.ADD, part);
       rest = rest.subtract(Numbers.exact(part).orElseThrow());
     } while (rest.signum() != 0);
+    return last;
   }
 
   /**

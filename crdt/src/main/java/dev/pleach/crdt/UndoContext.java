@@ -4,8 +4,10 @@ import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.container.TreeItem;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -16,6 +18,9 @@ import java.util.Optional;
 final class UndoContext {
   /** Maps the ops of the undo edit that restore something to the fingerprints of the originals. */
   final Map<OpWriter.OpId, Long> copied = new HashMap<>();
+
+  /** The increments of a redo edit that restore a removed number. */
+  final List<OpWriter.OpId> restoredIncrements = new ArrayList<>();
 
   private final Reversible.Copies copies;
   private final DocumentState state;
@@ -61,23 +66,24 @@ final class UndoContext {
   }
 
   /**
-   * Returns true if an increment of the step is a part of a currently visible number. A delete
-   * removes the increments that its author has seen. Returns empty if the number has no path.
-   *
-   * @param acceptsCopies whether a later increment by the step's author counts too, because an undo
-   *     or redo may have restored the number with that increment
+   * Returns true if an increment of the step, or a copy of the increment, is a part of a currently
+   * visible number. A delete removes the increments that its author has seen. Returns empty if the
+   * number has no path.
    */
-  Optional<Boolean> hasIncrementOfStep(Node number, boolean acceptsCopies) {
+  Optional<Boolean> hasIncrementOfStep(Node number) {
     return pathOf(number)
         .flatMap(state::visibleContainer)
         .filter(container -> container.node() instanceof Node.OfNumber)
-        .map(
-            container ->
-                container.hasIncrement(
-                    op ->
-                        Causality.event(op) >= first
-                            && (acceptsCopies || Causality.event(op) <= last)
-                            && events.author(Causality.event(op)).equals(events.author(last))));
+        .map(container -> container.hasIncrement(this::isIncrementOfStep));
+  }
+
+  private boolean isIncrementOfStep(long op) {
+    int event = Causality.event(op);
+    return event >= first
+        && events.author(event).equals(events.author(last))
+        && (event <= last
+            || copies.restoresIncrementsAt(
+                state.causality().fingerprint(op), events.lamport(first)));
   }
 
   private Optional<Path> pathOf(Node node) {

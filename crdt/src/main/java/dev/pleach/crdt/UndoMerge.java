@@ -87,7 +87,7 @@ final class UndoMerge extends ThreeWayMerge {
     Node current = place.nodes().get(0);
     if (isUntouched(after, current)) {
       runnerUp(place).ifPresentOrElse(other -> replace(place, other), remove);
-    } else if (after instanceof Node.OfNumber number ? number.write() == 0 : hasParts(after)) {
+    } else if (hasParts(after) || (isRedo ? isSumOfIncrements(after) : isSumOrCopyOfSum(after))) {
       revertContent(place, after, Node.empty(after.type()), current);
     }
   }
@@ -99,7 +99,8 @@ final class UndoMerge extends ThreeWayMerge {
     }
     Node current = place.nodes().isEmpty() ? null : place.nodes().get(0);
     if (after == null && repeatsIncrement(place, before, current)) {
-      SnapshotWriter.add(place.target(ContainerType.NUMBER), exact(before), false);
+      context.restoredIncrements.add(
+          SnapshotWriter.add(place.target(ContainerType.NUMBER), exact(before), false));
     } else if (current == null) {
       if (after == null) {
         replace(place, before);
@@ -124,9 +125,13 @@ final class UndoMerge extends ThreeWayMerge {
   private boolean repeatsIncrement(Location place, Node before, @Nullable Node current) {
     return isRedo
         && !place.isElement()
-        && isSumOfIncrements(before)
-        && exact(before).signum() != 0
-        && (current == null || isSumOfIncrements(current));
+        && isSumOrCopyOfSum(before)
+        && (current == null ? exact(before).signum() != 0 : isSumOrCopyOfSum(current));
+  }
+
+  /** Returns true if no write has set the number, other than a write that has restored a sum. */
+  private boolean isSumOrCopyOfSum(Node node) {
+    return node instanceof Node.OfNumber number && context.original(number.write()) == 0;
   }
 
   private static boolean isSumOfIncrements(Node node) {
@@ -219,9 +224,7 @@ final class UndoMerge extends ThreeWayMerge {
       return;
     }
     Optional<Boolean> isLive =
-        isSumOfIncrements(current)
-            ? context.hasIncrementOfStep(current, isSame(after, current))
-            : Optional.empty();
+        isSumOfIncrements(current) ? context.hasIncrementOfStep(current) : Optional.empty();
     if (isLive.orElseGet(() -> isCounter || hasSameBaseWrite(after, current))) {
       // A restored number has the rounded value that was visible.
       BigDecimal from = exact(isSame(after, current) ? current : after);

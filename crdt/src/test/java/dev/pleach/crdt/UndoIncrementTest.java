@@ -1,0 +1,154 @@
+package dev.pleach.crdt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.Value;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
+
+/** Tests the undo and redo of increments of a number that a peer changes too. */
+class UndoIncrementTest {
+  @Test
+  void redo_afterAPeerIncrementedTheRecreatedNumber_addsTheIncrement() {
+    SharedNumber number = new SharedNumber("tips");
+    number.increment(5).increment(2).undo().undo().redo().incrementOnPeer(10).redo();
+    assertThat(number.value()).isEqualTo(17);
+  }
+
+  @Test
+  void redo_ofAnIncrementThatAnUndoHadRestored_addsToTheNumberOfAPeer() {
+    SharedNumber number = new SharedNumber("tips");
+    number.increment(5).remove().undo().undo().incrementOnPeer(10).redo();
+    assertThat(number.value()).isEqualTo(15);
+  }
+
+  @Test
+  void undo_afterARemovalWasUndoneTwice_subtractsTheIncrement() {
+    SharedNumber number = new SharedNumber("tips");
+    number.increment(5).increment(2).remove().undo().redo().undo().incrementOnPeer(10).undo();
+    assertThat(number.value()).isEqualTo(15);
+  }
+
+  @Test
+  void redo_afterAPeerRemovedTheRecreatedNumber_keepsTheNumberOfThePeer() {
+    SharedNumber number = new SharedNumber("tips");
+    number.increment(5).increment(2).undo().undo().redo().removeOnPeer().incrementOnPeer(10).redo();
+    assertThat(number.value()).isEqualTo(10);
+  }
+
+  @Test
+  void undo_ofARemovedIncrement_ignoresTheCopyOfALaterIncrement() {
+    SharedNumber number = new SharedNumber("tips");
+    number.increment(5).removeOnPeer().increment(2).undo().redo().incrementOnPeer(10).undo().undo();
+    assertThat(number.value()).isEqualTo(10);
+  }
+
+  @Property(tries = 1_000)
+  void undoAndRedo_betweenIncrementsOfAPeer_preserveTheSum(@ForAll long seed) {
+    Random random = new Random(seed);
+    SharedNumber number = new SharedNumber(random.nextBoolean() ? "tips" : "till.tips");
+    Deque<Integer> done = new ArrayDeque<>();
+    Deque<Integer> undone = new ArrayDeque<>();
+    long ofPeer = 0;
+    StringBuilder steps = new StringBuilder(number.path.toString());
+    for (int step = 0; step < 30; step++) {
+      int action = random.nextInt(12);
+      if (step < 2 || action == 0) {
+        done.push((1 + random.nextInt(3)) * (random.nextBoolean() ? 1 : -1));
+        undone.clear();
+        number.increment(done.element());
+        steps.append(" ").append(done.element());
+      } else if (action == 1) {
+        ofPeer += 1_000;
+        number.incrementOnPeer(1_000);
+        steps.append(" peer");
+      } else if (action < 8 && !done.isEmpty()) {
+        undone.push(done.pop());
+        number.undo();
+        steps.append(" undo");
+      } else if (!undone.isEmpty()) {
+        done.push(undone.pop());
+        number.redo();
+        steps.append(" redo");
+      }
+      assertThat(number.value())
+          .as("%s", steps)
+          .isEqualTo(ofPeer + done.stream().mapToInt(one -> one).sum());
+    }
+  }
+
+  /** A number on two replicas that sync before and after each edit of the peer. */
+  private static final class SharedNumber {
+    private final Replica local = Replica.map(1);
+    private final Replica peer = Replica.map(2);
+    private final Reversible.Copies copies = new Reversible.Copies();
+    private final Deque<Reversible> undoSteps = new ArrayDeque<>();
+    private final Deque<Reversible> redoSteps = new ArrayDeque<>();
+    private final Path path;
+
+    SharedNumber(String path) {
+      this.path = Path.parse(path);
+      local.edit(editor -> editor.set(Path.parse("name"), Value.of("till")));
+    }
+
+    long value() {
+      return local.snapshot().get(path).map(value -> ((Value.Int) value).int64()).orElse(0L);
+    }
+
+    SharedNumber increment(long amount) {
+      return edit(editor -> editor.increment(path, Value.of(amount)));
+    }
+
+    SharedNumber remove() {
+      return edit(editor -> editor.unset(path));
+    }
+
+    SharedNumber incrementOnPeer(long amount) {
+      return editOnPeer(editor -> editor.increment(path, Value.of(amount)));
+    }
+
+    SharedNumber removeOnPeer() {
+      return editOnPeer(editor -> editor.unset(path));
+    }
+
+    SharedNumber undo() {
+      return addStep(redoSteps, editor -> undoSteps.pop().undo(editor, copies));
+    }
+
+    SharedNumber redo() {
+      return addStep(undoSteps, editor -> redoSteps.pop().undo(editor, copies));
+    }
+
+    private SharedNumber editOnPeer(Consumer<DocumentEditor> edit) {
+      peer.pull(local).edit(edit);
+      local.pull(peer);
+      return this;
+    }
+
+    private SharedNumber edit(Consumer<DocumentEditor> edit) {
+      redoSteps.clear();
+      return addStep(
+          undoSteps,
+          editor -> {
+            Reversible.Start start = Reversible.start(editor);
+            edit.accept(editor);
+            return start;
+          });
+    }
+
+    private SharedNumber addStep(
+        Deque<Reversible> steps, Function<DocumentEditor, Reversible.Start> edit) {
+      AtomicReference<Reversible.Start> start = new AtomicReference<>();
+      local.editInBlocks(editor -> start.set(edit.apply(editor)));
+      local.query(start.get()::end).ifPresent(steps::push);
+      return this;
+    }
+  }
+}
