@@ -92,6 +92,9 @@ public final class EventGraph<O> implements Events<O> {
   private IntList chainEnds = new IntList();
   private int size;
 
+  /** The author of the last event, or null if the graph is empty. */
+  private @Nullable AuthorId lastAuthor;
+
   /** The skipped events, or null if no event is skipped. */
   private @Nullable BitSet skipped;
 
@@ -186,6 +189,7 @@ public final class EventGraph<O> implements Events<O> {
     chainEnds.set(segments[segment].chain, event);
     cids.add(block.cid());
     ops.add(op);
+    lastAuthor = block.author();
     if (!counts) {
       skip(event);
     }
@@ -201,11 +205,11 @@ public final class EventGraph<O> implements Events<O> {
     if (back.isEmpty() || size == 0) {
       return -1;
     }
-    if (cids.get(size - 1).equals(back.get())) {
+    if (block.author().equals(lastAuthor) && cids.matches(size - 1, back.get())) {
       return size - 1;
     }
     Integer chain = authors.get(block.author());
-    return chain != null && cids.get(chainEnds.get(chain)).equals(back.get())
+    return chain != null && cids.matches(chainEnds.get(chain), back.get())
         ? chainEnds.get(chain)
         : -1;
   }
@@ -461,6 +465,7 @@ public final class EventGraph<O> implements Events<O> {
     copy.chainPrefixes = chainPrefixes.clone();
     copy.chainEnds = chainEnds.copy();
     copy.size = size;
+    copy.lastAuthor = lastAuthor;
     for (int event = 0; skipped != null && event < size; event++) {
       if (!counts(event)) {
         copy.skip(event);

@@ -3,6 +3,7 @@ package dev.pleach.dag.block;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -127,7 +128,8 @@ public final class BlockFields {
 
   /** Returns a copy of the payload (field {@code o}). */
   public byte[] payload() {
-    return payload.clone();
+    // In code from the C1 compiler, clone() is a slow call into the JVM.
+    return Arrays.copyOf(payload, payload.length);
   }
 
   /** Returns the same header with another payload. */

@@ -42,17 +42,21 @@ public final class CidIndex {
     return cids.get(number);
   }
 
+  /** Returns true if the CID with the given number equals {@code cid}. */
+  public boolean matches(int number, Cid cid) {
+    return cids.isSame(number, cid) || cids.get(number).equals(cid);
+  }
+
   /**
    * Returns the same result as {@link #find}, but is optimized for links. Most links are the same
    * object as one of the last CIDs, so the method scans backward by identity, as long as the total
    * cost of the scans is below the cost of an index.
    */
-  @SuppressWarnings("ReferenceEquality")
   public int findLink(Cid cid) {
     long allowed = (long) SCAN_STEPS_PER_ENTRY * cids.size() - scanned;
     int lowest = (int) Math.max(Math.max(indexed, cids.compactedEnd()), cids.size() - allowed);
     int number = cids.size() - 1;
-    while (number >= lowest && cids.get(number) != cid) {
+    while (number >= lowest && !cids.isSame(number, cid)) {
       number--;
     }
     scanned += cids.size() - 1 - number;

@@ -54,6 +54,11 @@ final class CidList {
     return index >= compactedEnd ? objects.get(index) : fromDigest(index);
   }
 
+  /** Returns true if the list contains the given object at an index, and not only an equal CID. */
+  boolean isSame(int index, Cid cid) {
+    return index >= compactedEnd && objects.isSame(index, cid);
+  }
+
   private Cid fromDigest(int index) {
     byte[] page = digestPages.get(index / PAGE_LENGTH);
     int offset = index % PAGE_LENGTH * DIGEST_BYTES;

@@ -38,6 +38,14 @@ public final class PagedList<T> {
     return (T) pages[index >>> BITS][index & (PAGE_LENGTH - 1)];
   }
 
+  /**
+   * Returns true if the element at an index is the given object. A caller of {@link #get} would
+   * load the element from memory to cast it.
+   */
+  boolean isSame(int index, T value) {
+    return pages[index >>> BITS][index & (PAGE_LENGTH - 1)] == value;
+  }
+
   /** Sets an element to null, also in the copies that share its page. */
   @SuppressWarnings("NullAway")
   public void clear(int index) {

@@ -1,5 +1,6 @@
 package dev.pleach.crdt.internal.graph;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,10 @@ public final class VersionVector {
   /** The number of levels above the leaves. */
   private final int height;
 
-  /** An {@code int[]} leaf, an {@code Object[]} of child nodes, or null if all counts are 0. */
+  /**
+   * An {@code int[]} leaf, an {@code Object[]} of child nodes, or null if all counts are 0. A leaf
+   * omits its trailing zeros, because most documents have few chains.
+   */
   private final @Nullable Object root;
 
   private VersionVector(int height, @Nullable Object root) {
@@ -33,7 +37,7 @@ public final class VersionVector {
     for (int level = height; level > 0 && node != null; level--) {
       node = ((Object[]) node)[(chain >>> BITS * level) & (FAN_OUT - 1)];
     }
-    return node == null ? 0 : ((int[]) node)[chain & (FAN_OUT - 1)];
+    return count(node, chain & (FAN_OUT - 1));
   }
 
   /** Returns a vector whose count for the chain is at least the given count. */
@@ -61,7 +65,10 @@ public final class VersionVector {
   private static Object put(@Nullable Object node, int level, int chain, int count) {
     int index = (chain >>> BITS * level) & (FAN_OUT - 1);
     if (level == 0) {
-      int[] leaf = node == null ? new int[FAN_OUT] : ((int[]) node).clone();
+      int[] leaf =
+          node == null
+              ? new int[index + 1]
+              : Arrays.copyOf((int[]) node, Math.max(((int[]) node).length, index + 1));
       leaf[index] = count;
       return leaf;
     }
@@ -92,7 +99,7 @@ public final class VersionVector {
   }
 
   private static int count(@Nullable Object leaf, int index) {
-    return leaf == null ? 0 : ((int[]) leaf)[index];
+    return leaf instanceof int[] counts && index < counts.length ? counts[index] : 0;
   }
 
   /** Returns the vector that has the greater count for each chain. */
@@ -124,17 +131,18 @@ public final class VersionVector {
   }
 
   private static int[] joinLeaves(int[] left, int[] right) {
-    int leftLacks = 0;
-    int rightLacks = 0;
-    for (int i = 0; i < FAN_OUT; i++) {
+    int common = Math.min(left.length, right.length);
+    int leftLacks = left.length - right.length;
+    int rightLacks = right.length - left.length;
+    for (int i = 0; i < common; i++) {
       leftLacks |= left[i] - right[i];
       rightLacks |= right[i] - left[i];
     }
     if (leftLacks >= 0 || rightLacks >= 0) {
       return leftLacks >= 0 ? left : right;
     }
-    int[] joined = new int[FAN_OUT];
-    for (int i = 0; i < FAN_OUT; i++) {
+    int[] joined = (left.length > common ? left : right).clone();
+    for (int i = 0; i < common; i++) {
       joined[i] = Math.max(left[i], right[i]);
     }
     return joined;
