@@ -132,13 +132,7 @@ public final class DocumentState {
       causality.setEvents(
           all, all instanceof EventGraph<Payload> graph ? graph::otherChainsVector : null);
     }
-    causality.skips().advance(all, from, Payload::skips);
-    causality.times().advance(all, from);
-    boolean mustReplay = false;
-    for (int event = from; event < all.size(); event++) {
-      Payload payload = all.op(event);
-      mustReplay |= payload.isPurged() && causality.purges().add(payload.nameTokens());
-    }
+    boolean mustReplay = readMetadata(all, from);
     // Only a map document is deleted as a unit. Clearing a list or text document deletes individual
     // elements.
     mustReplay |=
@@ -147,19 +141,46 @@ public final class DocumentState {
     if (mustReplay) {
       root = Container.create(rootType, causality, null);
     }
-    int first = mustReplay ? 0 : from;
-    int event = first;
-    while (event < all.size() && (event == first || causality.hasOnlyParent(event, event - 1))) {
-      apply(event, all.op(event));
-      event++;
-    }
-    for (int next : BranchOrder.of(all, event)) {
-      apply(next, all.op(next));
-    }
+    applyFrom(all, mustReplay ? 0 : from);
     if (root instanceof TextContainer text) {
       text.flush();
     }
     applied = all.size();
+  }
+
+  /**
+   * Reads the skip declarations, timestamps and purged names of the new events, in one pass.
+   * Returns true if a purged name requires a replay of all events.
+   */
+  private boolean readMetadata(Events<Payload> all, int from) {
+    boolean mustReplay = false;
+    for (int event = from; event < all.size(); event++) {
+      Payload payload = all.op(event);
+      causality.skips().add(all, event, payload.skips());
+      causality.times().add(all, event, payload.time());
+      mustReplay |= payload.isPurged() && causality.purges().add(payload.nameTokens());
+    }
+    return mustReplay;
+  }
+
+  private void applyFrom(Events<Payload> all, int first) {
+    // Most batches consist of one range, and need no ordering.
+    int end = all.size() - first < 2 ? all.size() : BranchOrder.endOfRange(all, first);
+    applyRange(all, first, end);
+    if (end < all.size()) {
+      BranchOrder.forEachRange(all, end, (from, to) -> applyRange(all, from, to));
+    }
+  }
+
+  private void applyRange(Events<Payload> all, int from, int to) {
+    int event = from;
+    while (event < to) {
+      apply(event, all.op(event));
+      event++;
+      if (event < to && root instanceof TextContainer text) {
+        event = text.extendGroup(event, to, run, next -> all.op(next).readInto(run));
+      }
+    }
   }
 
   private static boolean isDelete(Payload payload) {

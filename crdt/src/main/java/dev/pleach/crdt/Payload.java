@@ -53,6 +53,7 @@ public final class Payload {
 
   private final int opCount;
   private final byte[] bytes;
+  private final boolean onlyInsertsOrDeletes;
 
   /**
    * The decoded ops, or null until they are requested, because a run in a short form is merged
@@ -79,6 +80,8 @@ public final class Payload {
     this.opCount = opCount;
     this.bytes = bytes;
     this.blanks = blanks;
+    onlyInsertsOrDeletes =
+        bytes.length == 0 || ShortFormRun.isShort(bytes) || FieldRunReader.isSingleRun(bytes);
   }
 
   /**
@@ -283,7 +286,7 @@ public final class Payload {
    * Returns true if the first bytes prove, without decoding, that the ops only insert or delete.
    */
   boolean onlyInsertsOrDeletes() {
-    return bytes.length == 0 || ShortFormRun.isShort(bytes) || FieldRunReader.isSingleRun(bytes);
+    return onlyInsertsOrDeletes;
   }
 
   /**

@@ -63,12 +63,28 @@ class KeystrokeGroupingTest {
       } else if (key == 1 && cursor >= length) {
         cursor -= length;
         writer.commit(Op.delete(OpKind.DELETE, text, cursor, length));
+      } else if (random.nextInt(15) == 0) {
+        writer.commit(interruption(random, text, cursor));
       } else {
         Op op = Op.insertText(text, cursor, CHARACTERS.get(random.nextInt(CHARACTERS.size())));
         cursor += op.length();
         writer.commit(op);
       }
     }
+  }
+
+  /** Returns the ops of a block that is not a plain keystroke. */
+  private static Op[] interruption(Random random, ContainerRef text, int cursor) {
+    return switch (random.nextInt(7)) {
+      case 0 -> new Op[] {Op.plain(OpKind.CLEAR, text)};
+      case 1, 2 -> new Op[] {};
+      case 3, 4 -> new Op[] {Op.delete(OpKind.DELETE_BACKWARD, text, cursor, 2)};
+      default ->
+          new Op[] {
+            Op.delete(OpKind.DELETE, text, cursor, 1),
+            Op.insertText(text, Math.max(0, cursor - 1), "r")
+          };
+    };
   }
 
   /**
@@ -118,6 +134,40 @@ class KeystrokeGroupingTest {
       assertThat(merged(type, blocks, random, batchSize).canonicalBytes()).isEqualTo(singly);
       assertThat(merged(type, packed, random, batchSize).canonicalBytes()).isEqualTo(singly);
     }
+  }
+
+  /** The log stores running totals in 17 bits, which these runs exceed several times. */
+  @Property(tries = 50)
+  void longRuns_withABranchFromAnyBlock_keepTheirPositions(@ForAll long seed) {
+    Random random = new Random(seed);
+    Replica writer = new Replica(1, ContainerType.TEXT);
+    Replica other = new Replica(2, ContainerType.TEXT);
+    StringBuilder expected = new StringBuilder("[]");
+    writer.commit(Op.insertText(ContainerRef.ROOT, 0, "[]"));
+    int branchAt = random.nextInt(12);
+    boolean isBackward = random.nextBoolean();
+    for (int step = 0; step < 12; step++) {
+      int length = Block.OPS_MAX - random.nextInt(2) * random.nextInt(20_000);
+      int end = expected.length() - 1;
+      if (step < 8) {
+        String run = Character.toString('a' + step).repeat(length);
+        writer.commit(Op.insertText(ContainerRef.ROOT, end, run));
+        expected.insert(end, run);
+      } else {
+        int start = isBackward ? end - length : 1;
+        writer.commit(Op.delete(OpKind.DELETE, ContainerRef.ROOT, start, length));
+        expected.delete(start, start + length);
+      }
+      if (step == branchAt) {
+        other
+            .pull(writer)
+            .commit(Op.delete(OpKind.DELETE, ContainerRef.ROOT, expected.length() - 1, 1));
+      }
+    }
+    String text = expected.substring(0, expected.length() - 1);
+    assertThat(writer.pull(other).snapshot().text(Path.ROOT)).contains(text);
+    assertThat(other.pull(writer).snapshot().text(Path.ROOT)).contains(text);
+    assertThat(writer.replayed().text(Path.ROOT)).contains(text);
   }
 
   @Property(tries = 3_000)

@@ -28,7 +28,9 @@ final class NaiveSequence {
 
   NaiveSequence(Events<Payload> events) {
     this.causality = new Causality(events);
-    causality.skips().advance(events, 0, Payload::skips);
+    for (int event = 0; event < events.size(); event++) {
+      causality.skips().add(events, event, events.op(event).skips());
+    }
     for (int event = 0; event < events.size(); event++) {
       int number = 0;
       for (Op op : events.op(event).ops()) {

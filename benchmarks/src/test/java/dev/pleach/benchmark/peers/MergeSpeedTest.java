@@ -35,7 +35,7 @@ class MergeSpeedTest {
     assertSpeed(
         new MergeWork(TypingHistoryGenerator.singleWriter(EDITS), true),
         new JdkBaseline(TypingHistoryGenerator.singleWriter(EDITS)),
-        1.5);
+        1.25);
   }
 
   @Test
@@ -45,9 +45,15 @@ class MergeSpeedTest {
   }
 
   @Test
+  void merge_twoWritersAtOnce_hasNotRegressed() {
+    History history = TypingHistoryGenerator.liveCollaboration(EDITS);
+    assertSpeed(new MergeWork(history, false), new JdkBaseline(history), 1.4);
+  }
+
+  @Test
   void merge_longBranchesAtOnce_hasNotRegressed() {
     History history = TypingHistoryGenerator.offlineBranches(EDITS);
-    assertSpeed(new MergeWork(history, false), new JdkBaseline(history), 1.0);
+    assertSpeed(new MergeWork(history, false), new JdkBaseline(history), 0.85);
   }
 
   private static void assertSpeed(MergeWork merge, JdkBaseline baseline, double expectedRatio) {

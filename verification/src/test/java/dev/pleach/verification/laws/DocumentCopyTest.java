@@ -89,7 +89,7 @@ class DocumentCopyTest {
     assertThat(copy)
         .usingRecursiveComparison()
         .ignoringFields("run", "fieldRun") // Buffers for the last decoded op.
-        .ignoringFieldsMatchingRegexes(".*\\.scratch")
+        .ignoringFieldsMatchingRegexes(".*\\.(scratch|targetPairs)")
         .withComparatorForType(StringBuilder::compareTo, StringBuilder.class)
         .isEqualTo(original);
     for (int step = 1; step < graphs.size(); step++) {

@@ -71,8 +71,8 @@ class Antichain<T> {
   }
 
   /**
-   * Adds an op whose only direct predecessor is the already added op {@code before}, and reuses the
-   * value of the last entry.
+   * Adds an op whose causal past contains the already added op {@code before}, and no added op that
+   * is concurrent with {@code before}. Reuses the value of the last entry.
    */
   final void addSuccessor(long before, long op, Causality causality) {
     int last = contents.size() - 1;

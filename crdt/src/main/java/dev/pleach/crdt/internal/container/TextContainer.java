@@ -13,6 +13,7 @@ import dev.pleach.crdt.internal.sequence.SequenceWalker;
 import dev.pleach.crdt.internal.sequence.TextIds;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -172,10 +173,10 @@ public final class TextContainer extends SequenceContainer {
   /** Applies a run that was decoded from a short form, as {@link #apply(long, Op)} does. */
   public void apply(long first, ShortFormRun run) {
     long before = last;
-    if (run.kind() == OpKind.INSERT_TEXT) {
-      appendRun(SequenceLog.Kind.INSERT, first, run.position(), run.length(), run.text());
-    } else {
+    if (run.kind() == OpKind.DELETE_BACKWARD) {
       delete(first, run.kind(), run.position(), run.length());
+    } else {
+      appendRun(kindOf(run), first, run.position(), run.length(), run.text());
     }
     if (log.size() - firstPending > 1) {
       touches.addSuccessor(before, first, causality);
@@ -183,6 +184,42 @@ public final class TextContainer extends SequenceContainer {
       touches.add(first, true, causality);
     }
     invalidate();
+  }
+
+  /**
+   * Applies events for as long as each event continues the pending group, with the same result as
+   * {@link #apply(long, ShortFormRun)}. The events from {@code from - 1} on must be in one range of
+   * {@link dev.pleach.crdt.internal.graph.BranchOrder}.
+   *
+   * @param readRun decodes an event into {@code run}, or returns false if it has no short form
+   * @return the first event that was not applied
+   */
+  public int extendGroup(int from, int to, ShortFormRun run, IntPredicate readRun) {
+    if (log.size() == firstPending
+        || Causality.event(last) != from - 1
+        || !causality.excludesNoEvents()) {
+      return from;
+    }
+    int event = from;
+    while (event < to
+        && readRun.test(event)
+        && run.kind() != OpKind.DELETE_BACKWARD
+        && log.tryExtendGroupWithSuccessor(
+            kindOf(run), Causality.op(event, 0), run.position(), run.length())) {
+      appendPendingText(run.text());
+      event++;
+    }
+    if (event > from) {
+      long before = last;
+      last = Causality.op(event - 1, 0);
+      touches.addSuccessor(before, last, causality);
+      invalidate();
+    }
+    return event;
+  }
+
+  private static SequenceLog.Kind kindOf(ShortFormRun run) {
+    return run.kind() == OpKind.INSERT_TEXT ? SequenceLog.Kind.INSERT : SequenceLog.Kind.DELETE;
   }
 
   @Override
@@ -197,12 +234,17 @@ public final class TextContainer extends SequenceContainer {
       }
     }
     last = first;
+    appendPendingText(text);
+    if (kind == SequenceLog.Kind.CLEAR) {
+      flush(); // whether a clear takes effect may change later
+    }
+  }
+
+  private void appendPendingText(String text) {
     if (text.length() == 1) {
       pendingText.append(text.charAt(0));
-    } else if (kind == SequenceLog.Kind.INSERT) {
+    } else if (!text.isEmpty()) {
       pendingText.append(text);
-    } else if (kind == SequenceLog.Kind.CLEAR) {
-      flush(); // whether a clear takes effect may change later
     }
   }
 

@@ -10,77 +10,110 @@ import java.util.Arrays;
  * <p>Peers send blocks by height, so concurrent branches arrive interleaved. An index is resolved
  * at the version that its author saw, and switching between two branches takes time proportional to
  * the ops in both. Each branch is therefore followed as far as possible.
+ *
+ * <p>The order consists of ranges of consecutive events of one chain, in which each later event has
+ * the previous event as its only parent. Ranges are numbered from 1, and 0 stands for the merged
+ * events.
  */
 public final class BranchOrder {
-  private static final int[] NONE = {};
+  /** The number of ranges that are scanned before a binary search. Most parents are recent. */
+  private static final int NEARBY_RANGES = 16;
 
-  private final int from;
+  /** Receives the events from {@code from} up to but excluding {@code to}. */
+  public interface RangeConsumer {
+    void accept(int from, int to);
+  }
+
+  /** The first event of each range, followed by the number of all events. */
+  private final IntList starts;
+
   private final int count;
 
-  /** For each event, numbered from 1, the edge to its last child, or 0 if it has no child. */
+  /** For each range, numbered from 1, the edge to its last child, or 0 if it has no child. */
   private final int[] lastEdge;
 
   /**
-   * For each edge, the previous edge of the same parent. Most events have one parent, and the edge
-   * to such an event has the number of the event. The edges of {@link #mergeEvents} are numbered
+   * For each edge, the previous edge of the same parent. Most ranges have one parent, and the edge
+   * to such a range has the number of the range. The edges of {@link #mergeRanges} are numbered
    * after them.
    */
   private int[] previousEdge;
 
   /**
-   * The events with several parents, each listed once per parent. The next field contains the first
-   * edge of each such event.
+   * The ranges with several parents, each listed once per parent. The next field contains the first
+   * edge of each such range.
    */
-  private final IntList mergeEvents = new IntList();
+  private final IntList mergeRanges = new IntList();
 
   private final IntList firstEdges = new IntList();
 
   /**
-   * At the first edge of an event with several parents, the number of parents that have not been
+   * At the first edge of a range with several parents, the number of parents that have not been
    * output yet.
    */
   private final IntList missingParents = new IntList();
 
-  private BranchOrder(int from, int count) {
-    this.from = from;
-    this.count = count;
+  private BranchOrder(IntList starts) {
+    this.starts = starts;
+    count = starts.size() - 1;
     lastEdge = new int[count + 1];
     previousEdge = new int[count + 1 + count / 2];
   }
 
   /**
-   * Returns the events from number {@code from} on, in merge order. All earlier events are already
-   * merged.
+   * Passes the events from number {@code from} on to the consumer, in merge order. All earlier
+   * events are already merged.
    */
-  public static int[] of(Events<?> events, int from) {
-    if (from == events.size()) {
-      return NONE;
+  public static void forEachRange(Events<?> events, int from, RangeConsumer consumer) {
+    IntList starts = new IntList();
+    for (int event = from; event < events.size(); event = endOfRange(events, event)) {
+      starts.add(event);
     }
-    BranchOrder order = new BranchOrder(from, events.size() - from);
-    for (int event = from; event < events.size(); event++) {
-      order.link(events, event);
+    starts.add(events.size());
+    BranchOrder order = new BranchOrder(starts);
+    for (int range = 1; range <= order.count; range++) {
+      order.link(events, range);
     }
-    return order.traverse();
+    order.traverse(consumer);
   }
 
-  /** Converts an event number to a local number. All events that are already merged map to 0. */
-  private int local(int event) {
-    return Math.max(0, event - from + 1);
+  /** Returns the event after the range that starts with the given event. */
+  public static int endOfRange(Events<?> events, int first) {
+    int chain = events.chain(first);
+    int end = first + 1;
+    while (end < events.size()
+        && events.parentCount(end) == 1
+        && events.parent(end, 0) == end - 1
+        && events.chain(end) == chain) {
+      end++;
+    }
+    return end;
   }
 
-  private void link(Events<?> events, int event) {
+  /** Returns the range that contains a parent of the range {@code child}. */
+  private int rangeOf(int parent, int child) {
+    for (int range = child - 1; range > Math.max(0, child - NEARBY_RANGES); range--) {
+      if (starts.get(range - 1) <= parent) {
+        return range;
+      }
+    }
+    return starts.countBelow(parent + 1);
+  }
+
+  private void link(Events<?> events, int range) {
+    int event = starts.get(range - 1);
     int parents = events.parentCount(event);
     if (parents < 2) {
-      addEdge(local(event), parents == 0 ? 0 : local(events.parent(event, 0)));
+      addEdge(range, parents == 0 ? 0 : rangeOf(events.parent(event, 0), range));
       return;
     }
-    int first = mergeEvents.size();
+    int first = mergeRanges.size();
     if (count + 1 + first + parents > previousEdge.length) {
       previousEdge = Arrays.copyOf(previousEdge, 2 * previousEdge.length + parents);
     }
     for (int i = 0; i < parents; i++) {
-      addEdge(count + 1 + mergeEvents.size(), local(events.parent(event, i)));
-      mergeEvents.add(local(event));
+      addEdge(count + 1 + mergeRanges.size(), rangeOf(events.parent(event, i), range));
+      mergeRanges.add(range);
       firstEdges.add(first);
       missingParents.add(parents);
     }
@@ -91,21 +124,14 @@ public final class BranchOrder {
     lastEdge[parent] = edge;
   }
 
-  private int[] traverse() {
-    int[] order = new int[count];
+  private void traverse(RangeConsumer consumer) {
     IntList ready = new IntList();
-    int event = 0;
+    int range = 0;
     for (int i = 0; i < count; i++) {
-      int edge = lastEdge[event];
-      if (edge > 0 && edge <= count && previousEdge[edge] == 0) {
-        event = edge;
-      } else {
-        release(edge, ready);
-        event = ready.removeLast();
-      }
-      order[i] = event + from - 1;
+      release(lastEdge[range], ready);
+      range = ready.removeLast();
+      consumer.accept(starts.get(range - 1), starts.get(range));
     }
-    return order;
   }
 
   /** Adds the children whose parents have all been output to {@code ready}. */
@@ -117,7 +143,7 @@ public final class BranchOrder {
         int first = firstEdges.get(edge - count - 1);
         missingParents.set(first, missingParents.get(first) - 1);
         if (missingParents.get(first) == 0) {
-          ready.add(mergeEvents.get(first));
+          ready.add(mergeRanges.get(first));
         }
       }
     }

@@ -166,6 +166,14 @@ public final class Causality {
   }
 
   /**
+   * Returns true if the document has no skipped events and no overridden deletes. The indexes of an
+   * event with one parent then refer to the result of that parent.
+   */
+  public boolean excludesNoEvents() {
+    return skips.isEmpty() && !deletes.anyOverridden();
+  }
+
+  /**
    * Returns true if the op is in the same event as {@code before}, or in an event whose only parent
    * is that event.
    */

@@ -1,7 +1,6 @@
 package dev.pleach.crdt.internal.graph;
 
 import dev.pleach.crdt.Events;
-import dev.pleach.crdt.Payload;
 import java.util.Arrays;
 import java.util.OptionalLong;
 
@@ -31,18 +30,12 @@ public final class EventTimes {
     return copy;
   }
 
-  /** Processes the events from number {@code from} on. */
-  public void advance(Events<Payload> events, int from) {
-    for (int event = from; event < events.size(); event++) {
-      OptionalLong timestamp = events.op(event).time();
-      if (timestamp.isPresent() || newest > 0) {
-        add(events, event, timestamp.orElse(0));
-      }
+  /** Processes the next event, whose block may have a timestamp. */
+  public void add(Events<?> events, int event, OptionalLong timestamp) {
+    if (timestamp.isEmpty() && newest == 0) {
+      return;
     }
-  }
-
-  private void add(Events<?> events, int event, long timestamp) {
-    long time = timestamp;
+    long time = timestamp.orElse(0);
     for (int i = 0; i < events.parentCount(event); i++) {
       time = Math.max(time, at(events.parent(event, i)));
     }

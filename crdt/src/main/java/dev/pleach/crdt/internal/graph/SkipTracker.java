@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeSet;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,27 +107,29 @@ public final class SkipTracker {
   }
 
   /**
-   * Processes the events from number {@code from} on.
+   * Processes the next event.
    *
-   * @param declaration extracts the skip declaration of a block, if the block has one
+   * @param declared the skip declaration of the event's block, if the block has one
    */
-  public <O> void advance(Events<O> events, int from, Function<O, Optional<Value>> declaration) {
-    for (int event = from; event < events.size(); event++) {
-      if (!events.counts(event)) {
-        skipped.set(event);
-      }
-      Optional<Value> declared = declaration.apply(events.op(event));
-      if (declared.isPresent() && skipSetByEvent == null) {
-        skipSetByEvent = new ArrayList<>(Collections.nCopies(event, null));
-      }
-      if (skipSetByEvent != null) {
-        skipSetByEvent.add(
-            declared.isPresent()
-                ? read(events, event, declared.get())
-                : inherited(parents(events, event)));
-      }
+  public void add(Events<?> events, int event, Optional<Value> declared) {
+    if (!events.counts(event)) {
+      skipped.set(event);
     }
-    size = events.size();
+    if (declared.isPresent() && skipSetByEvent == null) {
+      skipSetByEvent = new ArrayList<>(Collections.nCopies(event, null));
+    }
+    if (skipSetByEvent != null) {
+      skipSetByEvent.add(
+          declared.isPresent()
+              ? read(events, event, declared.get())
+              : inherited(parents(events, event)));
+    }
+    size = event + 1;
+  }
+
+  /** Returns true if no event is skipped, and no author has declared a skipped event. */
+  boolean isEmpty() {
+    return skipSetByEvent == null && skipped.isEmpty();
   }
 
   private static List<Integer> parents(Events<?> events, int event) {

@@ -3,122 +3,152 @@ package dev.pleach.crdt.internal.sequence;
 import dev.pleach.crdt.internal.graph.IntList;
 
 /**
- * Records the elements that each log entry has inserted and deleted since the start of a walker.
+ * Records the elements that the log entries have inserted and deleted since the start of a walker.
+ * The elements are stored per group, and an entry is located by its offset in its group.
  */
 final class AppliedEntries {
-  private final SequenceLog log;
-  private final int firstEntry;
+  /** The three ints of a target: its offset in its group, its lowest id and its length. */
+  private static final int OFFSET = 0;
 
-  /**
-   * For each entry, plus one slot for the next entry, the first id that the entry assigns. The next
-   * field contains the offset of each entry in {@code targets}.
-   */
+  private static final int ID = 1;
+  private static final int LENGTH = 2;
+  private static final int WIDTH = 3;
+
+  private final SequenceLog log;
+  private final int firstGroup;
+
+  /** For each group, the id at offset 0, or the next unused id if the group does not insert. */
   private final IntList firstIds;
 
+  /** For each group, the number of targets of all earlier groups. */
   private final IntList firstTargets;
 
-  /** The deleted elements, as pairs of a first id and a count. */
+  /** The runs of deleted elements, in the order in which the entries have deleted the runs. */
   private final IntList targets;
 
+  private int nextEntry;
+  private int nextId;
+
+  /** Starts at an entry, which may be inside a group. */
   AppliedEntries(SequenceLog log, int firstEntry, int firstId) {
     this.log = log;
-    this.firstEntry = firstEntry;
+    firstGroup = firstEntry == 0 ? 0 : log.groupOf(firstEntry);
     firstIds = new IntList();
     firstTargets = new IntList();
     targets = new IntList();
-    finishEntry(firstId);
+    nextEntry = firstEntry;
+    nextId = firstId;
   }
 
   AppliedEntries(AppliedEntries original, SequenceLog log) {
     this.log = log;
-    firstEntry = original.firstEntry;
+    firstGroup = original.firstGroup;
     firstIds = original.firstIds.copy();
     firstTargets = original.firstTargets.copy();
     targets = original.targets.copy();
+    nextEntry = original.nextEntry;
+    nextId = original.nextId;
   }
 
   int nextEntry() {
-    return firstEntry + firstIds.size() - 1;
+    return nextEntry;
+  }
+
+  /** Returns the group of the next entry. The log must contain the entry. */
+  int nextGroup() {
+    int group = firstGroup + Math.max(0, firstIds.size() - 1);
+    return nextEntry < log.groupEnd(group) ? group : group + 1;
   }
 
   int nextId() {
-    return firstIds.last();
+    return nextId;
   }
 
-  private void finishEntry(int nextId) {
-    firstIds.add(nextId);
-    firstTargets.add(targets.size());
-  }
-
-  /** Assigns ids to the next entries, which are insertions. */
-  void recordInsertions(int to) {
-    int id = nextId();
-    for (int entry = nextEntry(); entry < to; entry++) {
-      id += log.length(entry);
-      finishEntry(id);
+  private void addGroupIfNew(int group, int firstId) {
+    if (group == firstGroup + firstIds.size()) {
+      firstIds.add(firstId);
+      firstTargets.add(targets.size() / WIDTH);
     }
   }
 
+  /** Assigns ids to the next entries, which are insertions of one group. */
+  void recordInsertions(int group, int to) {
+    addGroupIfNew(group, nextId - log.offset(group, nextEntry));
+    nextId += log.length(nextEntry, to);
+    nextEntry = to;
+  }
+
   /**
-   * Distributes the elements that the next entries deleted as one run among these entries.
+   * Records the elements that the next entries of one group have deleted as one run.
    *
    * @param all pairs of a first id and a count, from left to right; if there are several entries,
    *     the pairs contain exactly as many elements as the entries specify
    */
-  void recordDeletions(int to, IntList all) {
-    int from = nextEntry();
-    boolean isBackward = log.position(to - 1) < log.position(from);
-    int entry = from;
-    int wanted = to - from == 1 ? Integer.MAX_VALUE : log.length(from);
+  void recordDeletions(int group, int to, IntList all) {
+    addGroupIfNew(group, nextId);
+    int offset = log.offset(group, nextEntry);
     for (int i = 0; i < all.size(); i += 2) {
-      int pair = isBackward ? all.size() - 2 - i : i;
-      int id = all.get(pair);
-      int remaining = all.get(pair + 1);
-      while (remaining > 0) {
-        if (wanted == 0) {
-          finishEntry(nextId());
-          wanted = log.length(++entry);
-        }
-        int taken = Math.min(wanted, remaining);
-        remaining -= taken;
-        wanted -= taken;
-        targets.add(isBackward ? id + remaining : id);
-        targets.add(taken);
-        id += isBackward ? 0 : taken;
-      }
+      int pair = log.isBackward(group) ? all.size() - 2 - i : i;
+      targets.add(offset);
+      targets.add(all.get(pair));
+      targets.add(all.get(pair + 1));
+      offset += all.get(pair + 1);
     }
-    finishEntry(nextId());
+    nextEntry = to;
   }
 
   /**
-   * Returns the id of the first element that the entry inserted, or the id that it would have
-   * assigned.
+   * Returns the id of the first element that the entry inserted, or the id that the entry would
+   * have assigned.
    */
-  int firstId(int entry) {
-    return firstIds.get(entry - firstEntry);
+  int firstId(int group, int entry) {
+    return firstIds.get(group - firstGroup)
+        + (log.groupKind(group).inserts() ? log.offset(group, entry) : 0);
   }
 
-  /** Returns the offset of the entry's first pair of deleted elements. */
-  int firstTarget(int entry) {
-    return firstTargets.get(entry - firstEntry);
-  }
-
-  int target(int at) {
-    return targets.get(at);
-  }
-
-  int[] targetsOf(int entry) {
-    int[] pairs = new int[firstTarget(entry + 1) - firstTarget(entry)];
-    for (int i = 0; i < pairs.length; i++) {
-      pairs[i] = targets.get(firstTarget(entry) + i);
+  /**
+   * Adds to {@code pairs} the elements that a range of entries of one group has deleted, as pairs
+   * of a first id and a count.
+   */
+  void collectTargets(int group, int from, int to, IntList pairs) {
+    int next = group - firstGroup + 1;
+    int end = next < firstTargets.size() ? firstTargets.get(next) : targets.size() / WIDTH;
+    int fromOffset = log.offset(group, from);
+    // The length of a clear does not limit the number of its targets.
+    int toOffset = to == log.groupEnd(group) ? Integer.MAX_VALUE : log.offset(group, to);
+    for (int at = findTarget(firstTargets.get(next - 1), end, fromOffset);
+        at < end && target(at, OFFSET) < toOffset;
+        at++) {
+      int low = Math.max(0, fromOffset - target(at, OFFSET));
+      int high = Math.min(target(at, LENGTH), toOffset - target(at, OFFSET));
+      pairs.add(target(at, ID) + (log.isBackward(group) ? target(at, LENGTH) - high : low));
+      pairs.add(high - low);
     }
-    return pairs;
+  }
+
+  /** Returns the first target in a range that ends after the offset, or the end of the range. */
+  private int findTarget(int from, int to, int offset) {
+    int low = from;
+    int high = to;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (target(middle, OFFSET) + target(middle, LENGTH) <= offset) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  private int target(int number, int field) {
+    return targets.get(WIDTH * number + field);
   }
 
   /** Returns the op that inserted an element. */
   long opOf(int id) {
     int low = 0;
-    int high = firstIds.size() - 2;
+    int high = firstIds.size() - 1;
     while (low < high) {
       int middle = (low + high + 1) >>> 1;
       if (firstIds.get(middle) <= id) {
@@ -127,6 +157,6 @@ final class AppliedEntries {
         high = middle - 1;
       }
     }
-    return log.op(firstEntry + low) + (id - firstIds.get(low));
+    return log.opAtOffset(firstGroup + low, id - firstIds.get(low));
   }
 }

@@ -35,15 +35,15 @@ final class PreparedVersion {
   /** The number of entry groups that were reverted to reach the current position. */
   int revertedGroups;
 
-  /** The number of entries of each chain that the version contains, by chain index. */
-  private int[] entryCounts;
+  /** For each chain index, the results of {@link #groupCount} and {@link #endEntry}. */
+  private int[] prefixes;
 
   PreparedVersion(int capacity) {
     states = new int[capacity];
     presentSum = new int[capacity];
     knownSum = new int[capacity];
     left = new IntList();
-    entryCounts = new int[4];
+    prefixes = new int[8];
   }
 
   PreparedVersion(PreparedVersion original) {
@@ -53,7 +53,7 @@ final class PreparedVersion {
     left = original.left.copy();
     event = original.event;
     revertedGroups = original.revertedGroups;
-    entryCounts = original.entryCounts.clone();
+    prefixes = original.prefixes.clone();
   }
 
   void grow(int capacity) {
@@ -62,15 +62,22 @@ final class PreparedVersion {
     knownSum = Arrays.copyOf(knownSum, capacity);
   }
 
-  int entryCount(int chainIndex) {
-    return chainIndex < entryCounts.length ? entryCounts[chainIndex] : 0;
+  /** Returns the number of groups of a chain that the version contains entirely or in part. */
+  int groupCount(int chainIndex) {
+    return 2 * chainIndex < prefixes.length ? prefixes[2 * chainIndex] : 0;
   }
 
-  void setEntryCount(int chainIndex, int count) {
-    if (chainIndex >= entryCounts.length) {
-      entryCounts = Arrays.copyOf(entryCounts, 2 * chainIndex);
+  /** Returns the entry after the last entry of a chain in the version, or 0 if there is none. */
+  int endEntry(int chainIndex) {
+    return 2 * chainIndex < prefixes.length ? prefixes[2 * chainIndex + 1] : 0;
+  }
+
+  void setPrefix(int chainIndex, int groupCount, int endEntry) {
+    if (2 * chainIndex >= prefixes.length) {
+      prefixes = Arrays.copyOf(prefixes, 4 * chainIndex);
     }
-    entryCounts[chainIndex] = count;
+    prefixes[2 * chainIndex] = groupCount;
+    prefixes[2 * chainIndex + 1] = endEntry;
   }
 
   void sum(int record, int left, int right, int length) {

@@ -25,6 +25,12 @@ final class RecordTree {
   /** The maximum number of prepare versions. Each version makes every change slightly slower. */
   private static final int VERSIONS_MAX = 8;
 
+  /**
+   * The depth up to which a record is read or updated without splaying. Following a short path
+   * costs less than the rotations, and a constant limit preserves the amortized bound.
+   */
+  private static final int UNSPLAYED_DEPTH_MAX = 24;
+
   private int[] ids = new int[16];
   private int[] lengths = new int[16];
   private boolean[] visible = new boolean[16];
@@ -218,9 +224,25 @@ final class RecordTree {
 
   /** Adds a delta to the state of the record in P. */
   void addToState(int record, int by) {
-    splay(record);
-    prepared.states[record] += by;
-    prepared.sum(record, left[record], right[record], lengths[record]);
+    int before = prepared.states[record];
+    int after = before + by;
+    prepared.states[record] = after;
+    int length = lengths[record];
+    int presentDelta = (after == PRESENT ? length : 0) - (before == PRESENT ? length : 0);
+    int knownDelta = (after != ABSENT ? length : 0) - (before != ABSENT ? length : 0);
+    int depth = 0;
+    for (int at = record; at != 0; at = parent[at]) {
+      prepared.presentSum[at] += presentDelta;
+      prepared.knownSum[at] += knownDelta;
+      depth++;
+    }
+    splayIfDeep(record, depth);
+  }
+
+  private void splayIfDeep(int record, int depth) {
+    if (depth > UNSPLAYED_DEPTH_MAX) {
+      splay(record);
+    }
   }
 
   void hide(int record) {
@@ -289,11 +311,11 @@ final class RecordTree {
     if (knownSum[at] == 0) {
       return 0;
     }
-    while (true) {
+    for (int depth = 1; ; depth++) {
       if (knownSum[left[at]] > 0) {
         at = left[at];
       } else if (isKnown(at)) {
-        splay(at);
+        splayIfDeep(at, depth);
         return at;
       } else {
         at = right[at];

@@ -8,15 +8,18 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 
 /**
- * Stores the runs that were applied to one sequence, in causal order. Each entry consists of a few
- * numbers and has no content. The log is sufficient to resolve an index at any old version.
+ * Stores the runs that were applied to one sequence, in causal order. An entry has no content. The
+ * log is sufficient to resolve an index at any old version.
  *
  * <p>Consecutive entries that are equivalent to a single run form a <em>group</em>, such as
  * characters that one author typed or deleted in a row without receiving ops from other authors. A
  * group is merged in one step. Its individual entries are retained, because a later block may
- * depend on any of them.
+ * depend on any of them. An entry takes eight bytes: the kind, the chain and the position are
+ * stored once per group. The <em>offset</em> of an entry is the number of elements before the entry
+ * in its group.
  */
 public final class SequenceLog {
   /** The kind of a run. */
@@ -46,8 +49,23 @@ public final class SequenceLog {
   /** The pseudo entry for the initial content of the sequence. */
   static final int START = -1;
 
-  /** The maximum number of elements in a group. */
-  private static final int GROUP_MAX = 1 << 20;
+  /** The number of bits of a {@code long} that an op leaves unused. */
+  private static final int TOTAL_BITS = 17;
+
+  /** The maximum number of elements in a group, which is more than one block can contain. */
+  private static final int GROUP_MAX = (1 << TOTAL_BITS) - 1;
+
+  /**
+   * The four ints of a group: its first entry, the position of that entry, its chain index, and the
+   * ordinal of its kind together with the flag {@link #BACKWARD}.
+   */
+  private static final int FIRST_ENTRY = 0;
+
+  private static final int POSITION = 1;
+  private static final int CHAIN_INDEX = 2;
+  private static final int KIND = 3;
+  private static final int WIDTH = 4;
+  private static final int BACKWARD = 1 << 8;
 
   private static final Kind[] KINDS = Kind.values();
 
@@ -56,23 +74,28 @@ public final class SequenceLog {
 
   private final Causality causality;
   private final Map<Integer, Integer> indexByChain = new HashMap<>();
-  private IntList[] entriesByChain = new IntList[2];
+  private IntList[] groupsByChain = new IntList[2];
+
+  /** The chain that has each chain index. */
+  private IntList chains = new IntList();
+
   private int chainCount;
   private int lastChain = -1;
   private int lastChainIndex;
-  private long[] ops = new long[8];
-  private int[] positions = new int[8];
-  private int[] lengths = new int[8];
-  private int[] groupOf = new int[8];
 
   /**
-   * The first entry of each group. The next two fields contain the kind and the chain index of each
-   * group.
+   * The op of each entry, followed by the low bits of the total length of all entries up to and
+   * including the entry. Within a group, the difference of two totals is exact.
    */
-  private IntList groupStarts = new IntList();
+  private long[] entries = new long[8];
 
-  private IntList groupKinds = new IntList();
-  private IntList groupChainIndexes = new IntList();
+  private int[] groups = new int[2 * WIDTH];
+  private int groupCount;
+
+  /** The last value of {@link #entries}. The next field contains the position of that entry. */
+  private long lastEntry;
+
+  private int lastPosition;
 
   /** The number of elements in the last group, or the maximum if the group cannot be extended. */
   private int groupLength = GROUP_MAX;
@@ -94,20 +117,19 @@ public final class SequenceLog {
   public SequenceLog copy(Causality newCausality) {
     SequenceLog copy = new SequenceLog(newCausality);
     copy.indexByChain.putAll(indexByChain);
-    copy.entriesByChain = new IntList[entriesByChain.length];
+    copy.groupsByChain = new IntList[groupsByChain.length];
     for (int chainIndex = 0; chainIndex < chainCount; chainIndex++) {
-      copy.entriesByChain[chainIndex] = entriesByChain[chainIndex].copy();
+      copy.groupsByChain[chainIndex] = groupsByChain[chainIndex].copy();
     }
+    copy.chains = chains.copy();
     copy.chainCount = chainCount;
     copy.lastChain = lastChain;
     copy.lastChainIndex = lastChainIndex;
-    copy.ops = ops.clone();
-    copy.positions = positions.clone();
-    copy.lengths = lengths.clone();
-    copy.groupOf = groupOf.clone();
-    copy.groupStarts = groupStarts.copy();
-    copy.groupKinds = groupKinds.copy();
-    copy.groupChainIndexes = groupChainIndexes.copy();
+    copy.entries = entries.clone();
+    copy.groups = groups.clone();
+    copy.groupCount = groupCount;
+    copy.lastEntry = lastEntry;
+    copy.lastPosition = lastPosition;
     copy.groupLength = groupLength;
     copy.clears = clears.copy();
     copy.skipped = skipped == NONE ? NONE : skipped.copy();
@@ -122,9 +144,16 @@ public final class SequenceLog {
 
   /** Appends an entry that starts a new group, and returns the number of the entry. */
   public int add(Kind kind, long op, int position, int length) {
-    groupStarts.add(size);
-    groupKinds.add(kind.ordinal());
-    groupChainIndexes.add(getOrAddChainIndex(causality.events().chain(Causality.event(op))));
+    int chainIndex = getOrAddChainIndex(causality.events().chain(Causality.event(op)));
+    int at = WIDTH * groupCount;
+    if (at == groups.length) {
+      groups = Arrays.copyOf(groups, 2 * at);
+    }
+    groups[at + FIRST_ENTRY] = size;
+    groups[at + POSITION] = position;
+    groups[at + CHAIN_INDEX] = chainIndex;
+    groups[at + KIND] = kind.ordinal();
+    groupsByChain[chainIndex].add(groupCount++);
     boolean takesEffect = causality.takesEffect(op);
     groupLength = takesEffect && (kind == Kind.INSERT || kind == Kind.DELETE) ? 0 : GROUP_MAX;
     if (kind == Kind.CLEAR) {
@@ -141,24 +170,38 @@ public final class SequenceLog {
    * Appends an entry to the last group if the entry continues the group. Otherwise returns false.
    */
   public boolean tryExtendGroup(Kind kind, long op, int position, int length) {
+    return groupLength < GROUP_MAX
+        && isSuccessor(op)
+        && tryExtendGroupWithSuccessor(kind, op, position, length);
+  }
+
+  /** Returns true if the author of the last entry wrote the op at the version after that entry. */
+  private boolean isSuccessor(long op) {
+    int event = Causality.event(op);
+    int before = Causality.event(lastEntry >>> TOTAL_BITS);
+    return event == before
+        || (causality.hasOnlyParent(event, before)
+            && causality.events().chain(event) == lastChain
+            && causality.takesEffect(op)
+            && causality.excludesSameEvents(event, before));
+  }
+
+  /**
+   * Does the same as {@link #tryExtendGroup} without querying the graph. The op must take effect,
+   * belong to the chain of the last entry, and refer to the version directly after that entry.
+   */
+  public boolean tryExtendGroupWithSuccessor(Kind kind, long op, int position, int length) {
+    int kindAt = WIDTH * (groupCount - 1) + KIND;
     if (length > GROUP_MAX - groupLength
-        || groupLength == GROUP_MAX
-        || kind.ordinal() != groupKinds.last()
+        || kind.ordinal() != (groups[kindAt] & ~BACKWARD)
         || !isNextTo(kind, position, length)) {
       return false;
     }
-    int event = Causality.event(op);
-    int before = Causality.event(ops[size - 1]);
-    boolean continuesGroup =
-        event == before
-            || (causality.hasOnlyParent(event, before)
-                && causality.events().chain(event) == lastChain
-                && causality.takesEffect(op)
-                && causality.excludesSameEvents(event, before));
-    if (continuesGroup) {
-      put(op, position, length);
+    if (position < lastPosition) {
+      groups[kindAt] |= BACKWARD;
     }
-    return continuesGroup;
+    put(op, position, length);
+    return true;
   }
 
   /**
@@ -166,89 +209,141 @@ public final class SequenceLog {
    * position or moves backward, but not both.
    */
   private boolean isNextTo(Kind kind, int position, int length) {
-    int last = positions[size - 1];
+    int group = groupCount - 1;
     if (kind == Kind.INSERT) {
-      return position - last == lengths[size - 1];
+      return position - groups[WIDTH * group + POSITION] == groupLength;
     }
-    int first = groupStarts.last();
-    return position == last
-        ? position == positions[first]
-        : last - position == length && (first == size - 1 || last != positions[first]);
+    return position == lastPosition
+        ? !isBackward(group)
+        : lastPosition - position == length && (isBackward(group) || groupStart(group) == size - 1);
   }
 
   private int put(long op, int position, int length) {
-    if (size == ops.length) {
-      grow();
+    lastEntry = (op << TOTAL_BITS) | ((lastEntry + length) & GROUP_MAX);
+    if (size == entries.length) {
+      entries = Arrays.copyOf(entries, 2 * size);
     }
-    ops[size] = op;
-    positions[size] = position;
-    lengths[size] = length;
-    groupOf[size] = groupStarts.size() - 1;
+    entries[size] = lastEntry;
+    lastPosition = position;
     groupLength += length;
-    entriesByChain[lastChainIndex].add(size);
     return size++;
   }
 
-  /** Returns the first entry of the group that contains the given entry. */
-  int groupStart(int entry) {
-    return groupStarts.get(groupOf[entry]);
+  /** Returns a number whose low bits are those of the total length of all earlier entries. */
+  private int totalBefore(int entry) {
+    return entry == 0 ? 0 : (int) entries[entry - 1];
   }
 
-  /** Returns the exclusive end of the group that contains the given entry. */
-  int groupEnd(int entry) {
-    int next = groupOf[entry] + 1;
-    return next < groupStarts.size() ? groupStarts.get(next) : size;
+  /**
+   * Returns the group that contains an entry. The search takes constant time for the last group,
+   * and in a list, whose groups have one entry each.
+   */
+  int groupOf(int entry) {
+    int high = Math.min(entry, groupCount - 1);
+    int low = groupStart(high) <= entry ? high : 0;
+    while (low < high) {
+      int middle = (low + high + 1) >>> 1;
+      if (groupStart(middle) <= entry) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return low;
+  }
+
+  /** Returns the first entry of a group. */
+  int groupStart(int group) {
+    return groups[WIDTH * group + FIRST_ENTRY];
+  }
+
+  /** Returns the entry after the last entry of a group. */
+  int groupEnd(int group) {
+    return group + 1 < groupCount ? groupStart(group + 1) : size;
+  }
+
+  Kind groupKind(int group) {
+    return KINDS[groups[WIDTH * group + KIND] & ~BACKWARD];
+  }
+
+  /** Returns true if each later entry of the group deletes to the left of the previous entry. */
+  boolean isBackward(int group) {
+    return groups[WIDTH * group + KIND] >= BACKWARD;
+  }
+
+  /** Returns the number of elements before an entry in its group. */
+  int offset(int group, int entry) {
+    return length(groupStart(group), entry);
+  }
+
+  /** Returns the op of the element at an offset in a group of insertions. */
+  long opAtOffset(int group, int offset) {
+    int entry =
+        partitionPoint(groupStart(group) + 1, groupEnd(group), one -> offset(group, one) <= offset)
+            - 1;
+    return op(entry) + offset - offset(group, entry);
   }
 
   /** Returns the start position of a range of entries in one group, treated as a single run. */
   public int position(int from, int to) {
-    return Math.min(positions[from], positions[to - 1]);
+    return position(groupOf(from), from, to);
+  }
+
+  int position(int group, int from, int to) {
+    int first = groups[WIDTH * group + POSITION];
+    if (isBackward(group)) {
+      return first - length(groupStart(group) + 1, to);
+    }
+    return groupKind(group) == Kind.INSERT ? first + offset(group, from) : first;
   }
 
   /** Returns the total number of elements in a range of entries in one group. */
   public int length(int from, int to) {
-    int length = 0;
-    for (int entry = from; entry < to; entry++) {
-      length += lengths[entry];
-    }
-    return length;
+    return (totalBefore(to) - totalBefore(from)) & GROUP_MAX;
   }
 
   /**
    * Returns the exclusive end of the longest prefix of a range of deletions that stays within a
    * sequence of the given length. The prefix always includes the first entry.
    */
-  int endOfInRangePrefix(int from, int to, int length) {
-    int left = length;
-    int entry = from;
-    while (entry < to && lengths[entry] <= left - positions[entry]) {
-      left -= lengths[entry++];
-    }
-    return Math.max(entry, from + 1);
+  int endOfInRangePrefix(int group, int from, int to, int length) {
+    return isInRange(group, from, to, length)
+        ? to
+        : partitionPoint(from + 1, to, last -> isInRange(group, from, last + 1, length));
+  }
+
+  private boolean isInRange(int group, int from, int to, int length) {
+    return length(from, to) <= length - position(group, from, to);
   }
 
   /**
    * Returns the first entry in a range of one group that is not in the causal past of the op, or
    * the end of the range.
+   *
+   * @param known the result of {@link #knownEvents} for the chain of the group
    */
-  int endOfPastPrefix(int from, int to, long op) {
-    if (isPast(to - 1, op)) {
+  int endOfPastPrefix(int from, int to, long op, int known) {
+    if (isPast(to - 1, op, known)) {
       return to;
     }
-    if (!isPast(from, op)) {
+    if (!isPast(from, op, known)) {
       return from;
     }
-    int low = from + 1;
-    int high = to - 1;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (isPast(middle, op)) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
+    // Typing creates one entry per event, so the chain positions usually give the result.
+    int guess = from + Math.min(to - 1 - from, known - chainPosition(from));
+    if (isPast(guess - 1, op, known) && !isPast(guess, op, known)) {
+      return guess;
     }
-    return low;
+    return partitionPoint(from + 1, to - 1, entry -> isPast(entry, op, known));
+  }
+
+  /** Returns the number of events of a chain that are the event of the op or its ancestors. */
+  int knownEvents(int chainIndex, long op) {
+    return causality.events().known(Causality.event(op), chains.get(chainIndex));
+  }
+
+  private int chainPosition(int entry) {
+    return causality.events().chainPosition(Causality.event(op(entry)));
   }
 
   /** Returns the index that this log has assigned to a chain, or -1 if the chain has no entries. */
@@ -266,53 +361,42 @@ public final class SequenceLog {
   }
 
   private int addChain(int chain) {
-    if (chainCount == entriesByChain.length) {
-      entriesByChain = Arrays.copyOf(entriesByChain, 2 * chainCount);
+    if (chainCount == groupsByChain.length) {
+      groupsByChain = Arrays.copyOf(groupsByChain, 2 * chainCount);
     }
-    entriesByChain[chainCount] = new IntList();
+    groupsByChain[chainCount] = new IntList();
+    chains.add(chain);
     indexByChain.put(chain, chainCount);
     return chainCount++;
   }
 
-  private void grow() {
-    int capacity = 2 * size;
-    ops = Arrays.copyOf(ops, capacity);
-    positions = Arrays.copyOf(positions, capacity);
-    lengths = Arrays.copyOf(lengths, capacity);
-    groupOf = Arrays.copyOf(groupOf, capacity);
-  }
-
   public Kind kind(int entry) {
-    return KINDS[groupKinds.get(groupOf[entry])];
+    return groupKind(groupOf(entry));
   }
 
   public long op(int entry) {
-    return ops[entry];
-  }
-
-  int position(int entry) {
-    return positions[entry];
+    return entries[entry] >>> TOTAL_BITS;
   }
 
   public int length(int entry) {
-    return lengths[entry];
+    return length(entry, entry + 1);
   }
 
   /**
-   * Returns the chain index of an entry. The log numbers the chains in the order of their first
+   * Returns the chain index of a group. The log numbers the chains in the order of their first
    * entries.
    */
-  int chainIndexOf(int entry) {
-    return groupChainIndexes.get(groupOf[entry]);
+  int chainIndexOf(int group) {
+    return groups[WIDTH * group + CHAIN_INDEX];
   }
 
   int chainCount() {
     return chainCount;
   }
 
-  /** Returns the entries of one chain, in causal order. */
-  IntList entries(int chainIndex) {
-    return entriesByChain[chainIndex];
+  /** Returns the groups of one chain, in causal order. */
+  IntList groups(int chainIndex) {
+    return groupsByChain[chainIndex];
   }
 
   /**
@@ -320,9 +404,14 @@ public final class SequenceLog {
    * overridden delete.
    */
   public boolean takesEffect(int entry) {
-    return kind(entry) == Kind.CLEAR
-        ? causality.clearTakesEffect(ops[entry])
-        : skipped.size() == 0 || causality.takesEffect(ops[entry]);
+    return groupTakesEffect(groupOf(entry));
+  }
+
+  /** Returns the result of {@link #takesEffect}, which is the same for all entries of a group. */
+  boolean groupTakesEffect(int group) {
+    return groupKind(group) == Kind.CLEAR
+        ? causality.clearTakesEffect(op(groupStart(group)))
+        : skipped.size() == 0 || causality.takesEffect(op(groupStart(group)));
   }
 
   /** Sets the event that wrote the initial content, or -1 if there is no initial content. */
@@ -352,7 +441,16 @@ public final class SequenceLog {
   }
 
   public boolean isPast(int entry, long op) {
-    return causality.isPast(ops[entry], op);
+    return causality.isPast(op(entry), op);
+  }
+
+  /**
+   * Returns the same result as {@link #isPast(int, long)} without reading a version vector.
+   *
+   * @param known the result of {@link #knownEvents} for the chain of the entry
+   */
+  boolean isPast(int entry, long op, int known) {
+    return chainPosition(entry) < known && op(entry) < op;
   }
 
   /**
@@ -381,7 +479,7 @@ public final class SequenceLog {
           clears.filter(
               clear ->
                   isPast(clear, op)
-                      && causality.isOverriddenAt(ops[clear], op)
+                      && causality.isOverriddenAt(op(clear), op)
                       && !left.anyMatch(one -> one == clear));
       overridden.forEach(left::add);
     }
@@ -400,10 +498,9 @@ public final class SequenceLog {
   /** Calls the action for each entry of an event. */
   private void forEachOf(int event, IntConsumer action) {
     int entry = atOrBefore(Causality.op(event + 1, 0) - 1);
-    IntList entries = entry < 0 ? new IntList() : entriesByChain[chainIndexOf(entry)];
-    int at = entries.countBelow(entry);
-    while (entry >= 0 && at >= 0 && Causality.event(ops[entries.get(at)]) == event) {
-      action.accept(entries.get(at--));
+    // The entries of one event are adjacent.
+    while (entry >= 0 && Causality.event(op(entry)) == event) {
+      action.accept(entry--);
     }
   }
 
@@ -415,18 +512,31 @@ public final class SequenceLog {
     if (chainIndex == null) {
       return -1;
     }
-    IntList entries = entriesByChain[chainIndex];
-    int low = 0;
-    int high = entries.size();
+    IntList chain = groupsByChain[chainIndex];
+    int count = partitionPoint(0, chain.size(), at -> op(groupStart(chain.get(at))) <= op);
+    if (count == 0) {
+      return -1;
+    }
+    int group = chain.get(count - 1);
+    return partitionPoint(groupStart(group) + 1, groupEnd(group), entry -> op(entry) <= op) - 1;
+  }
+
+  /**
+   * Returns the first number in a range that does not match, or the end of the range. The matching
+   * numbers must be a prefix of the range.
+   */
+  private static int partitionPoint(int from, int to, IntPredicate matches) {
+    int low = from;
+    int high = to;
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (ops[entries.get(middle)] <= op) {
+      if (matches.test(middle)) {
         low = middle + 1;
       } else {
         high = middle;
       }
     }
-    return low == 0 ? -1 : entries.get(low - 1);
+    return low;
   }
 
   /**
@@ -437,35 +547,37 @@ public final class SequenceLog {
     int first = until;
     // The chains are sorted by their first entries.
     for (int chainIndex = 0;
-        chainIndex < chainCount && entriesByChain[chainIndex].get(0) < first;
+        chainIndex < chainCount && groupStart(groupsByChain[chainIndex].get(0)) < first;
         chainIndex++) {
-      IntList entries = entriesByChain[chainIndex];
-      int known = countInPast(entries, op);
-      if (known < entries.size()) {
-        first = Math.min(first, entries.get(known));
+      IntList chain = groupsByChain[chainIndex];
+      int known = knownEvents(chainIndex, op);
+      int count = countInPast(chain, op, known);
+      if (count < chain.size()) {
+        int group = chain.get(count);
+        first = Math.min(first, endOfPastPrefix(groupStart(group), groupEnd(group), op, known));
       }
     }
     return first;
   }
 
   /**
-   * Returns the number of entries of a chain that are in the causal past of the op. These entries
-   * are a prefix of the chain.
+   * Returns the number of groups of a chain that are entirely in the causal past of the op. These
+   * groups are a prefix of the chain.
    */
-  private int countInPast(IntList entries, long op) {
-    int high = entries.size();
-    if (high > 0 && isPast(entries.get(high - 1), op)) {
+  private int countInPast(IntList chain, long op, int known) {
+    int high = chain.size();
+    if (isPast(groupEnd(chain.get(high - 1)) - 1, op, known)) {
       return high;
     }
-    // Usually only a few entries are not in the past, so the search starts at the end.
-    int low = high;
-    for (int step = 4; low > 0 && !isPast(entries.get(low - 1), op); step *= 2) {
+    // Usually only a few groups are not in the past, so the search starts at the end.
+    int low = --high;
+    for (int step = 1; low > 0 && !isPast(groupEnd(chain.get(low - 1)) - 1, op, known); step *= 2) {
       high = low - 1;
       low = Math.max(0, high - step);
     }
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (isPast(entries.get(middle), op)) {
+      if (isPast(groupEnd(chain.get(middle)) - 1, op, known)) {
         low = middle + 1;
       } else {
         high = middle;

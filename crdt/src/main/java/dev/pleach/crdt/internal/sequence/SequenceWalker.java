@@ -115,6 +115,9 @@ public final class SequenceWalker {
   /** A temporary list whose content is valid only during one call. */
   private final IntList scratch = new IntList();
 
+  /** A temporary list of deleted elements, as pairs of a first id and a count. */
+  private final IntList targetPairs = new IntList();
+
   /**
    * The record that the last op inserted into, or 0 after any other operation. The next two fields
    * contain the index of its end in P and in E. An insertion that continues at that index needs no
@@ -153,8 +156,11 @@ public final class SequenceWalker {
         tree.hide(start);
       }
     }
+    int startedGroups = firstEntry == 0 ? 0 : log.groupOf(firstEntry - 1) + 1;
     for (int chainIndex = 0; chainIndex < log.chainCount(); chainIndex++) {
-      tree.prepared().setEntryCount(chainIndex, log.entries(chainIndex).countBelow(firstEntry));
+      IntList groups = log.groups(chainIndex);
+      int count = groups.countBelow(startedGroups);
+      tree.prepared().setPrefix(chainIndex, count, Math.min(firstEntry, endOf(groups, count)));
     }
   }
 
@@ -197,16 +203,18 @@ public final class SequenceWalker {
    */
   public void applyUntil(int end, Effect effect) {
     for (int from = nextEntry(); from < end; from = nextEntry()) {
-      int to = Math.min(end, log.groupEnd(from));
+      int group = applied.nextGroup();
+      int to = Math.min(end, log.groupEnd(group));
       moveTo(log.op(from));
-      switch (log.kind(from)) {
-        case INSERT, MOVE_TO -> insert(from, to, effect);
-        case DELETE, MOVE_FROM -> delete(from, to, effect);
-        case CLEAR -> clear(from, effect);
+      switch (log.groupKind(group)) {
+        case INSERT, MOVE_TO -> insert(group, from, to, effect);
+        case DELETE, MOVE_FROM -> delete(group, from, to, effect);
+        case CLEAR -> clear(group, from, effect);
       }
-      int chainIndex = log.chainIndexOf(from);
+      int chainIndex = log.chainIndexOf(group);
       PreparedVersion prepared = tree.prepared();
-      prepared.setEntryCount(chainIndex, prepared.entryCount(chainIndex) + nextEntry() - from);
+      int count = prepared.groupCount(chainIndex) + (from == log.groupStart(group) ? 1 : 0);
+      prepared.setPrefix(chainIndex, count, nextEntry());
       prepared.event = Causality.event(log.op(nextEntry() - 1));
     }
   }
@@ -247,12 +255,14 @@ public final class SequenceWalker {
 
   /** Returns the id of the element that the k-th op of the entry inserted. */
   public int idOf(int entry, int k) {
-    return applied.firstId(entry) + k;
+    return applied.firstId(log.groupOf(entry), entry) + k;
   }
 
   /** Returns the elements that the entry deletes, as pairs of a first id and a count. */
   public int[] targetsOf(int entry) {
-    return applied.targetsOf(entry);
+    targetPairs.clear();
+    applied.collectTargets(log.groupOf(entry), entry, entry + 1, targetPairs);
+    return targetPairs.toArray();
   }
 
   /** Returns the ids of the visible elements in order. */
@@ -315,22 +325,33 @@ public final class SequenceWalker {
       return;
     }
     PreparedVersion prepared = tree.prepared();
-    IntList entries = log.entries(chainIndex);
-    int at = prepared.entryCount(chainIndex);
-    while (at > 0 && !log.isPast(entries.get(at - 1), op)) {
-      int to = entries.get(at - 1) + 1;
-      int from = log.endOfPastPrefix(log.groupStart(to - 1), to, op);
-      adjustEntries(from, to, -1);
-      at -= to - from;
+    IntList groups = log.groups(chainIndex);
+    int count = prepared.groupCount(chainIndex);
+    int end = prepared.endEntry(chainIndex);
+    int known = log.knownEvents(chainIndex, op);
+    while (count > 0 && !log.isPast(end - 1, op, known)) {
+      int group = groups.get(count - 1);
+      int from = log.endOfPastPrefix(log.groupStart(group), end, op, known);
+      adjustEntries(group, from, end, -1);
+      end = from == log.groupStart(group) ? endOf(groups, --count) : from;
       prepared.revertedGroups++;
     }
-    while (at < entries.size() && isApplied(entries.get(at)) && log.isPast(entries.get(at), op)) {
-      int from = entries.get(at);
-      int to = log.endOfPastPrefix(from, Math.min(nextEntry(), log.groupEnd(from)), op);
-      adjustEntries(from, to, 1);
-      at += to - from;
+    for (int at = end < endOf(groups, count) ? count - 1 : count; at < groups.size(); at++) {
+      int group = groups.get(at);
+      int from = Math.max(end, log.groupStart(group));
+      if (!isApplied(from) || !log.isPast(from, op, known)) {
+        break;
+      }
+      end = log.endOfPastPrefix(from, Math.min(nextEntry(), log.groupEnd(group)), op, known);
+      adjustEntries(group, from, end, 1);
+      count = at + 1;
     }
-    prepared.setEntryCount(chainIndex, at);
+    prepared.setPrefix(chainIndex, count, end);
+  }
+
+  /** Returns the entry after the first {@code count} groups of a chain, or 0 for no groups. */
+  private int endOf(IntList groups, int count) {
+    return count == 0 ? 0 : log.groupEnd(groups.get(count - 1));
   }
 
   /**
@@ -344,7 +365,7 @@ public final class SequenceWalker {
     if (entry == SequenceLog.START) {
       queueStateChange(0, startLength, by);
     } else {
-      adjustEntries(entry, entry + 1, log.kind(entry).inserts() ? by : -by);
+      adjustEntries(log.groupOf(entry), entry, entry + 1, log.kind(entry).inserts() ? by : -by);
     }
   }
 
@@ -357,12 +378,15 @@ public final class SequenceWalker {
   }
 
   /** Adds entries of one group to P, or removes them from P. */
-  private void adjustEntries(int from, int to, int by) {
-    if (log.kind(from).inserts()) {
-      queueStateChange(applied.firstId(from), applied.firstId(to) - applied.firstId(from), by);
+  private void adjustEntries(int group, int from, int to, int by) {
+    if (log.groupKind(group).inserts()) {
+      queueStateChange(applied.firstId(group, from), log.length(from, to), by);
+      return;
     }
-    for (int at = applied.firstTarget(from); at < applied.firstTarget(to); at += 2) {
-      queueStateChange(applied.target(at), applied.target(at + 1), by);
+    targetPairs.clear();
+    applied.collectTargets(group, from, to, targetPairs);
+    for (int at = 0; at < targetPairs.size(); at += 2) {
+      queueStateChange(targetPairs.get(at), targetPairs.get(at + 1), by);
     }
   }
 
@@ -407,20 +431,25 @@ public final class SequenceWalker {
    * Applies the deletions of one group as far as they stay within the sequence, and always applies
    * at least one entry.
    */
-  private void delete(int from, int end, Effect effect) {
-    int to = log.endOfInRangePrefix(from, end, tree.presentCount());
+  private void delete(int group, int from, int end, Effect effect) {
+    int to = log.endOfInRangePrefix(group, from, end, tree.presentCount());
     scratch.clear();
-    delete(log.position(from, to), log.length(from, to), log.takesEffect(from), effect, scratch);
-    applied.recordDeletions(to, scratch);
+    delete(
+        log.position(group, from, to),
+        log.length(from, to),
+        log.groupTakesEffect(group),
+        effect,
+        scratch);
+    applied.recordDeletions(group, to, scratch);
   }
 
   /**
    * Deletes the elements that the author saw, and also the elements that the author did not see
    * only because entries are or were skipped.
    */
-  private void clear(int entry, Effect effect) {
+  private void clear(int group, int entry, Effect effect) {
     IntList targets = new IntList();
-    boolean takesEffect = log.takesEffect(entry);
+    boolean takesEffect = log.groupTakesEffect(group);
     delete(0, tree.presentCount(), takesEffect, effect, targets);
     if (takesEffect && (log.skipped().size() > 0 || tree.prepared().left.size() > 0)) {
       IntList deletes =
@@ -435,7 +464,7 @@ public final class SequenceWalker {
       inserts.forEach(one -> exclude(one, 1));
       flushStateChanges();
     }
-    applied.recordDeletions(entry + 1, targets);
+    applied.recordDeletions(group, entry + 1, targets);
   }
 
   private void delete(int from, int length, boolean takesEffect, Effect effect, IntList targets) {
@@ -470,13 +499,13 @@ public final class SequenceWalker {
 
   // Inserting.
 
-  private void insert(int entry, int to, Effect effect) {
+  private void insert(int group, int entry, int to, Effect effect) {
     int id = applied.nextId();
-    applied.recordInsertions(to);
+    applied.recordInsertions(group, to);
     int length = applied.nextId() - id;
     insertingOp = log.op(entry);
-    int position = Math.min(log.position(entry), tree.presentCount());
-    if (!log.takesEffect(entry)) {
+    int position = Math.min(log.position(group, entry, to), tree.presentCount());
+    if (!log.groupTakesEffect(group)) {
       typed = 0;
       tree.hide(place(position, id, length, false));
       return;
