@@ -75,10 +75,10 @@ final class HistoryBlocks {
   }
 
   /**
-   * Returns the size of all blocks in the columnar format, including enough signatures to
-   * authenticate every block.
+   * Encodes all blocks in the columnar format, including enough signatures to authenticate every
+   * block.
    */
-  static long storedBytes(List<Block> blocks) {
+  static byte[] encode(List<Block> blocks) {
     Map<AuthorId, SigningKey> keys = new HashMap<>();
     Map<AuthorId, Block> tips = new HashMap<>();
     blocks.forEach(block -> tips.put(block.author(), block));
@@ -94,6 +94,16 @@ final class HistoryBlocks {
               ? SignedBlock.sign(block, keys.get(block.author()))
               : new SignedBlock(block, Optional.empty()));
     }
-    return BlockColumns.write(stored).length;
+    return BlockColumns.write(stored);
+  }
+
+  /** Rebuilds and hashes the blocks that {@link #encode} has encoded. */
+  static List<SignedBlock> decode(byte[] columns) {
+    return BlockColumns.read(DOCUMENT, columns);
+  }
+
+  /** Returns the length of the result of {@link #encode}. */
+  static long storedBytes(List<Block> blocks) {
+    return encode(blocks).length;
   }
 }

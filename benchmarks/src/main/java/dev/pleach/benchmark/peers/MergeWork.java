@@ -8,6 +8,7 @@ import dev.pleach.crdt.EventGraph;
 import dev.pleach.crdt.Path;
 import dev.pleach.crdt.Payload;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.SignedBlock;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -55,6 +56,21 @@ final class MergeWork implements PleachPeer.Work {
           return number -> converter.add(transactions.get(number));
         },
         true);
+  }
+
+  /**
+   * Returns a task that starts with the compressed history. The task rebuilds and hashes every
+   * block, and merges all blocks at once. Signatures are not verified.
+   */
+  static MergeWork decodingBlocks(History history) {
+    byte[] columns = HistoryBlocks.encode(HistoryBlocks.of(history));
+    return new MergeWork(
+        history.transactions().size(),
+        () -> {
+          List<SignedBlock> decoded = HistoryBlocks.decode(columns);
+          return number -> decoded.get(number).block();
+        },
+        false);
   }
 
   @Override

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** A library that the {@code peers} command measures, including Pleach itself. */
+/** A library that the {@code peers} command measures, including Pleach and two references. */
 enum PeerLibrary {
   PLEACH(
       "",
@@ -28,7 +28,10 @@ enum PeerLibrary {
   ORBITDB(
       "@orbitdb/core",
       "hash-linked and signed; stores entries in LevelDB, without forcing them to disk",
-      Set.of(Task.FILL, Task.FOLLOW));
+      Set.of(Task.FILL, Task.FOLLOW)),
+  HASHING("", "only SHA-256 of each encoded block; not included in pleach", Set.of(Task.MERGE)),
+  PLEACH_FROM_BYTES(
+      "", "inflates the history, rebuilds and hashes each block, and merges", Set.of(Task.MERGE));
 
   private static final String NATIVE_EXECUTABLE = "native/target/release/peer";
 
@@ -62,6 +65,11 @@ enum PeerLibrary {
     return remarks;
   }
 
+  /** Returns true for a measurement of Pleach's blocks that is not compared as a library. */
+  boolean isReference() {
+    return this == HASHING || this == PLEACH_FROM_BYTES;
+  }
+
   boolean supports(Task task) {
     return tasks.contains(task);
   }
@@ -83,7 +91,7 @@ enum PeerLibrary {
    * Returns the version that is installed in the folder, or empty if the library is not installed.
    */
   Optional<String> version(Path folder) {
-    if (this == PLEACH) {
+    if (this == PLEACH || isReference()) {
       return Optional.of("this build");
     }
     if (this == DIAMOND_TYPES_NATIVE) {
@@ -108,9 +116,9 @@ enum PeerLibrary {
    */
   List<String> command(Path folder, Task task, Path history) {
     List<String> command = new ArrayList<>();
-    if (this == PLEACH) {
+    if (this == PLEACH || isReference()) {
       String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-      command.addAll(List.of(java, "-cp", classPath(), PleachPeer.class.getName()));
+      command.addAll(List.of(java, "-cp", classPath(), PleachPeer.class.getName(), name()));
     } else if (this == DIAMOND_TYPES_NATIVE) {
       command.add(folder.resolve(NATIVE_EXECUTABLE).toString());
     } else {

@@ -20,6 +20,7 @@ record PeersOptions(
     List<Workload> workloads,
     List<PeerLibrary> peers,
     List<Path> traces,
+    Duration warmup,
     int rounds,
     Duration limit,
     Optional<Path> out,
@@ -38,10 +39,13 @@ record PeersOptions(
         --peers A,B        measure only these libraries:
                            %s
         --trace FILE       use a recorded history from josephg/editing-traces instead of a generated
-                           one: a sequential history for the first three rows, a concurrent history
-                           for the next three. May be given twice. FILE may also name one of these
+                           one: a sequential history for typed, told, opened and apart, which
+                           turns two parts of the history into branches; a concurrent history for
+                           live, whole and repeated. May be given twice. FILE may also name these
                            generated histories, of which only the last is concurrent:
                            %s
+        --warmup SECONDS   continue each library's warm-up for this long. The default warm-up of at
+                           most 20 runs ends before the JVM has compiled a short workload
         --rounds N         number of timed runs per library and row (5)
         --limit SECONDS    skip a library that needs more processor time for one run, or twice as
                            much to prepare (30); the limit is higher for rows that fill stores or
@@ -55,7 +59,7 @@ record PeersOptions(
               HistoryShape.ids());
 
   private static final Set<String> OPTIONS_WITH_VALUE =
-      Set.of("--rows", "--peers", "--trace", "--rounds", "--limit", "--out", "--plot");
+      Set.of("--rows", "--peers", "--trace", "--warmup", "--rounds", "--limit", "--out", "--plot");
 
   static PeersOptions of(List<String> arguments) {
     Map<String, List<String>> given = new HashMap<>();
@@ -72,6 +76,9 @@ record PeersOptions(
         chosen("--rows", given, Workload.values(), Workload::id),
         chosen("--peers", given, PeerLibrary.values(), PeerLibrary::id),
         given.getOrDefault("--trace", List.of()).stream().map(Path::of).toList(),
+        given.containsKey("--warmup")
+            ? Duration.ofSeconds(number("--warmup", given, 1))
+            : Duration.ZERO,
         number("--rounds", given, 5),
         Duration.ofSeconds(number("--limit", given, 30)),
         last("--out", given).map(file -> OutputFiles.requireWritableFile("--out", file)),

@@ -52,7 +52,8 @@ public final class PeersRun {
       PeerInstaller.install(folder, options.peers());
     }
     Map<PeerLibrary, String> versions = installed(folder);
-    RoundRunner rounds = new RoundRunner(folder, options.rounds(), options.limit(), progress);
+    RoundRunner rounds =
+        new RoundRunner(folder, options.warmup(), options.rounds(), options.limit(), progress);
     List<PeerResult> figures = new ArrayList<>();
     double loadBefore = load();
     try (ScratchDirectory scratch = ScratchDirectory.create()) {
@@ -83,7 +84,9 @@ public final class PeersRun {
             "skipped because no selected row uses it: the trace "
                 + options.traces().get(i)
                 + "; choose "
-                + (trace.isConcurrent() ? "live, whole or repeated" : "typed, told or opened"));
+                + (trace.isConcurrent()
+                    ? "live, whole or repeated"
+                    : "typed, told, opened or apart"));
       }
     }
   }
@@ -122,7 +125,11 @@ public final class PeersRun {
         "clock",
         "processor time of the working thread, "
             + options.rounds()
-            + " interleaved rounds after warm-up; garbage collectors and compilers on other"
+            + " interleaved rounds after warm-up"
+            + (options.warmup().isZero()
+                ? ""
+                : " extended by " + options.warmup().toSeconds() + " s")
+            + "; garbage collectors and compilers on other"
             + " threads are excluded. Workloads with two nodes include both nodes: all Java"
             + " threads of Pleach, the main thread of OrbitDB");
     setup.put(

@@ -13,8 +13,9 @@ import java.util.Locale;
 
 /**
  * Runs Pleach as one of the measured libraries. Each library runs in a process whose arguments are
- * the name of a {@link Task} and the file of a {@link History}. The process prints an empty object
- * when it is ready. It then runs the task once per input line and prints the result:
+ * the name of the library, the name of a {@link Task} and the file of a {@link History}. The
+ * process prints an empty object when it is ready. It then runs the task once per input line and
+ * prints the result:
  *
  * <pre>
  * {}
@@ -49,14 +50,15 @@ public final class PleachPeer {
     default void close() {}
   }
 
-  /** Runs the process. The arguments are the task and the history file. */
+  /** Runs the process. The arguments are the library, the task and the history file. */
   public static void main(String[] arguments) throws IOException {
     PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
-    Task task = Task.valueOf(arguments[0].toUpperCase(Locale.ROOT));
-    History history = History.read(Path.of(arguments[1]));
+    PeerLibrary library = PeerLibrary.valueOf(arguments[0]);
+    Task task = Task.valueOf(arguments[1].toUpperCase(Locale.ROOT));
+    History history = History.read(Path.of(arguments[2]));
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    try (Work work = work(task, history)) {
+    try (Work work = work(library, task, history)) {
       printLine(out, Document.EMPTY);
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         work.prepare();
@@ -72,6 +74,14 @@ public final class PleachPeer {
                 .with("text", text));
       }
     }
+  }
+
+  private static Work work(PeerLibrary library, Task task, History history) {
+    return switch (library) {
+      case HASHING -> new HashWork(history);
+      case PLEACH_FROM_BYTES -> MergeWork.decodingBlocks(history);
+      default -> work(task, history);
+    };
   }
 
   static Work work(Task task, History history) {

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /** Formats the results of a run as Markdown tables and as JSON. */
 final class Report {
@@ -23,7 +22,12 @@ final class Report {
 
   Report(List<PeerResult> figures) {
     this.figures = List.copyOf(figures);
-    this.peers = figures.stream().map(PeerResult::peer).distinct().toList();
+    this.peers =
+        figures.stream()
+            .map(PeerResult::peer)
+            .filter(peer -> !peer.isReference())
+            .distinct()
+            .toList();
     this.workloads = figures.stream().map(PeerResult::workload).distinct().toList();
   }
 
@@ -35,20 +39,20 @@ final class Report {
     return workloads;
   }
 
-  /** Returns the table of times, followed by the table of sizes. */
+  /** Returns the table of times, the table of sizes, and the cost of hashing if measured. */
   String tables() {
     return "Milliseconds, median ± half the interquartile range of the rounds:\n\n"
         + times()
         + "\nBytes of the complete history as each library stores it:\n\n"
-        + sizes();
+        + sizes()
+        + hashing();
   }
 
   private String times() {
     TextTable table = new TextTable();
     table.add(line("workload", Optional.of("ratio"), PeerLibrary::id));
     for (Workload workload : workloads) {
-      String ratio =
-          ratio(workload).map(times -> String.format(Locale.ROOT, "%.2f", times)).orElse("");
+      String ratio = format("%.2f", ratio(workload));
       table.add(
           line(
               workload.id() + ": " + workload.title(),
@@ -69,6 +73,38 @@ final class Report {
               peer -> figure(workload, peer).map(Report::size).orElse("")));
     }
     return table.toMarkdown();
+  }
+
+  private String hashing() {
+    List<Workload> measured =
+        workloads.stream().filter(row -> median(row, PeerLibrary.HASHING).isPresent()).toList();
+    if (measured.isEmpty()) {
+      return "";
+    }
+    TextTable table = new TextTable();
+    table.add(
+        List.of("workload", "hashing", "pleach + hashing", "ratio", "pleach-from-bytes", "ratio"));
+    measured.forEach(workload -> table.add(hashingLine(workload)));
+    return "\nMilliseconds with the hashing of every block; each ratio is relative to hashing plus the fastest other library:\n\n"
+        + table.toMarkdown();
+  }
+
+  private List<String> hashingLine(Workload workload) {
+    double floor = median(workload, PeerLibrary.HASHING).orElseThrow();
+    Optional<Double> bound = fastestOther(workload).map(other -> other + floor);
+    Optional<Double> sum = median(workload, PeerLibrary.PLEACH).map(merge -> merge + floor);
+    Optional<Double> fromBytes = median(workload, PeerLibrary.PLEACH_FROM_BYTES);
+    return List.of(
+        workload.id(),
+        format("%,.1f", Optional.of(floor)),
+        format("%,.1f", sum),
+        format("%.2f", divide(sum, bound)),
+        format("%,.1f", fromBytes),
+        format("%.2f", divide(fromBytes, bound)));
+  }
+
+  private static String format(String pattern, Optional<Double> number) {
+    return number.map(value -> String.format(Locale.ROOT, pattern, value)).orElse("");
   }
 
   private List<String> line(
@@ -96,20 +132,24 @@ final class Report {
   }
 
   List<PeerResult> figures(Workload workload) {
-    return figures.stream().filter(figure -> figure.workload() == workload).toList();
+    return figures.stream()
+        .filter(figure -> figure.workload() == workload && !figure.peer().isReference())
+        .toList();
   }
 
   /** Returns the greatest median, or 1 if there are no valid results. */
   double longestMillis() {
     return figures.stream()
-        .filter(PeerResult::isValid)
+        .filter(figure -> figure.isValid() && !figure.peer().isReference())
         .mapToDouble(figure -> figure.samples().median())
         .max()
         .orElse(1);
   }
 
   private Optional<PeerResult> figure(Workload workload, PeerLibrary peer) {
-    return figures(workload).stream().filter(figure -> figure.peer() == peer).findFirst();
+    return figures.stream()
+        .filter(figure -> figure.workload() == workload && figure.peer() == peer)
+        .findFirst();
   }
 
   /**
@@ -117,16 +157,22 @@ final class Report {
    * is missing.
    */
   Optional<Double> ratio(Workload workload) {
-    Function<Predicate<PeerLibrary>, Optional<Double>> best =
-        filter ->
-            figures.stream()
-                .filter(figure -> figure.workload() == workload && figure.isValid())
-                .filter(figure -> filter.test(figure.peer()))
-                .map(figure -> figure.samples().median())
-                .min(Comparator.naturalOrder());
-    Optional<Double> pleachMedian = best.apply(peer -> peer == PeerLibrary.PLEACH);
-    return best.apply(peer -> peer != PeerLibrary.PLEACH)
-        .flatMap(other -> pleachMedian.map(median -> median / other));
+    return divide(median(workload, PeerLibrary.PLEACH), fastestOther(workload));
+  }
+
+  private Optional<Double> fastestOther(Workload workload) {
+    return peers.stream()
+        .filter(peer -> peer != PeerLibrary.PLEACH)
+        .flatMap(peer -> median(workload, peer).stream())
+        .min(Comparator.naturalOrder());
+  }
+
+  private Optional<Double> median(Workload workload, PeerLibrary peer) {
+    return figure(workload, peer).filter(PeerResult::isValid).map(one -> one.samples().median());
+  }
+
+  private static Optional<Double> divide(Optional<Double> dividend, Optional<Double> divisor) {
+    return dividend.flatMap(top -> divisor.map(bottom -> top / bottom));
   }
 
   /** Returns the results in the JSON format of JMH, so that {@code compare} can read them. */

@@ -26,6 +26,7 @@ final class RoundRunner {
   private static final String EXITED_FAULT = "failed";
 
   private final Path folder;
+  private final Duration extraWarmup;
   private final int count;
   private final Duration limit;
   private final PrintStream progress;
@@ -34,13 +35,15 @@ final class RoundRunner {
    * Creates a runner.
    *
    * @param folder the folder in which the libraries are installed
+   * @param extraWarmup the elapsed time for which each library continues its warm-up
    * @param count the number of timed runs
    * @param limit the processor time allowed for one run. A library is skipped if it exceeds the
    *     limit, or needs twice the limit to prepare (four times the limit to create the store that
    *     it opens).
    */
-  RoundRunner(Path folder, int count, Duration limit, PrintStream progress) {
+  RoundRunner(Path folder, Duration extraWarmup, int count, Duration limit, PrintStream progress) {
     this.folder = folder;
+    this.extraWarmup = extraWarmup;
     this.count = count;
     this.limit = limit;
     this.progress = progress;
@@ -118,6 +121,10 @@ final class RoundRunner {
       double spent = 0;
       for (int i = 0; i < WARMUPS_MAX && spent < warm && fault.isEmpty(); i++) {
         spent += run();
+      }
+      long start = System.nanoTime();
+      while (System.nanoTime() - start < extraWarmup.toNanos() && fault.isEmpty()) {
+        run();
       }
       millis.clear();
       processMillis.clear();

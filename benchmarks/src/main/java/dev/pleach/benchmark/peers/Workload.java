@@ -16,7 +16,7 @@ enum Workload {
   APART(
       Task.MERGE,
       "two people meet after 25,000 edits each",
-      () -> TypingHistoryGenerator.offlineBranches(50_000)),
+      () -> TypingHistoryGenerator.offlineBranches(Workload.OFFLINE_EDITS)),
   CROWD(
       Task.STREAM,
       "1,540 people write a word at one place",
@@ -27,6 +27,8 @@ enum Workload {
       () -> TypingHistoryGenerator.fields(100_000)),
   FILLED(Task.FILL, "an empty node fetches 500 documents", () -> TwoNodeWork.notes(500)),
   FOLLOWED(Task.FOLLOW, "100 updates reach another node, one by one", () -> TwoNodeWork.notes(100));
+
+  private static final int OFFLINE_EDITS = 50_000;
 
   private final Task task;
   private final String title;
@@ -66,15 +68,21 @@ enum Workload {
    */
   History history(List<History> traces) {
     Optional<History> recorded = traces.stream().filter(this::accepts).findFirst();
-    return recorded
-        .map(trace -> this == REPEATED ? trace.repeated(25) : trace)
-        .orElseGet(generator);
+    return recorded.map(this::adapt).orElseGet(generator);
+  }
+
+  private History adapt(History trace) {
+    return switch (this) {
+      case REPEATED -> trace.repeated(25);
+      case APART -> RecordedBranches.of(trace, OFFLINE_EDITS);
+      default -> trace;
+    };
   }
 
   /** Returns true if this workload can use the recorded history. */
   boolean accepts(History trace) {
     return trace.isConcurrent()
         ? this == LIVE || this == WHOLE || this == REPEATED
-        : this == TYPED || this == TOLD || this == OPENED;
+        : this == TYPED || this == TOLD || this == OPENED || this == APART;
   }
 }

@@ -23,10 +23,13 @@ class EditHistoryTest {
           TypingHistoryGenerator.singleWriter(5_000),
           TypingHistoryGenerator.liveCollaboration(3_000),
           TypingHistoryGenerator.liveCollaboration(1_000).repeated(3),
-          TypingHistoryGenerator.offlineBranches(3_000)
+          TypingHistoryGenerator.offlineBranches(3_000),
+          RecordedBranches.of(HistoryShape.CODE.history(2_000), 1_500)
         }) {
       assertThat(new MergeWork(history, true).run()).isEqualTo(history.text());
       assertThat(new MergeWork(history, false).run()).isEqualTo(history.text());
+      assertThat(MergeWork.decodingBlocks(history).run()).isEqualTo(history.text());
+      assertThat(new HashWork(history).run()).isEqualTo(history.text());
       assertThat(history.text()).hasSizeGreaterThan(400);
     }
   }

@@ -44,6 +44,21 @@ class PeersRunTest {
   }
 
   @Test
+  void tables_withHashing_addTheFloorToBothSides() {
+    Report report =
+        new Report(
+            List.of(
+                figure(Workload.WHOLE, PeerLibrary.PLEACH, 12),
+                figure(Workload.WHOLE, PeerLibrary.YJS, 6),
+                figure(Workload.WHOLE, PeerLibrary.HASHING, 4),
+                figure(Workload.WHOLE, PeerLibrary.PLEACH_FROM_BYTES, 30)));
+    assertThat(report.ratio(Workload.WHOLE)).contains(2.0);
+    assertThat(report.tables().replaceAll(" +", " "))
+        .contains("| whole | 4.0 | 16.0 | 1.60 | 30.0 | 3.00 |");
+    assertThat(new PeersPlot(report).toSvg()).doesNotContain("hashing");
+  }
+
+  @Test
   void plot_containsEveryWorkload() {
     assertThat(new PeersPlot(new Report(FIGURES)).toSvg())
         .contains(Workload.TYPED.title(), Workload.LIVE.title(), ">0.50<", "loro");
