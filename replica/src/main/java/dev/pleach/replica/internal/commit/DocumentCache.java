@@ -48,6 +48,7 @@ public final class DocumentCache {
       new LinkedHashMap<>(16, 0.75f, true);
   private long bytes;
   private long detachedBytes;
+  private long reservedBytes;
 
   /** The documents with blocks of a suspended request, which no other task may see. */
   private final Map<DocumentId, CachedDocument> drafts = new HashMap<>();
@@ -307,6 +308,14 @@ public final class DocumentCache {
     document.onGrowth(addedBytes -> {});
   }
 
+  /**
+   * Lowers the size limit by the memory that a large commit needs, until the next call. Such a
+   * commit passes over more documents than the cache can contain, so a full cache would not help.
+   */
+  void reserve(long commitBytes) {
+    reservedBytes = Math.min(commitBytes, bytesMax - bytesMax / 16);
+  }
+
   public int size() {
     return cache.size();
   }
@@ -331,7 +340,7 @@ public final class DocumentCache {
 
   private void trim(int max) {
     int count = cache.size();
-    long weight = bytes;
+    long weight = bytes + reservedBytes;
     if (count <= max && weight <= bytesMax) {
       return;
     }

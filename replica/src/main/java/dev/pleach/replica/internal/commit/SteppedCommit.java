@@ -42,6 +42,9 @@ final class SteppedCommit<R> {
   /** The name under which a document was requested, and its stored record at its first edit. */
   private record Base(DocumentName requestedName, Optional<DocumentRows.Entry> entry) {}
 
+  /** The estimated memory for the blocks and rows of one document until the commit is published. */
+  private static final long BYTES_PER_DOCUMENT = 4_096;
+
   private final Context context;
   private final SteppedEdits<R> request;
   private final Map<DocumentName, Base> bases = new LinkedHashMap<>();
@@ -77,6 +80,7 @@ final class SteppedCommit<R> {
       throw e;
     } finally {
       context.local().store().setCacheEnlarged(continues);
+      context.documents().reserve(continues ? BYTES_PER_DOCUMENT * bases.size() : 0);
     }
   }
 
