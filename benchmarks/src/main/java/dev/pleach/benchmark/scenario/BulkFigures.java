@@ -1,5 +1,6 @@
 package dev.pleach.benchmark.scenario;
 
+import org.dizitart.no2.Nitrite;
 import com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider;
 import dev.pleach.benchmark.scenario.BulkResult.Phase;
 import dev.pleach.benchmark.support.Device;
@@ -29,15 +30,16 @@ public final class BulkFigures {
   private static final int WARM_UP_DOCUMENTS_MAX = 50_000;
   private static final String COUNT_PATTERN = "[1-9][0-9]{0,7}";
   private static final Set<String> OPTIONS =
-      Set.of("sqlite", "indexes", "private", "shapes", "native");
+      Set.of("sqlite", "indexes", "private", "shapes", "native", "once");
   private static final String USAGE =
       """
-      usage: BulkFigures [DOCUMENTS] [sqlite] [indexes] [private] [shapes] [native]
+      usage: BulkFigures [DOCUMENTS] [sqlite] [indexes] [private] [shapes] [native] [once]
         DOCUMENTS  the number of documents (default 50000)
         sqlite     Pleach stores the documents in SQLite instead of RocksDB
         indexes    the collection has two secondary indexes
         private    the database has members, and its documents are encrypted
         shapes     field names and list lengths differ between the documents
+        once       measures one round instead of three, and leaves out Nitrite
         native     Pleach signs with Amazon Corretto Crypto Provider (Linux on x86-64)\
       """;
 
@@ -75,13 +77,17 @@ public final class BulkFigures {
     List<BulkResult> pleach = new ArrayList<>();
     List<BulkResult> sqlite = new ArrayList<>();
     List<BulkResult> nitrite = new ArrayList<>();
-    for (int round = 0; round <= ROUNDS; round++) {
-      System.err.println(round == 0 ? "warming up" : "round " + round + " of " + ROUNDS);
+    int roundCount = options.contains("once") ? 1 : ROUNDS;
+    for (int round = 0; round <= roundCount; round++) {
+      System.err.println(round == 0 ? "warming up" : "round " + round + " of " + roundCount);
       try (ScratchDirectory scratch = ScratchDirectory.create()) {
         List<Document> input = round == 0 ? warmUp : documents;
         pleach.add(pleachRun.run(scratch.path(), input));
         sqlite.add(new SqliteBulkRun(hasIndexes).run(scratch.path(), input));
-        nitrite.add(new NitriteBulkRun(hasIndexes).run(scratch.path(), input));
+        nitrite.add(
+            roundCount == 1
+                ? new BulkResult()
+                : new NitriteBulkRun(hasIndexes).run(scratch.path(), input));
       }
     }
     List.of(pleach, sqlite, nitrite).forEach(rounds -> rounds.remove(0));

@@ -190,7 +190,7 @@ public final class LongHistoryFigures {
         .blocks()
         .forEach(
             block -> bytes[0] += block.bytes().length + (block.signature().isPresent() ? 64 : 0));
-    for (String table : List.of("pack", "stub")) {
+    for (String table : List.of("b", "pack", "stub")) {
       device
           .store()
           .indexes()

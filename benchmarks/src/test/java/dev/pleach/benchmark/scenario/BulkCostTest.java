@@ -66,16 +66,16 @@ class BulkCostTest {
       CostPerDocument insert =
           measure(
               () -> Lists.partition(documents, BulkResult.BATCH_SIZE).forEach(people::insertMany));
-      assertThat(insert.writtenRows()).isBetween(1.0, 9.5);
-      assertThat(insert.reads()).isLessThan(2.6);
+      assertThat(insert.writtenRows()).isBetween(1.0, 5.2);
+      assertThat(insert.reads()).isLessThan(0.6);
       assertThat(insert.allocatedKilobytes()).isLessThan(80.0);
-      assertThat(compactedBytes(device) / json).isLessThan(7.8);
+      assertThat(compactedBytes(device) / json).isLessThan(3.9);
 
       CostPerDocument update = measure(() -> people.updateMany(Filter.all(), Update.inc("age", 1)));
-      assertThat(update.writtenRows()).isBetween(1.0, 9.5);
-      assertThat(update.reads()).isLessThan(8.5);
+      assertThat(update.writtenRows()).isBetween(1.0, 5.2);
+      assertThat(update.reads()).isLessThan(2.6);
       assertThat(update.allocatedKilobytes()).isLessThan(100.0);
-      assertThat(compactedBytes(device) / json).isLessThan(10.2);
+      assertThat(compactedBytes(device) / json).isLessThan(4.5);
     }
   }
 
