@@ -76,7 +76,7 @@ class PowerLossTest {
     Path file = folder.resolve("pleach.db");
     try (Store store = SqliteStore.open(file, UpdateSequence.NO_BACKGROUND_WORK)) {
       UpdateSequence.commitUpdates(store, 5);
-      for (int i = 0; i < 4; i++) { // SQLite checkpoints automatically after a thousand pages
+      for (int i = 0; i < 16; i++) { // SQLite checkpoints automatically after 4,000 pages
         store.commit(Batch.ofStates(List.of(StateRecord.put("ballast" + i, new byte[1 << 20]))));
       }
       StoreImage before = StoreImage.of(file);

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +20,16 @@ class ModelTest {
   private static final int SEARCH_SCENARIOS_MAX = 500;
 
   static LongStream seeds() {
-    return LongStream.range(0, SCENARIOS);
+    // The first seeds may omit a feature, so the first seed that draws each feature is added.
+    LongStream firstOfEachFeature =
+        Stream.of(Feature.values())
+            .mapToLong(
+                feature ->
+                    LongStream.range(0, SEARCH_SCENARIOS_MAX)
+                        .filter(seed -> Scenario.draw(seed).features().contains(feature))
+                        .findFirst()
+                        .orElseThrow());
+    return LongStream.concat(LongStream.range(0, SCENARIOS), firstOfEachFeature).distinct();
   }
 
   static List<KnownFailure> knownFailures() {

@@ -9,6 +9,7 @@ import dev.pleach.port.BlockStore;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.HeadStore;
 import dev.pleach.port.IndexStore;
+import dev.pleach.port.StateRecord;
 import dev.pleach.port.StateStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoredBlock;
@@ -52,6 +53,8 @@ public final class LayeredStore implements Store {
 
   public LayeredStore(SyntheticCollection base) {
     this.base = base;
+    // The generated rows cannot be deleted, so the engine must not convert them to small documents.
+    overlay.commit(Batch.ofStates(List.of(StateRecord.put("converted", new byte[] {1}))));
   }
 
   /** Returns true if the block is on the disk or in the base collection. */
