@@ -39,6 +39,7 @@ public final class SmallDocumentConverter {
   private final LogicalStore store;
   private final Store stored;
   private final Function<ScopeId, List<byte[]>> viewPrefixes;
+  private long examined;
 
   /**
    * Creates a converter.
@@ -61,13 +62,14 @@ public final class SmallDocumentConverter {
 
   /** Converts the next page of documents, and returns true if more documents remain. */
   public boolean step() {
+    byte[] from = progress();
     List<IndexRow> page = new ArrayList<>();
     stored
         .indexes()
         .scan(
             DocumentRows.DOC,
             ALL,
-            progress(),
+            from,
             (key, value) ->
                 page.add(IndexRow.put(DocumentRows.DOC, key, value))
                     && page.size() <= DOCUMENTS_PER_STEP);
@@ -83,6 +85,15 @@ public final class SmallDocumentConverter {
       }
     }
     store.commit(Batch.ofStates(List.of(StateRecord.put(PROGRESS, next))), documents);
+    if (hasMore && examined == 0) {
+      LOG.info("converting the store to format 6 in the background");
+    }
+    examined += page.size();
+    if (!hasMore && from.length > 0) {
+      LOG.info(
+          "the store is converted to format 6; {} documents were examined since the start",
+          examined);
+    }
     return hasMore;
   }
 
