@@ -95,7 +95,7 @@ public final class Replica implements AutoCloseable {
   public static Replica open(ReplicaPorts ports, ReplicaOptions options) {
     ExcludedBlockMigration.migrate(ports.store());
     Replica replica = new Replica(ports, options);
-    replica.engine.resume();
+    replica.executor.initialize(replica.engine::resume);
     replica.engine.links().start();
 
     replica.ports.scheduler().run(replica.engine.replicators()::start);

@@ -5,6 +5,8 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.Ticker;
 import dev.pleach.replica.ReplicaClosedException;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -44,6 +46,8 @@ public final class EngineExecutor implements ForwardingScheduler {
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private volatile @Nullable Thread currentThread;
   private volatile boolean isOpen = true;
+  private volatile boolean isInitializing;
+  private final Deque<Runnable> deferred = new ArrayDeque<>();
   private long taskStartNanos;
   private long lastInfoLogNanos;
 
@@ -66,12 +70,48 @@ public final class EngineExecutor implements ForwardingScheduler {
 
   /** Runs a task, and names the class of {@code origin} in the log if the task is slow. */
   public void run(Runnable task, Object origin) {
-    scheduler.run(() -> execute(task, origin));
+    if (!defer(task, origin)) {
+      scheduler.run(() -> execute(task, origin));
+    }
+  }
+
+  /**
+   * Runs the engine's initialization on the caller's thread. No task starts meanwhile, because the
+   * state of the engine is not thread-safe.
+   */
+  public void initialize(Runnable initialization) {
+    isInitializing = true;
+    try {
+      initialization.run();
+    } finally {
+      synchronized (deferred) {
+        while (!deferred.isEmpty()) {
+          scheduler.run(deferred.remove());
+        }
+        isInitializing = false;
+      }
+    }
+  }
+
+  /** Queues a task and returns true if the initialization is still running. */
+  private boolean defer(Runnable task, Object origin) {
+    if (!isInitializing) {
+      return false;
+    }
+    synchronized (deferred) {
+      return isInitializing && deferred.add(() -> execute(task, origin));
+    }
   }
 
   @Override
   public Cancellation runAfter(Duration delay, Runnable task) {
-    return scheduler.runAfter(delay, () -> execute(task, task));
+    return scheduler.runAfter(
+        delay,
+        () -> {
+          if (!defer(task, task)) {
+            execute(task, task);
+          }
+        });
   }
 
   /**
