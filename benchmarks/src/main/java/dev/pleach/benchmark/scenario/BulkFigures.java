@@ -1,6 +1,5 @@
 package dev.pleach.benchmark.scenario;
 
-import org.dizitart.no2.Nitrite;
 import com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider;
 import dev.pleach.benchmark.scenario.BulkResult.Phase;
 import dev.pleach.benchmark.support.Device;

@@ -184,6 +184,9 @@ class CorruptionTrackerTest {
     alice.restart();
     alice.corrupt(shared);
     connect(alice, bob);
+    if (!isLarge) {
+      connect(alice, carol);
+    }
     advanceSeconds(20);
     assertConvergedExcept(documents, -1);
     assertThat(alice.corruptDocuments()).isEmpty();
