@@ -194,4 +194,17 @@ class AwaitPeersTest {
     alice.close();
     assertThatThrownBy(pendingWait::join).hasCauseInstanceOf(ReplicaClosedException.class);
   }
+
+  @Test
+  void awaitPeers_commitsOfSmallDocumentsAreNotCached_findsTheDocuments() {
+    List<Cid> commits = List.of(alice.write("a").get(0), alice.write("b").get(0));
+    alice.write("a");
+    alice.restart();
+    CompletableFuture<Boolean> acknowledgement = await(commits, 1, LONG_TIMEOUT);
+    scheduler.runUntilIdle();
+    assertThat(acknowledgement).isNotDone();
+    scheduler.await(alice.replica.addReplicator(bob.replica.listenAddresses().get(0)));
+    scheduler.advance(Duration.ofSeconds(10));
+    assertThat(acknowledgement).isCompletedWithValue(true);
+  }
 }

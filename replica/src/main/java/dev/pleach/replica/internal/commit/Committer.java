@@ -101,7 +101,7 @@ public final class Committer {
     return gate.contains(document);
   }
 
-  /** Makes all stored blocks of a document visible before a local edit. */
+  /** Checks that a document can be edited, and makes all its stored blocks visible. */
   void prepareEdit(DocumentId document) {
     local.blocks().requireAppendable(document);
     releaser.releaseForEdit(document);

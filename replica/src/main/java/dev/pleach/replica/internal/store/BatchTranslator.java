@@ -86,6 +86,7 @@ final class BatchTranslator {
     states.addAll(batch.states());
     // Stores compact their files after blocks were dropped, so all drops are passed on.
     dropped.addAll(batch.dropped());
+    // Removing each entry releases its memory during a large commit.
     for (var remaining = groupByDocument(batch).entrySet().iterator();
         remaining.hasNext();
         remaining.remove()) {
@@ -241,6 +242,10 @@ final class BatchTranslator {
     rows.addAll(codec.transition(Optional.of(before), Optional.empty()));
     DocumentTable.ALL.forEach(table -> rows.addAll(document.rows(table)));
     blocks.addAll(document.blocks());
+    if (document.heads().isEmpty()) {
+      // The engine cannot list the blocks of an unreadable body, but the store must still compact.
+      dropped.addAll(before.heads().heads());
+    }
     // A move to the empty frontier changes nothing here, but notifies the store of a removal.
     moves.add(new HeadMove(before.id(), Frontier.EMPTY, document.heads()));
     results.add(new Result(before.id(), Optional.empty(), List.of()));

@@ -26,14 +26,14 @@ import java.util.function.Consumer;
  * Presents a store to the engine as if every document had its own block records, heads and rows.
  * That is the <i>expanded</i> form. A document with a few small blocks is stored as a {@link
  * SmallDocument} instead, and its logical rows are computed. A commit that a small document cannot
- * represent expands the document, so no feature of the engine distinguishes the two forms.
+ * represent expands the document, so only repairs and searches by CID distinguish the two forms.
  *
  * <p>The contract of {@link Store} applies, with these differences:
  *
  * <ul>
  *   <li>Blocks, heads and the {@linkplain DocumentTable tables of documents} must be used only on
- *       the engine thread, and a scan of them is no snapshot. All other tables and the state
- *       records are thread-safe.
+ *       the engine thread, and a scan of them does not see a snapshot. All other tables and the
+ *       state records are thread-safe.
  *   <li>A scan of {@code viewed} returns the rows of a small document only if the scan's prefix
  *       contains the document id.
  *   <li>{@link HeadStore#forEach} visits the expanded documents before the small documents.
@@ -129,18 +129,23 @@ public final class LogicalStore implements ForwardingStore {
     try {
       return translateAndCommit(batch, toConvert);
     } finally {
-      var unused = aliases.drainUnwritten();
+      var unused = aliases.drainUnwritten(); // Discards the aliases of a refused batch.
       synchronized (COMMITTING) {
         COMMITTING.remove(innermost);
       }
     }
   }
 
-  private CommitResult translateAndCommit(Batch batch, List<ExpandedDocument> toConvert) {
-    if (isInDoubt) { // The translation depends on whether the failed batch is in the store.
+  /** Ensures that a failed batch is either visible to reads or will never reach the store. */
+  void resolveInDoubtCommit() {
+    if (isInDoubt) {
       var unused = commit(Batch.ofStates(List.of()));
       isInDoubt = false;
     }
+  }
+
+  private CommitResult translateAndCommit(Batch batch, List<ExpandedDocument> toConvert) {
+    resolveInDoubtCommit();
     long sequence = CommitSequence.read(indexes).current();
     if (sequence != cachedSequence) {
       small.invalidate();

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.store;
 
+import dev.pleach.dag.Hex;
 import dev.pleach.port.CorruptDataException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -30,7 +31,8 @@ final class RowReader {
   static RowReader checked(String table, byte[] key, byte[] value) {
     int end = value.length - RowWriter.CHECKSUM_BYTES;
     if (end < 0 || ByteBuffer.wrap(value).getInt(end) != RowWriter.checksum(key, value, end)) {
-      throw new CorruptDataException("a row of the table '" + table + "' has a wrong checksum");
+      throw new CorruptDataException(
+          "row " + Hex.format(key) + " of the store's table '" + table + "' has a wrong checksum");
     }
     return new RowReader(value, end);
   }

@@ -62,6 +62,7 @@ public final class SmallDocumentConverter {
 
   /** Converts the next page of documents, and returns true if more documents remain. */
   public boolean step() {
+    store.resolveInDoubtCommit(); // Otherwise the page could be outdated when it is written.
     byte[] from = progress();
     List<IndexRow> page = new ArrayList<>();
     stored

@@ -218,8 +218,8 @@ public final class ViewTable {
             return changes.size() < max;
           });
     }
-    if (changes
-        .isEmpty()) { // Earlier builds deleted these rows last, and may have been interrupted.
+    // Earlier builds deleted the following rows last, and may have been interrupted.
+    if (changes.isEmpty()) {
       index.scan(
           BY_DOCUMENT_TABLE,
           name,

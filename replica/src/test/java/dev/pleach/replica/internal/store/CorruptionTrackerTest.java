@@ -172,7 +172,7 @@ class CorruptionTrackerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"5, true", "5, false", "160, false"})
+  @CsvSource({"5, true", "160, true", "5, false", "160, false"})
   void corruptBlock_peerHasIt_isRepairedWithoutBlockingOtherDocuments(
       int documents, boolean isLarge) {
     hasLargeBlocks = isLarge;
@@ -199,7 +199,7 @@ class CorruptionTrackerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"5, true", "5, false", "160, false"})
+  @CsvSource({"5, true", "160, true", "5, false", "160, false"})
   void corruptBlock_noPeerHasIt_excludesTheDocumentAndKeepsTheConnection(
       int documents, boolean isLarge) {
     hasLargeBlocks = isLarge;

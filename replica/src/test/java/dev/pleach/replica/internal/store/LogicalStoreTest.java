@@ -13,6 +13,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.ForwardingStore;
+import dev.pleach.port.HeadMove;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
@@ -181,6 +182,49 @@ class LogicalStoreTest {
     stored.commit(batches.get(0));
     store.commit(Batch.ofStates(List.of()));
     assertThat(store.heads().heads(id("a")).heads()).hasSize(1);
+  }
+
+  @Test
+  void conversion_failedCommitReachesTheStoreLater_keepsItsChange() {
+    LogicalStore old = LogicalStore.expanded(stored);
+    old.commit(firstBlock(old, "a", 1));
+    List<Batch> batches = new ArrayList<>();
+    Consumer<Batch> delayFirst =
+        batch -> {
+          batches.add(batch);
+          if (batches.size() == 1) {
+            throw new StoreException("the connection is lost");
+          }
+          if (batches.size() == 2) {
+            stored.commit(batches.get(0));
+          }
+        };
+    store = LogicalStore.of(new InterceptedStore(stored, delayFirst));
+    Batch change =
+        RandomCommits.batchOf(new ChangeLog(store.indexes()).listAgain(List.of(id("a"))));
+    assertThatThrownBy(() -> store.commit(change)).isInstanceOf(StoreException.class);
+
+    new SmallDocumentConverter(store, scope -> List.of()).step();
+
+    assertThat(store.smallDocuments().find(id("a")).orElseThrow().entry().lastChange())
+        .isEqualTo(2);
+    assertThat(RandomCommits.countRows(store, "moved")).isOne();
+  }
+
+  @Test
+  void removal_bodyIsUnreadable_deletesAllRowsAndReportsADroppedBlock() {
+    insert("a");
+    changeFirstRow("b", LogicalStoreTest::flipBit);
+    List<Batch> batches = new ArrayList<>();
+    store = LogicalStore.of(new InterceptedStore(stored, batches::add));
+    Frontier heads = store.heads().heads(id("a"));
+    List<IndexRow> rows = ChangeLog.deleteDocumentRows(new DocumentRows(store), id("a"));
+    store.commit(
+        new Batch(
+            List.of(), List.of(new HeadMove(id("a"), heads, Frontier.EMPTY)), rows, List.of()));
+    assertThat(List.of("h", "b", "l", "c", "doc", "pack"))
+        .allMatch(table -> RandomCommits.countRows(stored, table) == 0);
+    assertThat(batches.get(0).dropped()).isEqualTo(heads.heads());
   }
 
   @Test

@@ -32,7 +32,7 @@ class SmallDocumentCorruptionTest {
   }
 
   @Test
-  void edit_ofCachedDocument_isRefusedAndMarksTheDocument() {
+  void requireAppendable_bodyIsUnreadable_throwsAndMarksTheDocument() {
     assertThatThrownBy(() -> side.local.blocks().requireAppendable(ReceiverFixture.DOC))
         .isInstanceOf(CorruptDataException.class);
     assertThat(side.local.corruption().isCorrupt(ReceiverFixture.DOC)).isTrue();
