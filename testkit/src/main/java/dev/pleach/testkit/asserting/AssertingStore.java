@@ -26,8 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
  *   <li>No head of the new frontier is a parent or the {@code back} of a block in the batch.
  *   <li>Every new block in the batch is a head of its document or is linked by another new block,
  *       so every block is reachable from the heads.
- *   <li>A dropped block must have been stored, unless the batch deletes an index row, which may
- *       have contained the block. The batch must either write a replacement or remove a document.
+ *   <li>A dropped block must have been stored, unless the batch deletes the body of a small
+ *       document, which may have contained the block. The batch must either write a replacement or
+ *       remove a document.
  *   <li>No method is called after {@code close}.
  * </ul>
  *
@@ -35,6 +36,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * is thread-safe if the underlying store is thread-safe.
  */
 public final class AssertingStore implements ForwardingStore {
+  /** The table with the blocks of small documents (docs/spec/store-format.md). */
+  private static final String SMALL_BODIES = "b";
+
   private final Store store;
 
   /** The dropped blocks, which heads and links may still refer to. */
@@ -112,9 +116,11 @@ public final class AssertingStore implements ForwardingStore {
 
     Map<Cid, Block> dropped() {
       Map<Cid, Block> droppedBlocks = new HashMap<>();
-      boolean deletesRows = batch.indexRows().stream().anyMatch(row -> row.value().isEmpty());
+      boolean deletesBody =
+          batch.indexRows().stream()
+              .anyMatch(row -> row.index().equals(SMALL_BODIES) && row.value().isEmpty());
       for (Cid cid : batch.dropped()) {
-        if (deletesRows && !store.blocks().contains(cid)) {
+        if (deletesBody && !store.blocks().contains(cid)) {
           droppedFromRows.add(cid);
           continue;
         }
