@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests the collection methods that mirror the MongoDB driver, including their short overloads and
  * the arguments that they reject.
  */
+@Tag("long")
 class MongoStyleApiTest {
   private Node node;
   private Collection todos;
