@@ -49,6 +49,7 @@ public final class StoreCheck {
   private final ChangeLog changeLog;
   private final LongConsumer progress;
   private final List<String> findings = new ArrayList<>();
+  private final Set<String> unreadableHeaders = new TreeSet<>();
   private long findingCount;
   private long blocks;
   private long signatures;
@@ -77,7 +78,8 @@ public final class StoreCheck {
   }
 
   private StoreCheck(Store source, LongConsumer progress) {
-    this.store = LogicalStore.of(source);
+    this.store =
+        LogicalStore.forCheck(source, e -> unreadableHeaders.add(String.valueOf(e.getMessage())));
     this.rows = new DocumentRows(store);
     this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.changeLog = new ChangeLog(store.indexes());
@@ -95,6 +97,7 @@ public final class StoreCheck {
     check.runStep("reading all heads", () -> check.store.heads().forEach(check::checkSafely));
     check.runStep("reading all documents' rows", check::checkOrphans);
     check.runStep("reading all attachments", check::checkChunks);
+    check.unreadableHeaders.forEach(check::addFinding);
     return new Report(
         check.blocks, check.signatures, check.documents, check.findingCount, check.findings);
   }

@@ -85,12 +85,10 @@ final class ScopeDiscarder {
           .filter(name -> !Erasure.isErasureList(name))
           .ifPresent(removal::remove);
     }
-    boolean isLast = page.size() < PAGE;
-    if (isLast) {
-      removal.put(StateRecord.delete(RECORD + scope.hex()));
-    }
     removal.commit(true);
-    if (isLast) {
+    if (page.size() < PAGE) {
+      local.store().deleteLeftovers(scope);
+      local.store().commit(Batch.ofStates(List.of(StateRecord.delete(RECORD + scope.hex()))));
       pending.remove(scope);
     } else {
       byte[] last = page.get(PAGE - 1).bytes();

@@ -2,11 +2,13 @@ package dev.pleach.replica.internal.store;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.Batch;
 import dev.pleach.port.BlockStore;
 import dev.pleach.port.CommitResult;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.ForwardingStore;
 import dev.pleach.port.HeadStore;
 import dev.pleach.port.IndexRow;
@@ -61,14 +63,25 @@ public final class LogicalStore implements ForwardingStore {
   private volatile boolean isInDoubt;
 
   private LogicalStore(Store inner, boolean createsSmallDocuments) {
+    this(inner, createsSmallDocuments, LogicalStore::rethrow);
+  }
+
+  private LogicalStore(
+      Store inner,
+      boolean createsSmallDocuments,
+      Consumer<CorruptDataException> onUnreadableHeader) {
     this.inner = inner;
     this.innermost = unwrap(inner);
     this.createsSmallDocuments = createsSmallDocuments;
     IndexStore stored = inner.indexes();
     this.aliases = new IdAliases(stored);
-    this.small = new SmallDocumentReader(stored, aliases);
+    this.small = new SmallDocumentReader(stored, aliases, onUnreadableHeader);
     this.indexes = new LogicalIndexes(stored, small, aliases);
     this.cachedSequence = CommitSequence.read(stored).current();
+  }
+
+  private static void rethrow(CorruptDataException e) {
+    throw e;
   }
 
   private static Store unwrap(Store store) {
@@ -253,6 +266,29 @@ public final class LogicalStore implements ForwardingStore {
     small.all(0).forEachRemaining(document -> small.body(document).forEach(visitor));
   }
 
+  /**
+   * Deletes the small documents of a scope that no scan returns, because their headers are
+   * unreadable. The caller must have removed all other small documents of the scope.
+   */
+  public void deleteLeftovers(ScopeId scope) {
+    Optional<Batch> batch =
+        aliases.find(scope.bytes()).map(alias -> LeftoverRows.deletion(inner.indexes(), alias));
+    if (batch.isPresent() && !batch.get().indexRows().isEmpty()) {
+      var unused = write(batch.get());
+      small.invalidate();
+    }
+  }
+
+  /**
+   * Wraps a store for a check. A scan of all documents passes each unreadable header to a handler,
+   * and then continues.
+   */
+  public static LogicalStore forCheck(
+      Store store, Consumer<CorruptDataException> onUnreadableHeader) {
+    return new LogicalStore(
+        store instanceof LogicalStore logical ? logical.inner : store, true, onUnreadableHeader);
+  }
+
   /** Returns false if a small document lacks one of the rows through which it is found. */
   public boolean isIndexed(DocumentId id) {
     return small.find(id).map(small::isIndexed).orElse(true);
@@ -261,7 +297,7 @@ public final class LogicalStore implements ForwardingStore {
   /** Returns the blocks of the stored small documents whose bodies a translated batch changes. */
   public static Map<DocumentId, List<SignedBlock>> smallDocumentsOf(
       Batch translated, IndexStore stored) {
-    var reader = new SmallDocumentReader(stored, new IdAliases(stored));
+    var reader = new SmallDocumentReader(stored, new IdAliases(stored), LogicalStore::rethrow);
     Map<DocumentId, List<SignedBlock>> found = new LinkedHashMap<>();
     for (IndexRow row : translated.indexRows()) {
       if (row.index().equals(SmallDocumentCodec.BODIES)) {

@@ -39,6 +39,8 @@ public final class SmallDocumentConverter {
   private final LogicalStore store;
   private final Store stored;
   private final Function<ScopeId, List<byte[]>> viewPrefixes;
+
+  /** Counts only documents that are small enough, so that a new store logs no conversion. */
   private long examined;
 
   /**
@@ -86,11 +88,11 @@ public final class SmallDocumentConverter {
       }
     }
     store.commit(Batch.ofStates(List.of(StateRecord.put(PROGRESS, next))), documents);
-    if (hasMore && examined == 0) {
+    if (hasMore && examined == 0 && !documents.isEmpty()) {
       LOG.info("converting the store to format 6 in the background");
     }
-    examined += page.size();
-    if (!hasMore && from.length > 0) {
+    examined += documents.size();
+    if (!hasMore && from.length > 0 && examined > 0) {
       LOG.info(
           "the store is converted to format 6; {} documents were examined since the start",
           examined);

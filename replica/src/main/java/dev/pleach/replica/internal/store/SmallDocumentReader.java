@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,7 @@ final class SmallDocumentReader {
   private final IndexStore index;
   private final IdAliases aliases;
   private final SmallDocumentCodec codec;
+  private final Consumer<CorruptDataException> onUnreadableHeader;
   private final SmallDocumentCache cache = new SmallDocumentCache();
   private StoredIdFilter filter;
   private volatile boolean isStale;
@@ -30,7 +32,10 @@ final class SmallDocumentReader {
   /** The scope alias that the last lookup found. Consecutive lookups are usually in one scope. */
   private Optional<byte[]> lastScope = Optional.empty();
 
-  SmallDocumentReader(IndexStore index, IdAliases aliases) {
+  /** Creates a reader. The method {@link #all} passes each unreadable header to the handler. */
+  SmallDocumentReader(
+      IndexStore index, IdAliases aliases, Consumer<CorruptDataException> onUnreadableHeader) {
+    this.onUnreadableHeader = onUnreadableHeader;
     this.index = index;
     this.filter = new StoredIdFilter(index);
     this.aliases = aliases;
@@ -164,7 +169,20 @@ final class SmallDocumentReader {
         SmallDocumentCodec.LOCATORS,
         ALL,
         SmallDocumentCodec.locatorKey(fromIdPrefix),
-        (key, scope) -> inScope(scope, key));
+        (key, scope) -> {
+          try {
+            return inScope(scope, key);
+          } catch (CorruptDataException e) {
+            String idPrefix = String.format("%016x", SmallDocumentCodec.idPrefixOf(key));
+            onUnreadableHeader.accept(
+                new CorruptDataException(
+                    "the header of the document whose id starts with "
+                        + idPrefix
+                        + " cannot be read; evict its collection and fetch it again, or restore a backup",
+                    e));
+            return Optional.empty();
+          }
+        });
   }
 
   private Optional<SmallDocument> inScope(byte[] scopeAlias, byte[] key) {

@@ -131,6 +131,27 @@ class LogicalStoreTest {
   }
 
   @Test
+  void verify_corruptHeader_checksTheOtherDocuments() {
+    insert("a", "b", "c");
+    changeFirstRow("h", LogicalStoreTest::flipBit);
+    StoreCheck.Report report = StoreCheck.run(stored, blocks -> {});
+    assertThat(report.documents()).isEqualTo(2);
+    assertThat(report.findings()).singleElement().asString().contains("header");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void deleteLeftovers_corruptOrMissingHeader_deletesAllRowsOfTheDocument(boolean isMissing) {
+    insert("a");
+    changeFirstRow("h", value -> isMissing ? Optional.empty() : flipBit(value));
+    store.deleteLeftovers(Histories.NAME.scope());
+    assertThat(List.of("h", "b", "l", "c"))
+        .allMatch(table -> RandomCommits.countRows(stored, table) == 0);
+    insert("a");
+    assertThat(findings()).isEmpty();
+  }
+
+  @Test
   void commit_bodyIsUnreadable_isRefusedAndKeepsTheBody() {
     insert("a");
     Batch edit = firstBlock(store, "a", 2);
