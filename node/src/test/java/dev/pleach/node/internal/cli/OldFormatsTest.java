@@ -278,6 +278,14 @@ class OldFormatsTest {
         Pleach pleach = open(store, directory.keys(), InMemNetwork.create());
         closer.register(pleach::close);
         opened.put(store, pleach);
+        if (data.equals("format-5")) {
+          // A copied folder adds its new author key to the member log before its first write.
+          // Without
+          // this write, a round of the retention would add the key at a random time.
+          pleach
+              .databases()
+              .forEach(one -> one.collection("notes").insertOne(Document.of("_id", "new")));
+        }
         roots.put(store, pleach.replica().roots().toCompletableFuture().join());
       }
       for (Store store : opened.keySet()) {
