@@ -41,7 +41,9 @@ public record KeyRange(byte[] from, byte[] to) {
    */
   public KeyRange intersect(KeyRange other) {
     byte[] first = Arrays.compareUnsigned(from, other.from) >= 0 ? from : other.from;
-    return new KeyRange(first, isAfter(to, other.to) ? other.to : to);
+    // An end that is a prefix of another end covers more keys.
+    boolean endsLater = isAfter(to, other.to) || Arrays.mismatch(to, other.to) == to.length;
+    return new KeyRange(first, endsLater ? other.to : to);
   }
 
   public boolean isPoint() {
