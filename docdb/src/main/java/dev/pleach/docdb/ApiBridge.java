@@ -77,6 +77,10 @@ public final class ApiBridge {
     return filter.withSearchPaths(paths);
   }
 
+  public static Value filterValue(Filter filter) {
+    return filter.toValue();
+  }
+
   public static Filter filterAt(String path, Condition.FieldCondition condition) {
     return Filter.at(path, condition);
   }

@@ -15,5 +15,11 @@ public enum CollectionState {
    * The collection is known only by name, because this device does not sync it automatically. The
    * collection is downloaded when it is requested.
    */
-  ELSEWHERE
+  ELSEWHERE,
+
+  /**
+   * This device stores only the documents of its {@link Subscriptions}. Queries and writes see only
+   * those documents.
+   */
+  PARTIAL
 }

@@ -462,6 +462,14 @@ public final class Database {
     return catalogue.open(name).thenApply(local -> newCollection(catalogue, local));
   }
 
+  /**
+   * Returns the settings that choose which documents of a collection this device stores. This call
+   * changes nothing and downloads nothing.
+   */
+  public Subscriptions subscriptions(String collection) {
+    return new Subscriptions(replica, executor, databases, this::database, collection);
+  }
+
   private Collection newCollection(Catalogue catalogue, LocalCollection local) {
     return new Collection(
         local, local.access(), executor, name -> executor.await(() -> open(catalogue, name)));
@@ -516,10 +524,11 @@ public final class Database {
 
   /**
    * Requests a collection as {@link #collection(String)} does, and waits for its {@linkplain
-   * CollectionState#ARRIVING initial sync} to finish. The initial sync is finished when a peer or
-   * remote storage that has the collection has delivered all of its data, and no connected peer is
-   * known to have more. This is needed only once: later calls return immediately, even offline and
-   * after restarts.
+   * CollectionState#ARRIVING initial sync} to finish. A {@linkplain CollectionState#PARTIAL
+   * partial} collection returns false at once. The initial sync is finished when a peer or remote
+   * storage that has the collection has delivered all of its data, and no connected peer is known
+   * to have more. This is needed only once: later calls return immediately, even offline and after
+   * restarts.
    *
    * @return false if the timeout expires first, in which case the sync continues, or if the
    *     collection is evicted or dropped during the wait

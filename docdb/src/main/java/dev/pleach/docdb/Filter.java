@@ -11,9 +11,14 @@ import dev.pleach.docdb.internal.value.Comparison;
 import dev.pleach.docdb.internal.value.FieldPath;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A predicate that selects documents, with the semantics of a MongoDB query filter.
@@ -59,14 +64,28 @@ public final class Filter implements FilterLike {
   public static final int VALUES_MAX = 65_536;
 
   private static final FieldPath ID_PATH = FieldPath.parse(Document.ID);
-  private static final Filter ALL = new Filter(Condition.ALWAYS, Set.of(), 1, 1);
+  private static final Filter ALL =
+      new Filter(Condition.ALWAYS, Set.of(), 1, 1, () -> Value.of(Map.of()));
 
   private final Condition condition;
   private final Set<String> fields;
   private final int nesting;
   private final int conditions;
 
+  /** Creates the filter's document. Null only in the parts of a filter that is being parsed. */
+  private final @Nullable Supplier<Value> source;
+
   private Filter(Condition condition, Set<String> fields, int nesting, int conditions) {
+    this(condition, fields, nesting, conditions, null);
+  }
+
+  private Filter(
+      Condition condition,
+      Set<String> fields,
+      int nesting,
+      int conditions,
+      @Nullable Supplier<Value> source) {
+    this.source = source;
     this.condition = condition;
     this.fields = fields;
     this.nesting = nesting;
@@ -93,7 +112,7 @@ public final class Filter implements FilterLike {
    *     is invalid or a limit is exceeded; the message names the cause
    */
   public static Filter parse(Document filter) {
-    return FilterParser.parse(filter.toValue(), 1);
+    return FilterParser.parse(filter.toValue(), 1).withSource(filter::toValue);
   }
 
   static Filter of(FilterLike filter) {
@@ -146,7 +165,9 @@ public final class Filter implements FilterLike {
     if (values == null) { // Java passes a null array for in("x", null).
       return eq(path, values);
     }
-    return at(path, Condition.in(Arrays.stream(values).map(one -> operand(path, one)).toList()));
+    List<Value> operands = Arrays.stream(values).map(one -> operand(path, one)).toList();
+    return at(path, Condition.in(operands))
+        .withSource(() -> clause(path, "$in", Value.of(operands)));
   }
 
   /**
@@ -156,7 +177,8 @@ public final class Filter implements FilterLike {
    *     that do not
    */
   public static Filter exists(String path, boolean exists) {
-    return at(path, Condition.exists(exists));
+    return at(path, Condition.exists(exists))
+        .withSource(() -> clause(path, "$exists", Value.of(exists)));
   }
 
   /**
@@ -179,7 +201,12 @@ public final class Filter implements FilterLike {
    *     comments in the pattern)
    */
   public static Filter regex(String path, String pattern, String options) {
-    return at(path, Condition.anyOf(TextPattern.of(path, pattern, options)));
+    return at(path, Condition.anyOf(TextPattern.of(path, pattern, options)))
+        .withSource(
+            () ->
+                entry(
+                    path,
+                    Value.of(Map.of("$regex", Value.of(pattern), "$options", Value.of(options)))));
   }
 
   /**
@@ -196,7 +223,12 @@ public final class Filter implements FilterLike {
    * @param search the search as typed by a user, of at most 1,024 characters
    */
   public static Filter text(String search) {
-    return new Filter(WordSearch.parse(search), Set.of(), 1, 1);
+    return new Filter(
+        WordSearch.parse(search),
+        Set.of(),
+        1,
+        1,
+        () -> clause("$text", "$search", Value.of(search)));
   }
 
   /**
@@ -204,7 +236,9 @@ public final class Filter implements FilterLike {
    * matches every document.
    */
   public static Filter and(Filter... filters) {
-    return join(Arrays.asList(filters), Condition::and);
+    List<Filter> parts = List.of(filters);
+    return join(parts, Condition::and)
+        .withSource(() -> parts.isEmpty() ? ALL.toValue() : logical("$and", parts));
   }
 
   /**
@@ -212,13 +246,19 @@ public final class Filter implements FilterLike {
    * the filter matches no document.
    */
   public static Filter or(Filter... filters) {
-    return join(Arrays.asList(filters), Condition::or);
+    List<Filter> parts = List.of(filters);
+    return join(parts, Condition::or)
+        .withSource(() -> parts.isEmpty() ? not(ALL).toValue() : logical("$or", parts));
   }
 
   /** Returns a filter that matches exactly the documents that the given filter does not match. */
   public static Filter not(Filter filter) {
     return new Filter(
-        Condition.not(filter.condition), filter.fields, filter.nesting + 1, filter.conditions);
+        Condition.not(filter.condition),
+        filter.fields,
+        filter.nesting + 1,
+        filter.conditions,
+        () -> logical("$nor", List.of(filter)));
   }
 
   /** Returns true if the document matches this filter. */
@@ -238,7 +278,7 @@ public final class Filter implements FilterLike {
   Filter withSearchPaths(List<FieldPath> paths) {
     return this == ALL
         ? this
-        : new Filter(condition.withTextPaths(paths), fields, nesting, conditions);
+        : new Filter(condition.withTextPaths(paths), fields, nesting, conditions, source);
   }
 
   /** Returns the top-level fields that this filter refers to. */
@@ -251,7 +291,30 @@ public final class Filter implements FilterLike {
   }
 
   static Filter compare(String path, Comparison comparison, Object value) {
-    return at(path, Condition.compare(comparison, operand(path, value)));
+    Value operand = operand(path, value);
+    return at(path, Condition.compare(comparison, operand))
+        .withSource(() -> clause(path, "$" + comparison.name().toLowerCase(Locale.ROOT), operand));
+  }
+
+  /** Returns the map that {@link #parse} turns into an equivalent filter. */
+  Value toValue() {
+    return Objects.requireNonNull(source).get();
+  }
+
+  private Filter withSource(Supplier<Value> value) {
+    return this == ALL ? this : new Filter(condition, fields, nesting, conditions, value);
+  }
+
+  private static Value logical(String operator, List<Filter> parts) {
+    return entry(operator, Value.of(parts.stream().map(Filter::toValue).toList()));
+  }
+
+  private static Value clause(String path, String operator, Value operand) {
+    return entry(path, entry(operator, operand));
+  }
+
+  private static Value entry(String key, Value value) {
+    return Value.of(Map.of(key, value));
   }
 
   private static Value operand(String path, Object object) {

@@ -29,6 +29,9 @@ public enum ChangeCause {
    */
   REPLACED,
 
-  /** The document was removed from this device only. Subscribers get no change with this cause. */
+  /**
+   * The document was removed from this device only. Subscribers get such a change only in a
+   * collection of which this device stores a part.
+   */
   DISCARDED
 }

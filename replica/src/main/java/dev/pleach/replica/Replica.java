@@ -197,6 +197,16 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
+   * Returns the operations that sync only some documents of a scope.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public PartialSync partialSync() {
+    return new PartialSync(executor, engine.partial());
+  }
+
+  /**
    * Returns a 16-byte digest that changes whenever a document of the scope changes, and that is
    * stable across restarts. The digest is zero if the scope has no documents or is not joined. Must
    * be called only on the engine thread.

@@ -35,7 +35,7 @@ final class InstrumentedDevice {
   static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
   /** The offset of the last byte of {@code caps} in a handshake frame. */
-  private static final int CAPS_OFFSET = 5;
+  private static final int CAPS_OFFSET = 6;
 
   private final ManualScheduler scheduler;
   private final InMemNetwork network;
@@ -55,6 +55,9 @@ final class InstrumentedDevice {
    * an earlier release.
    */
   boolean hidesFlowCapability;
+
+  /** Whether handshakes omit the capability for subscriptions. */
+  boolean hidesSubscriptionCapability;
 
   long framesSent;
   long bytesSent;
@@ -109,6 +112,9 @@ final class InstrumentedDevice {
     Message message = messageOf(frame).orElse(null);
     if (message instanceof Message.Hello && hidesFlowCapability) {
       frame[CAPS_OFFSET] &= (byte) (Message.CAP_FLOWS - 1);
+    }
+    if (message instanceof Message.Hello && hidesSubscriptionCapability) {
+      frame[CAPS_OFFSET - 1] &= (byte) ~(Message.CAP_SUBSCRIPTIONS >> Byte.SIZE);
     }
     if (message instanceof Message.Push
         || message instanceof Message.Pack pack && pack.body().length > 0) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,16 +27,23 @@ final class CollectionContents {
 
   private final String device;
   private final String collection;
-  private final Map<Value, Value> documents = new LinkedHashMap<>();
+  private final Predicate<Document> isRequired;
+  private final Map<Value, Document> documents = new LinkedHashMap<>();
   private final Map<Field, Value> conflicts = new LinkedHashMap<>();
 
   private record Field(Value id, String path) {}
 
-  CollectionContents(String device, Collection source) {
+  /**
+   * Captures a collection.
+   *
+   * @param isRequired true for the documents that the device must have
+   */
+  CollectionContents(String device, Collection source, Predicate<Document> isRequired) {
+    this.isRequired = isRequired;
     this.device = device;
     this.collection = source.name();
     for (Document document : source.find().sort(Sort.ascending(Document.ID)).toList()) {
-      documents.put(document.id().orElseThrow(), document.toValue());
+      documents.put(document.id().orElseThrow(), document);
     }
     try (Stream<Conflict> all = source.conflicts(Filter.all())) {
       all.forEach(one -> conflicts.put(new Field(one.id(), one.path()), Value.of(one.values())));
@@ -45,7 +53,10 @@ final class CollectionContents {
   /** Describes the first field that differs on another device, or returns empty. */
   Optional<String> firstDifference(CollectionContents other) {
     for (Value id : union(documents, other.documents)) {
-      Optional<String> found = compare(other, id, "", documents.get(id), other.documents.get(id));
+      if (!isCompared(other, id)) {
+        continue;
+      }
+      Optional<String> found = compare(other, id, "", valueOf(id), other.valueOf(id));
       if (found.isPresent()) {
         return found;
       }
@@ -53,12 +64,25 @@ final class CollectionContents {
     for (Field field : union(conflicts, other.conflicts)) {
       Value mine = conflicts.get(field);
       Value theirs = other.conflicts.get(field);
-      if (!Objects.equals(mine, theirs)) {
+      if (!Objects.equals(mine, theirs) && isCompared(other, field.id())) {
         String location = ", the conflict of field '" + field.path() + "'";
         return Optional.of(describe(other, field.id(), location, mine, theirs));
       }
     }
     return Optional.empty();
+  }
+
+  private boolean isCompared(CollectionContents other, Value id) {
+    return hasOrRequires(other, id) && other.hasOrRequires(this, id);
+  }
+
+  private boolean hasOrRequires(CollectionContents other, Value id) {
+    Document theirs = other.documents.get(id);
+    return documents.containsKey(id) || theirs == null || isRequired.test(theirs);
+  }
+
+  private @Nullable Value valueOf(Value id) {
+    return Optional.ofNullable(documents.get(id)).map(Document::toValue).orElse(null);
   }
 
   private Optional<String> compare(

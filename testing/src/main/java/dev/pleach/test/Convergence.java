@@ -5,12 +5,15 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Member;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.Replica;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,7 +87,11 @@ final class Convergence {
   }
 
   private Optional<String> compareCollection(List<Copy> copies, String name) {
-    Copy first = copies.stream().filter(copy -> has(copy, name)).findFirst().orElseThrow();
+    Copy first =
+        copies.stream()
+            .filter(copy -> has(copy, name))
+            .min(Comparator.comparing(copy -> isPartial(copy, name)))
+            .orElseThrow();
     CollectionContents expected = contents(first, name);
     for (Copy other : copies) {
       Optional<String> difference = Optional.empty();
@@ -105,7 +112,20 @@ final class Convergence {
   }
 
   private static CollectionContents contents(Copy copy, String name) {
-    return new CollectionContents(copy.device().name(), copy.database().collection(name));
+    List<Filter> filters =
+        isPartial(copy, name)
+            ? copy.database().subscriptions(name).list().values().stream()
+                .map(Filter::parse)
+                .toList()
+            : List.of(Filter.all());
+    return new CollectionContents(
+        copy.device().name(),
+        copy.database().collection(name),
+        document -> filters.stream().anyMatch(filter -> filter.matches(document)));
+  }
+
+  private static boolean isPartial(Copy copy, String name) {
+    return copy.database().collectionState(name) == CollectionState.PARTIAL;
   }
 
   /**

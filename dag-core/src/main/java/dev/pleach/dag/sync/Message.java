@@ -2,6 +2,7 @@ package dev.pleach.dag.sync;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.Value;
 import java.util.List;
 import java.util.Optional;
 
@@ -96,6 +97,9 @@ public sealed interface Message {
    * A bit of {@code caps} in HELLO: the sender accepts stubs, and answers {@link NeedOriginals}.
    */
   long CAP_STUBS = 512;
+
+  /** A bit of {@code caps} in HELLO: the sender answers {@link Subscribe}. */
+  long CAP_SUBSCRIPTIONS = 1_024;
 
   /** Returns the number of the message type on the wire. */
   int type();
@@ -641,6 +645,20 @@ public sealed interface Message {
     @Override
     public int type() {
       return 64;
+    }
+  }
+
+  /**
+   * SUBSCRIBE (type 65): carries the drivers' negotiation of the documents that a scope contains on
+   * this connection, together with the sender's current claim.
+   *
+   * @hidden
+   */
+  @InternalApi
+  record Subscribe(ScopeClaim claim, Value.ByteString body) implements Message {
+    @Override
+    public int type() {
+      return 65;
     }
   }
 

@@ -5,6 +5,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.sync.internal.compare.ActiveScopeComparisons;
@@ -265,6 +266,38 @@ public final class PeerSession {
     runPendingWork();
   }
 
+  /**
+   * Sends bytes to the peer's driver, with which the drivers agree on the documents that their
+   * views of a scope list. Does nothing unless the peer shares the scope and {@linkplain
+   * #isPeerServingSubscriptions serves subscriptions}. The session does not repeat the message.
+   */
+  public void subscribe(ScopeId scope, Value.ByteString body, long nowNanos) {
+    context.setNow(nowNanos);
+    scopes
+        .find(scope)
+        .filter(any -> isPeerServingSubscriptions())
+        .ifPresent(
+            shared -> {
+              scopes.sendSubscribe(shared, body);
+              shared.markChanged();
+            });
+    runPendingWork();
+  }
+
+  /** Reports that the view of a scope lists other documents, or that its flow limit has changed. */
+  public void refresh(ScopeId scope, long nowNanos) {
+    context.setNow(nowNanos);
+    scopes.find(scope).ifPresent(scopeExchanges::refresh);
+    runPendingWork();
+  }
+
+  /** Sends all blocks of a stored document that the view of its scope has just begun to list. */
+  public void listed(DocumentId document, long nowNanos) {
+    context.setNow(nowNanos);
+    scopes.sharedScopeOf(document).ifPresent(scope -> documents.pushDocument(scope, document));
+    runPendingWork();
+  }
+
   /** Schedules a document to be synced with the peer soon. */
   public void wish(DocumentId document, long nowNanos) {
     context.setNow(nowNanos);
@@ -383,6 +416,11 @@ public final class PeerSession {
   /** Returns true if the peer has announced that it applies erasures. */
   public boolean isPeerErasing() {
     return context.peerHas(Message.CAP_ERASES);
+  }
+
+  /** Returns true if the peer has announced that it answers {@link #subscribe}. */
+  public boolean isPeerServingSubscriptions() {
+    return context.peerHas(Message.CAP_SUBSCRIPTIONS);
   }
 
   /** Returns true if the peer has announced that it accepts stubs. */
@@ -571,6 +609,7 @@ public final class PeerSession {
       case 17, 18, 19, 20, 22, 23, 24 -> documents.onMessage(message, charge);
       case 32 -> documents.onPush((Message.Push) message, charge);
       case 64 -> originals.onNeedOriginals((Message.NeedOriginals) message);
+      case 65 -> scopes.onSubscribe((Message.Subscribe) message);
       case 12 -> scopeExchanges.sketches().onScopeTrie((Message.ScopeTrie) message);
       default -> {
         // Skip message types of later or earlier protocol versions.

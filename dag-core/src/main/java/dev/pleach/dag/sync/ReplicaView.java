@@ -57,6 +57,25 @@ public interface ReplicaView {
     return false;
   }
 
+  /** Returns true if the driver of the session handles {@link SessionOutput.Subscribed}. */
+  default boolean servesSubscriptions() {
+    return false;
+  }
+
+  /**
+   * Returns the directions that this side allows in one scope, in addition to {@link #flow}. The
+   * peer is not told of this limit. After a change, the driver must call {@link
+   * PeerSession#refresh}.
+   */
+  default Flow flowLimit(ScopeId scope) {
+    return Flow.BOTH;
+  }
+
+  /** Returns true if this side has asked the peer to list only some documents of a scope. */
+  default boolean isSubscriber(ScopeId scope) {
+    return false;
+  }
+
   /** Returns true if the driver of the session applies erasures. */
   default boolean erases() {
     return false;

@@ -101,6 +101,32 @@ public interface ScopeView {
     return false;
   }
 
+  /**
+   * Called when the peer has a document that this view does not list. A view that lists only a
+   * subset of the stored documents adds the stored documents with this {@link DocumentState#doc8}.
+   * Open iterators must stay usable.
+   *
+   * @return true if a document was added, so that the document need not be requested
+   */
+  default boolean addIfStored(long doc8) {
+    return false;
+  }
+
+  /**
+   * Called before a document that the peer lacks is sent. A view that lists only a subset of the
+   * stored documents removes the document if the peer does not want the document.
+   *
+   * @return true if the document was removed, and must not be sent
+   */
+  default boolean removeIfUnwanted(DocumentId document) {
+    return false;
+  }
+
+  /** Returns true if this view lists only a subset of the stored documents. */
+  default boolean isSubset() {
+    return false;
+  }
+
   /** Returns a document of this scope, or empty if none of its blocks are stored locally. */
   Optional<DocumentView> document(DocumentId document);
 }

@@ -2,6 +2,7 @@ package dev.pleach.dag.sync;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
 import dev.pleach.dag.block.EquivocationProof;
 import dev.pleach.dag.block.Frontier;
 import java.util.Map;
@@ -122,6 +123,12 @@ public sealed interface SessionOutput {
    * view and call {@link PeerSession#scopesChanged}.
    */
   record AllScopesWanted() implements SessionOutput {}
+
+  /**
+   * Passes on the untrusted bytes that the peer's driver has given to {@link
+   * PeerSession#subscribe}. Emitted only if {@link ReplicaView#servesSubscriptions} is true.
+   */
+  record Subscribed(ScopeId scope, Value.ByteString body) implements SessionOutput {}
 
   /** Instructs the driver to close the connection. No output follows. */
   record Close(String reason) implements SessionOutput {}

@@ -64,7 +64,7 @@ class MessageCodecTest {
 
   @Test
   void decode_laterType_isSkipped_andUnknownOneRefused() {
-    assertThat(decode(Value.of(65), Value.of("x")).orThrow()).isEqualTo(new Message.Skipped(65));
+    assertThat(decode(Value.of(66), Value.of("x")).orThrow()).isEqualTo(new Message.Skipped(66));
     assertThat(decode(Value.of(Long.MAX_VALUE)).orThrow()).isInstanceOf(Message.Skipped.class);
     assertThat(decode(Value.of(63)).refusal()).isPresent();
     assertThat(decode(Value.of(5), Value.of(1)).refusal()).isPresent();

@@ -6,6 +6,7 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.SigningKey;
+import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.history.internal.bytes.Column;
@@ -185,6 +186,11 @@ public final class MessageSamples {
     all.put("PACK stubs", packOf(plain(purgedChain())));
     all.put("PACK compact stubs", packOf(compact(purgedChain())));
     all.put("NEED_ORIGINALS", new Message.NeedOriginals(DOC, digests));
+    all.put(
+        "SUBSCRIBE",
+        new Message.Subscribe(
+            new Message.ScopeClaim(new Sum128(0, 1), 2, new Sum128(0, 3)),
+            (Value.ByteString) Value.of(new byte[] {4})));
   }
 
   private static Message packOf(PackBody body) {

@@ -37,6 +37,8 @@ enum Action {
   ERASE_COLLECTION(2, RemovalActions::eraseCollection, Feature.ERASE_COLLECTION),
 
   FETCH_COLLECTION(1, SharingActions::fetchCollection, Feature.PARTIAL_DEVICE),
+  SUBSCRIBE(5, SubscriptionActions::change, Feature.SUBSCRIPTIONS),
+  ASK_PEERS(2, SubscriptionActions::askPeers, Feature.SUBSCRIPTIONS),
   CHANGE_ROLE(3, SharingActions::changeRole, Feature.MEMBERS),
   ATTACH(4, SharingActions::attach, Feature.ATTACHMENTS),
   BACK_UP(4, SharingActions::backUp, Feature.BACKUPS),

@@ -22,6 +22,8 @@ enum Feature {
   DROP_EVERYWHERE,
   ERASE_COLLECTION,
   PARTIAL_DEVICE,
+  /** Lets any device store only some documents of a collection, and fetch or query the others. */
+  SUBSCRIPTIONS,
   /** Uses a private database, and changes roles and removes members. */
   MEMBERS,
   SCHEMAS,

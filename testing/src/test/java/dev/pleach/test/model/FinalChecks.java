@@ -33,6 +33,9 @@ final class FinalChecks {
     run.log("all faults end, and all devices sync");
     run.network.recover();
     run.network.settle();
+    if (run.has(Feature.SUBSCRIPTIONS)) {
+      SubscriptionActions.checkAndSyncAll(run, writers());
+    }
     if (run.has(Feature.RETENTION)) {
       PurgeActions.finishRetention(run);
     }

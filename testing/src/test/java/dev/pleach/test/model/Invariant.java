@@ -5,6 +5,10 @@ enum Invariant {
   /** All devices and a newly joined device return the same documents and conflicts. */
   CONVERGENCE,
   /**
+   * A partial device ends with exactly the documents that its filters select from a full device.
+   */
+  SUBSCRIBED_EXACTLY,
+  /**
    * A write that was acknowledged or visible is never lost, unless the write was removed on
    * purpose.
    */

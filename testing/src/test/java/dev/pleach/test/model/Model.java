@@ -70,6 +70,11 @@ final class Model {
   /** For each device, the writes that a deferred eviction has promised to send first. */
   final Map<String, Set<Write>> unsent = new TreeMap<>();
 
+  /**
+   * Devices that have been partial, and rely on others for the documents that they have evicted.
+   */
+  final Set<String> subscribers = new HashSet<>();
+
   /** Devices that were restored from a snapshot, and may have lost unsent work. */
   final Set<String> restored = new HashSet<>();
 
@@ -132,7 +137,13 @@ final class Model {
   /** Records that a device has lost data, which may be the only copy of evicted writes. */
   void onDataLoss() {
     unsent.clear();
+    forgetEvictedWrites();
     hasLostData = true;
+  }
+
+  /** Forgets the writes that partial devices have seen, until those writes are observed again. */
+  void forgetEvictedWrites() {
+    subscribers.forEach(name -> writesOn(name).clear());
   }
 
   private boolean mayBeErased(Write write) {

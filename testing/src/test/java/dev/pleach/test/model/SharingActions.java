@@ -56,8 +56,10 @@ final class SharingActions {
     }
     run.log(Run.OWNER + role.map(one -> " grants " + one + " to ").orElse(" removes ") + member);
     if (role.filter(Role::mayWrite).isEmpty()) {
+      run.model.forgetEvictedWrites(); // The member may have the only copy.
       Set<Write> seen = new HashSet<>(run.model.writesOn(Run.OWNER));
       if (run.has(Feature.PARTIAL_DEVICE)
+          || run.has(Feature.SUBSCRIPTIONS)
           || run.has(Feature.DROP_COLLECTION)
           || run.has(Feature.DROP_EVERYWHERE)) {
         // The owner may show a part of a transaction, which the removal revokes with the rest.
@@ -166,6 +168,9 @@ final class SharingActions {
       String name = "copy" + run.peers.size();
       run.log(name + " starts with a copy of the store of " + original);
       Database database = original.database();
+      if (run.model.subscribers.contains(original.name())) {
+        run.model.subscribers.add(name);
+      }
       run.add(run.network.copy(original.device, name), database.id());
     }
   }

@@ -32,6 +32,7 @@ class DocumentationCodeTest {
         "OPENING.md",
         "QUERIES.md",
         "STORES.md",
+"SUBSCRIPTIONS.md",
         "SYNC-FOLDERS.md",
         "TESTING.md",
         "TEXTS.md",

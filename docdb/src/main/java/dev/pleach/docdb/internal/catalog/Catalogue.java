@@ -22,6 +22,8 @@ import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.store.KnownSecrets;
 import dev.pleach.docdb.internal.store.OpenResources;
+import dev.pleach.docdb.internal.subscription.CollectionEvaluator;
+import dev.pleach.docdb.internal.subscription.SubscriptionRecord;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.docdb.internal.write.CollectionWriter;
@@ -29,6 +31,7 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.DocumentChange;
+import dev.pleach.replica.FilterEvaluator;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.ReadAccess;
 import dev.pleach.replica.Replica;
@@ -225,8 +228,8 @@ public final class Catalogue {
 
   private List<KeyRange> rangesToJoin() {
     List<KeyRange> ranges = new ArrayList<>(selection.patterns().ranges());
-    selection
-        .requestedNames()
+    Stream.concat(selection.requestedNames().stream(), selection.partialNames().stream())
+        .distinct()
         .forEach(name -> ranges.add(KeyRange.of(OrderedKey.of(Value.of(name)))));
     return ranges;
   }
@@ -325,7 +328,7 @@ public final class Catalogue {
     return List.copyOf(overLimit);
   }
 
-  private boolean isLocalCollection(String name) {
+  public boolean isLocalCollection(String name) {
     return joined.names().contains(name);
   }
 
@@ -350,6 +353,9 @@ public final class Catalogue {
     requireListed(name);
     if (!isLocalCollection(name)) {
       return CollectionState.ELSEWHERE;
+    }
+    if (selection.isPartial(name)) {
+      return CollectionState.PARTIAL;
     }
     return selection.isAwaitingInitialSync(name) ? CollectionState.ARRIVING : CollectionState.HERE;
   }
@@ -400,7 +406,7 @@ public final class Catalogue {
     }
     if (wasJoined(name)) {
       JoinedCollections.logFailure("join", joinCollection(name, false));
-    } else if (!selection.isSelected(name)) {
+    } else if (!selection.isSelected(name) && !selection.isPartial(name)) {
       notifyWaiters(name);
     } else if (!selection.isEvicted(name)) {
       if (!isResuming && isBelowLimit()) {
@@ -503,12 +509,69 @@ public final class Catalogue {
     return open(name)
         .thenCompose(
             open ->
-                selection.isAwaitingInitialSync(name)
+                selection.isAwaitingInitialSync(name) && !selection.isPartial(name)
                     ? onEngineThread(() -> joined.initialSync(name))
                         .handle((arrived, left) -> left == null)
                         .toCompletableFuture()
                         .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
-                    : CompletableFuture.completedFuture(true));
+                    : CompletableFuture.completedFuture(!selection.isPartial(name)));
+  }
+
+  /**
+   * Completes when the initial sync of a local collection has finished, or the collection is left.
+   */
+  public CompletionStage<Void> whenArrived(String name) {
+    return onEngineThread(() -> joined.initialSync(name)).exceptionally(left -> null);
+  }
+
+  /**
+   * Applies a record that was just stored. A listed collection with subscriptions becomes local.
+   */
+  CompletionStage<Void> applySubscriptions(SubscriptionRecord record) {
+    String name = record.collection();
+    return onEngineThread(
+        () -> {
+          selection.onSubscriptionsStored(record);
+          if (isLocalCollection(name) || !record.isPartial()) {
+            return joined.applySubscriptions(name);
+          }
+          return isInList(name) ? joinWithinLimit(name, true) : selection.clearEviction(name);
+        });
+  }
+
+  /** Opens an evaluator if a scope belongs to a local collection. */
+  CompletionStage<Optional<FilterEvaluator>> openEvaluator(ScopeId scope, Runnable onClose) {
+    return onEngineThread(
+        () ->
+            joined.names().stream()
+                .filter(name -> secrets.membership(name).scopeId().equals(scope))
+                .findFirst()
+                .map(
+                    name ->
+                        joined
+                            .open(name)
+                            .thenApply(
+                                open ->
+                                    Optional.<FilterEvaluator>of(
+                                        new CollectionEvaluator(
+                                            open.scope(),
+                                            open.indexes(),
+                                            replica,
+                                            () -> !selection.isAwaitingInitialSync(name),
+                                            onClose))))
+                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
+  }
+
+  /** Returns true if a collection is local or in the list, even if the collection was evicted. */
+  public boolean exists(String name) {
+    return isLocalCollection(name) || isInList(name);
+  }
+
+  /** Completes a future with true when a collection {@linkplain #exists exists}. */
+  public void completeWhenExisting(String name, CompletableFuture<Boolean> result) {
+    listingWaiters.put(result, name);
+    var unusedRemoval = result.whenComplete((any, failure) -> listingWaiters.remove(result));
+    var unused = executor.call(() -> exists(name) && result.complete(true));
   }
 
   /** Marks a local collection as arriving, until a peer or a remote storage has delivered it. */

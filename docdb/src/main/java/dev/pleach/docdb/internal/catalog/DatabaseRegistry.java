@@ -11,9 +11,11 @@ import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.store.OpenResources;
+import dev.pleach.docdb.internal.subscription.SubscriptionRecord;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.FilterEvaluator;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
 import java.time.Duration;
@@ -27,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -105,6 +108,7 @@ public final class DatabaseRegistry {
   public List<DatabaseId> resume() {
     List<DatabaseId> stored = MetadataRecords.databases(options.store().states());
     joinedIds.addAll(stored);
+    replica.partialSync().evaluateWith(this::openEvaluator);
     replica.watchScopes(scope -> databaseOf(scope).ifPresent(this::loadOnCommit));
     Set<DatabaseId> unchanged =
         mayUnload() ? executor.await(() -> executor.call(() -> findUnchanged(stored))) : Set.of();
@@ -160,6 +164,56 @@ public final class DatabaseRegistry {
         .map(id -> DatabaseId.closed(id.bytes()))
         .or(() -> Optional.ofNullable(databaseByScope.get(scope.scopeId())))
         .filter(joinedIds::contains);
+  }
+
+  /** Opens an evaluator, which keeps its database loaded. */
+  private CompletionStage<Optional<FilterEvaluator>> openEvaluator(ScopeMembership scope) {
+    CompletionStage<Optional<FilterEvaluator>> none =
+        CompletableFuture.completedFuture(Optional.empty());
+    Lease lease = databaseOf(scope).map(this::acquire).orElse(null);
+    if (lease == null) {
+      return none;
+    }
+    return lease
+        .joined()
+        .thenCompose(
+            joined ->
+                joined
+                    .catalogueIfReadable()
+                    .map(catalogue -> catalogue.openEvaluator(scope.scopeId(), lease.release()))
+                    .orElse(none))
+        .whenComplete(
+            (opened, failure) -> {
+              if (failure != null || opened.isEmpty()) {
+                lease.release().run();
+              }
+            });
+  }
+
+  /** Reads the subscriptions of a collection from the store. */
+  public SubscriptionRecord subscriptions(DatabaseId database, String collection) {
+    return SubscriptionRecord.load(options.store().states(), database, collection);
+  }
+
+  /**
+   * Changes the subscriptions of a collection durably. Completes with true if they have changed.
+   */
+  public CompletionStage<Boolean> changeSubscriptions(
+      JoinedDatabase database, String collection, UnaryOperator<SubscriptionRecord> change) {
+    return executor
+        .call(
+            () -> {
+              if (!contains(database.id())) {
+                throw ApiBridge.newUnknownDatabaseException();
+              }
+              SubscriptionRecord old = subscriptions(database.id(), collection);
+              SubscriptionRecord next = change.apply(old);
+              if (!next.equals(old)) {
+                options.store().commit(Batch.ofStates(List.of(next.toState(database.id()))));
+              }
+              return database.applySubscriptions(next).thenApply(applied -> !next.equals(old));
+            })
+        .thenCompose(stage -> stage);
   }
 
   public boolean contains(DatabaseId id) {

@@ -144,6 +144,7 @@ final class JoinedCollections {
   private CompletionStage<Void> joinScope(LocalCollection collection) {
     CollectionScope scope = collection.scope();
     erasureCounts.put(scope.name(), secrets.timesErased().applyAsInt(scope.name()));
+    setLimits(scope);
     return scope
         .join()
         .thenAccept(
@@ -155,6 +156,33 @@ final class JoinedCollections {
               logFailure("open", openIfIndexed(collection));
             })
         .thenCompose(joined -> rebaseHiddenEdits(scope));
+  }
+
+  private void setLimits(CollectionScope scope) {
+    replica
+        .partialSync()
+        .setLimitsOnEngineThread(
+            scope.id(), selection.subscriptions(scope.name()).toLimits(scope.idMapper()));
+  }
+
+  /** Applies the changed subscriptions of a local collection. */
+  CompletionStage<Void> applySubscriptions(String name) {
+    return runSerialized(
+        name,
+        () ->
+            !names.contains(name)
+                ? done()
+                : selection
+                    .recordJoin(name, false)
+                    .thenRun(
+                        () -> {
+                          CollectionScope scope = factory.create(resources, secrets, name).scope();
+                          setLimits(scope);
+                          if (selection.isAwaitingInitialSync(name)
+                              && initialSync(name).toCompletableFuture().isDone()) {
+                            initialSyncs.put(name, awaitInSync(name, scope.id()));
+                          }
+                        }));
   }
 
   /** A failure does not prevent the join. The next start tries again. */
@@ -283,7 +311,10 @@ final class JoinedCollections {
                                             collection.scope().id(),
                                             unsent))
                             .thenCompose(
-                                isDeleted -> finishLeave(name).thenApply(left -> isDeleted))
+                                isDeleted ->
+                                    finishLeave(name)
+                                        .thenCompose(left -> selection.deleteSubscriptions(name))
+                                        .thenApply(left -> isDeleted))
                             .whenComplete(
                                 (isDeleted, failure) -> {
                                   if (failure != null) {

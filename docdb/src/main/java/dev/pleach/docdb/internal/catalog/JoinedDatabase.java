@@ -11,6 +11,7 @@ import dev.pleach.docdb.internal.store.CollectionPatterns;
 import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.store.OpenResources;
+import dev.pleach.docdb.internal.subscription.SubscriptionRecord;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.ReadAccess;
 import dev.pleach.replica.Replica;
@@ -144,6 +145,13 @@ public final class JoinedDatabase {
                     ? catalogue.thenCompose(loaded -> loaded.setSyncPatterns(patterns))
                     : replica.putState(MetadataRecords.syncPatterns(id, patterns)))
         .thenCompose(stage -> stage);
+  }
+
+  /** Applies a record that was just stored. Must be called on the engine thread. */
+  CompletionStage<Void> applySubscriptions(SubscriptionRecord record) {
+    return isOpening
+        ? catalogue.thenCompose(loaded -> loaded.applySubscriptions(record))
+        : CompletableFuture.completedFuture(null);
   }
 
   /** Returns true if the database may be unloaded. Must be called on the engine thread. */

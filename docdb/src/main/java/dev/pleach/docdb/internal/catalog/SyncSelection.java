@@ -4,6 +4,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
 import dev.pleach.docdb.internal.store.MetadataRecords;
+import dev.pleach.docdb.internal.subscription.SubscriptionRecord;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StateStore;
 import dev.pleach.replica.Replica;
@@ -38,6 +39,7 @@ final class SyncSelection {
    */
   private final Map<String, Boolean> requested = new ConcurrentHashMap<>();
 
+  private final Map<String, SubscriptionRecord> subscriptions = new ConcurrentHashMap<>();
   private volatile CollectionPatterns patterns;
 
   /**
@@ -59,6 +61,7 @@ final class SyncSelection {
             states.get(MetadataRecords.syncPatterns(database)));
     evicted.addAll(MetadataRecords.evicted(states, database));
     requested.putAll(MetadataRecords.requested(states, database));
+    SubscriptionRecord.loadAll(states, database).forEach(this::onSubscriptionsStored);
   }
 
   CollectionPatterns patterns() {
@@ -84,8 +87,34 @@ final class SyncSelection {
     return evicted.contains(name);
   }
 
+  SubscriptionRecord subscriptions(String name) {
+    return subscriptions.getOrDefault(name, SubscriptionRecord.none(name));
+  }
+
+  void onSubscriptionsStored(SubscriptionRecord record) {
+    subscriptions.put(record.collection(), record);
+  }
+
+  boolean isPartial(String name) {
+    return subscriptions(name).isPartial();
+  }
+
+  List<String> partialNames() {
+    return subscriptions.keySet().stream().filter(this::isPartial).sorted().toList();
+  }
+
+  /** Deletes the subscriptions of an evicted collection. */
+  CompletionStage<Void> deleteSubscriptions(String name) {
+    if (!isPartial(name)) {
+      return done();
+    }
+    SubscriptionRecord next = subscriptions(name).withPartial(false);
+    return replica.putState(next.toState(database)).thenRun(() -> onSubscriptionsStored(next));
+  }
+
+  /** The initial sync of a partial collection never finishes. */
   boolean isAwaitingInitialSync(String name) {
-    return !requested.getOrDefault(name, true);
+    return isPartial(name) || !requested.getOrDefault(name, true);
   }
 
   List<String> requestedNames() {
@@ -113,9 +142,11 @@ final class SyncSelection {
    * Records that a collection is local from now on. Call this method before the scope is joined.
    */
   CompletionStage<Void> recordJoin(String name, boolean needsInitialSync) {
+    boolean isIncomplete =
+        needsInitialSync || (isPartial(name) && requested.getOrDefault(name, true));
     boolean isJoinedAtStartup = patterns.matches(name) || requested.containsKey(name);
     CompletionStage<Void> recorded =
-        needsInitialSync || !isJoinedAtStartup ? recordRequest(name, !needsInitialSync) : done();
+        isIncomplete || !isJoinedAtStartup ? recordRequest(name, !isIncomplete) : done();
     CompletionStage<Void> evictionCleared = clearEviction(name);
     return recorded.thenCompose(done -> evictionCleared);
   }
@@ -127,7 +158,7 @@ final class SyncSelection {
   }
 
   CompletionStage<Void> recordInitialSync(String name) {
-    return isAwaitingInitialSync(name) ? recordRequest(name, true) : done();
+    return isAwaitingInitialSync(name) && !isPartial(name) ? recordRequest(name, true) : done();
   }
 
   private CompletionStage<Void> recordRequest(String name, boolean isInitialSyncDone) {
@@ -159,6 +190,9 @@ final class SyncSelection {
     requested
         .keySet()
         .forEach(name -> deletions.add(MetadataRecords.requestedRemoval(database, name)));
+    subscriptions
+        .keySet()
+        .forEach(name -> deletions.add(SubscriptionRecord.none(name).toState(database)));
     return SequentialRunner.run(deletions, replica::putState);
   }
 

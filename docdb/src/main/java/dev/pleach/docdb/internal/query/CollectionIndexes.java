@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,7 @@ public final class CollectionIndexes {
 
   private final CollectionScope scope;
   private final Replica replica;
+  private final AtomicLong dropCount = new AtomicLong();
   private final Map<String, OpenIndex> byName = new ConcurrentSkipListMap<>();
 
   public CollectionIndexes(CollectionScope scope, Replica replica) {
@@ -137,9 +139,17 @@ public final class CollectionIndexes {
         .thenAccept(ready -> {});
   }
 
+  /**
+   * Returns a number that grows before an index is deleted. A scan of a deleted index ends early.
+   */
+  public long dropCount() {
+    return dropCount.get();
+  }
+
   /** Deletes an index. Completes with false if the index does not exist. */
   public CompletionStage<Boolean> drop(Index index) {
     scope.requireOpen();
+    dropCount.incrementAndGet();
     OpenIndex entry = byName.get(name(index));
     return entry == null
             || (index.isText() && !entry.index().equals(index))

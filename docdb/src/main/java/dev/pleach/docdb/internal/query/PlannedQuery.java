@@ -162,10 +162,14 @@ public final class PlannedQuery {
 
   /** Returns the matching documents in the order in which they are found. */
   public Stream<Document> inAnyOrder() {
+    return stream(candidates()).filter(filter::matches);
+  }
+
+  /** Returns the documents that the query has to examine, including those that do not match. */
+  public Iterator<Document> candidates() {
     return textCandidates
-        .map(TextCandidates::documents)
-        .orElseGet(() -> stream(accessPath.inAnyOrder()))
-        .filter(filter::matches);
+        .map(found -> found.documents().iterator())
+        .orElseGet(accessPath::inAnyOrder);
   }
 
   /**

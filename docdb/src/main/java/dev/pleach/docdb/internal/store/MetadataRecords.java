@@ -322,8 +322,7 @@ public final class MetadataRecords {
         .orElseThrow(() -> new CorruptDataException("state record " + name + " is corrupt"));
   }
 
-  private static String collectionRecordName(
-      String prefix, DatabaseId database, String collection) {
+  public static String collectionRecordName(String prefix, DatabaseId database, String collection) {
     return prefix + hash(database) + "/" + hash(collection);
   }
 

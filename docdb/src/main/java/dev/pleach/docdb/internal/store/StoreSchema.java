@@ -31,6 +31,9 @@ public final class StoreSchema {
   /** The collections that were removed from this device only. */
   public static final String EVICTED_COLLECTIONS = "docdb/dropped/";
 
+  /** The subscriptions of collections. */
+  public static final String SUBSCRIPTIONS = "docdb/subscriptions/";
+
   /** The patterns of the collections that sync automatically. */
   public static final String SYNC_PATTERNS = "docdb/kept/";
 

@@ -90,7 +90,7 @@ public final class CollectionObservers implements DocumentListener {
     }
     DocumentId document = change.document();
     switch (change.cause()) {
-      case ERASED, REPLACED -> reportFromView(change.isLocal());
+      case ERASED, REPLACED, DISCARDED -> reportFromView(change.isLocal());
       case REEVALUATED, REPAIRED -> {
         // The view contains the previous document until the view is updated, and observers must not
         // be notified before that update.

@@ -72,6 +72,7 @@ public final class AdminApi {
         new DocumentApi(DocumentFiles.of(node.pleach()), documents::collection).handlers());
     handlers.putAll(new IndexApi(documents::collection).handlers());
     handlers.putAll(new CollectionApi(node, documents::database).handlers());
+    handlers.putAll(new SubscriptionApi(documents::database).handlers());
     handlers.putAll(attachments.handlers());
     handlers.putAll(new PageApi(node, this::statusWithoutRoots).handlers());
     handlers.putAll(erasures.handlers());

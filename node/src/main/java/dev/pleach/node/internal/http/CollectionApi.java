@@ -52,6 +52,12 @@ final class CollectionApi {
     String name = AdminApi.requiredString(in, "collection");
     int seconds = waitSeconds(in);
     if (!in.path("partial").asBoolean()
+        && database.collectionState(name) == CollectionState.PARTIAL) {
+      throw new Failures.FailedException(
+          ("this node stores only the subscribed documents of collection '%s'. Use --partial to work with those documents, 'client subscription query' to ask the peers, or 'client subscription sync-all' to download all documents")
+              .formatted(name));
+    }
+    if (!in.path("partial").asBoolean()
         && !database.awaitInitialSync(name, Duration.ofSeconds(seconds))) {
       throw new Failures.FailedException(
           ("collection '%s' was requested but has not arrived within %d s: no peer or"
@@ -63,7 +69,7 @@ final class CollectionApi {
     return database.collection(name);
   }
 
-  private static int waitSeconds(JsonNode in) {
+  static int waitSeconds(JsonNode in) {
     JsonNode wait = in.path("wait");
     boolean isValid = wait.isInt() && wait.asInt() >= 0 && wait.asInt() <= WAIT_SECONDS_MAX;
     if (!wait.isMissingNode() && !isValid) {
@@ -112,22 +118,31 @@ final class CollectionApi {
     ObjectNode json = toJson(name, database.collectionState(name));
     ScopeId scope = database.scope(name).scopeId();
     json.put("documents", AdminApi.await(node.replica().documentCount(scope)));
-    return json.setAll(Json.node("copies", copies(scope)));
+    return json.setAll(Json.node("copies", copies(scope, isPartial(database, name))));
   }
 
   /**
    * Returns the peers and remote storages that have a complete copy now. Earlier states are
    * ignored, because a peer may have dropped the collection since.
    */
-  private List<String> copies(ScopeId scope) {
+  private List<String> copies(ScopeId scope, boolean isPartial) {
     List<String> copies = new ArrayList<>();
     AdminApi.await(node.replica().status()).peers().stream()
         .filter(peer -> peer.isInSync() && peer.shared().contains(scope))
+        .filter(
+            peer ->
+                AdminApi.await(node.replica().syncedScopes(peer.peer(), Set.of(scope)))
+                    .contains(scope))
         .forEach(peer -> copies.add(peer.peer().toString()));
     node.storages().stream()
-        .filter(CollectionApi::hasAll)
+        .filter(storage -> !isPartial && hasAll(storage))
         .forEach(storage -> copies.add(storage.address()));
     return copies;
+  }
+
+  private static boolean isPartial(Database database, String name) {
+    return database.localCollections().contains(name)
+        && database.collectionState(name) == CollectionState.PARTIAL;
   }
 
   private static boolean hasAll(StorageStatus storage) {
@@ -147,7 +162,7 @@ final class CollectionApi {
             "documents",
             AdminApi.await(node.replica().documentCount(scope)),
             "copies",
-            copies(scope));
+            copies(scope, isPartial(database, name)));
     if (!database.evictCollection(name, DatabaseApi.unsentChanges(in))) {
       dropped.put("pending", true);
     }

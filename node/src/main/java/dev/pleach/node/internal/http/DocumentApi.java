@@ -59,7 +59,7 @@ final class DocumentApi {
     return collections.apply(in);
   }
 
-  private static Document document(JsonNode in, String name) {
+  static Document document(JsonNode in, String name) {
     JsonNode value = in.path(name);
     if (!value.isObject()) {
       throw new Failures.BadInputException("'" + name + "' is required and must be a JSON object");

@@ -317,4 +317,9 @@ final class PrivateScopeAccess implements ScopeAccess {
             || readableScopes.contains(scope)
             || scope.equals(log.catalogue()));
   }
+
+  @Override
+  public boolean isReadableBy(PublicKey peer) {
+    return isVisibleTo(peer) && log.state().role(peer).filter(Role::mayRead).isPresent();
+  }
 }

@@ -167,6 +167,11 @@ public interface ScopeAccess {
     return false;
   }
 
+  /** Returns true if a peer may read the documents of the scope. */
+  default boolean isReadableBy(PublicKey peer) {
+    return true;
+  }
+
   /** Returns true if a peer may learn that this replica has the scope. */
   default boolean isVisibleTo(PublicKey peer) {
     return true;

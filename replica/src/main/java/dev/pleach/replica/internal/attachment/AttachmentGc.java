@@ -4,7 +4,6 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.ScopeId;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
@@ -33,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -175,9 +175,9 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
     return sweeper.usage();
   }
 
-  /** Keeps the attachments of a scope that may exist only here, although the scope is evicted. */
-  public void retainLocalOnlySets(ScopeId scope) {
-    referrers.retainLocalOnlySets(scope);
+  /** Keeps the attachments that may exist only here, although their documents are evicted. */
+  public void retainLocalOnlySets(Supplier<List<DocumentId>> documents) {
+    referrers.retainLocalOnlySets(documents);
   }
 
   public boolean hasCapacityFor(long bytes) {

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -188,10 +189,10 @@ final class ChunkReferrers {
   }
 
   /**
-   * Retains the sets that the documents of a scope reference now and that no other device is known
-   * to have, until a document references them again.
+   * Retains the sets that some documents reference now and that no other device is known to have,
+   * until a document references them again.
    */
-  void retainLocalOnlySets(ScopeId scope) {
+  void retainLocalOnlySets(Supplier<List<DocumentId>> documents) {
     while (isBehind()) {
       step();
     }
@@ -199,7 +200,7 @@ final class ChunkReferrers {
       return;
     }
     ChunkRefCounts.Edit edit = refCounts.edit();
-    for (DocumentId document : local.documentsOf(scope)) {
+    for (DocumentId document : documents.get()) {
       refCounts
           .page(REFERENCES_TABLE, document.bytes(), ChunkRefCounts.EMPTY_KEY, Integer.MAX_VALUE)
           .stream()

@@ -362,13 +362,14 @@ public final class CachedDocument {
    * Builds the payload, with a nonce if the block must be made unique. This device may have lost
    * blocks that peers still have, because its data was restored or an in-memory store was
    * restarted. Repeating an edit must then produce a different block, or two increments of a
-   * counter would count only once. Inserting the same document again may produce the same block.
+   * counter would count only once. Inserting the same document again may produce the same block,
+   * unless this device has evicted documents: peers may have that block together with its deletion.
    */
   private Payload finish(DocumentEditor editor, Optional<byte[]> marker) {
     if (marker.isPresent()) {
       return editor.finishWithNote(marker.orElseThrow()); // The marker contains a nonce.
     }
-    if (hasUniqueBlock || heads.isEmpty()) {
+    if (hasUniqueBlock || (heads.isEmpty() && !histories.hasDiscardedDocuments(name.scope()))) {
       return editor.finish();
     }
     byte[] nonce = new byte[NONCE_BYTES];

@@ -153,9 +153,9 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
     subscriptions.beforeVisibilityChange(name.scope(), name.documentId(), state);
   }
 
-  void afterErasure(DocumentName name, DocumentSnapshot before, boolean isLocal) {
-    notifySubscribers(
-        ChangeCause.ERASED, name, isLocal, before, documents.empty(name).snapshot(), List.of());
+  void afterRemoval(
+      ChangeCause cause, DocumentName name, DocumentSnapshot before, boolean isLocal) {
+    notifySubscribers(cause, name, isLocal, before, documents.empty(name).snapshot(), List.of());
   }
 
   /** Publishes a document that takes the place of an erased one with the state {@code before}. */

@@ -170,7 +170,7 @@ public final class Committer {
   private void publish(DocumentId id, WriteBatch.DocumentWrite write, Optional<PeerId> from) {
     publisher.afterNewBlocks(id, write, from.isEmpty());
     if (from.isPresent()) {
-      author.onBlocksReceived(write.blocks());
+      author.onBlocksReceived(write.name().scope(), write.blocks());
     }
     ScopeAccess access = scopes.access(write.name().scope());
     if (access != ScopeAccess.PUBLIC

@@ -334,7 +334,7 @@ public final class DocumentCache {
    * Evicts documents like {@link #trim()}, but enforces only the byte limit. This method is for use
    * during a write batch, which may contain more documents than the cache otherwise retains.
    */
-  void trimBytes() {
+  public void trimBytes() {
     trim(Integer.MAX_VALUE);
   }
 

@@ -20,6 +20,7 @@ import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.CorruptionTracker;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.OwnPurges;
+import dev.pleach.replica.internal.store.PartialScopeRecord;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.Tombstones;
@@ -226,6 +227,8 @@ public final class DocumentRemoval {
           rows.addAll(local.rows().deleteForked(id));
           if (cause == ChangeCause.ERASED) {
             rows.add(ChangeLog.recordErasure(name, commitNumber));
+          }
+          if (cause == ChangeCause.ERASED || PartialScopeRecord.exists(store, name.scope())) {
             publisher.stateIfWatched(name).ifPresent(state -> statesBefore.put(id, state));
           }
           if (local.corruption().isCorrupt(id)) {
@@ -302,7 +305,8 @@ public final class DocumentRemoval {
     replica.onBatchRecorded();
     statesBefore.forEach(
         (id, before) ->
-            publisher.afterErasure(Objects.requireNonNull(removed.get(id)), before, isLocal));
+            publisher.afterRemoval(
+                cause, Objects.requireNonNull(removed.get(id)), before, isLocal));
     replacements.forEach(
         (name, replaced) ->
             publisher.afterReplacement(

@@ -1,12 +1,14 @@
 package dev.pleach.replica.internal.commit;
 
 import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.block.Block;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.store.PartialScopeRecord;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,8 +78,10 @@ public final class LocalAuthor {
    * Called with new blocks from another device. Switches to a new key if the current author wrote
    * one of the blocks.
    */
-  void onBlocksReceived(List<Block> blocks) {
-    if (blocks.stream().anyMatch(block -> block.author().equals(id))) {
+  void onBlocksReceived(ScopeId scope, List<Block> blocks) {
+    // A partial scope evicts and receives this device's blocks routinely.
+    if (blocks.stream().anyMatch(block -> block.author().equals(id))
+        && !PartialScopeRecord.exists(store, scope)) {
       renewKey();
     }
   }

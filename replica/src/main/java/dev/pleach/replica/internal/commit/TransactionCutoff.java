@@ -12,6 +12,7 @@ import dev.pleach.dag.member.Seen;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PartialScopeRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,6 +35,12 @@ public final class TransactionCutoff {
   private final LocalStore local;
   private final HistoryReader histories;
   private final TransactionGate gate;
+
+  /**
+   * A part that is missing from such a scope may be outside the subscriptions, and exist on peers.
+   */
+  private final Set<ScopeId> partialScopes;
+
   private final Map<ScopeId, List<Cid>> result = new TreeMap<>();
 
   /** The chains that ended with a part of a transaction when they were found. */
@@ -78,6 +85,7 @@ public final class TransactionCutoff {
     this.local = local;
     this.histories = histories;
     this.gate = gate;
+    this.partialScopes = PartialScopeRecord.all(local.store());
   }
 
   /**
@@ -87,6 +95,7 @@ public final class TransactionCutoff {
    */
   public Map<ScopeId, List<Cid>> lastBlocks(
       List<ScopeId> scopes, Set<AuthorId> authors, MemberState members) {
+    partialScopes.retainAll(scopes);
     for (ScopeId scope : scopes) {
       result.put(scope, new ArrayList<>());
       local.documentsOf(scope).forEach(document -> addChains(document, authors, members));
@@ -107,7 +116,10 @@ public final class TransactionCutoff {
         while (chain.last.filter(block -> !inEffect.names(block.cid())).isPresent()) {
           chain.removeLast();
         }
-        Set<Cid> hidden = gate.hiddenTransactionBlocks(document, tip.author());
+        Set<Cid> hidden =
+            partialScopes.isEmpty()
+                ? gate.hiddenTransactionBlocks(document, tip.author())
+                : Set.of();
         while (chain.last.filter(block -> hidden.contains(block.cid())).isPresent()) {
           chain.removeLast();
         }
@@ -141,7 +153,8 @@ public final class TransactionCutoff {
 
   private boolean isMissing(Chain chain, TransactionMarker.Part part) {
     AuthorId author = chain.last.orElseThrow().author();
-    return gate.isMissing(new TransactionDependencies.Dependency(part, author))
+    return (!partialScopes.contains(part.scope())
+            && gate.isMissing(new TransactionDependencies.Dependency(part, author)))
         || limits.getOrDefault(part.document(), Map.of()).getOrDefault(author, Long.MAX_VALUE)
             < part.seq();
   }

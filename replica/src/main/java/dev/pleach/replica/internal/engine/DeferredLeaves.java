@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.port.Batch;
@@ -20,6 +21,7 @@ import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PartialScopeRecord;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
@@ -241,13 +243,26 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
     sharedScope(peer, payload)
         .ifPresent(
             scope -> {
-              if (!isHandedOver(scope)) {
-                write(StateRecord.put(HANDED_OVER + scope.hex(), new byte[] {1}));
-              }
-              if (!isLeaving(scope)) {
+              recordHandOver(scope);
+              if (!isLeaving(scope) && !PartialScopeRecord.exists(local.store(), scope)) {
                 links.notices().send(peer, PeerNotices.Kind.STAYING, payload);
               }
             });
+  }
+
+  /** Records that a peer relies on this device to keep the changes in a scope. */
+  void recordHandOver(ScopeId scope) {
+    if (!isHandedOver(scope)) {
+      write(StateRecord.put(HANDED_OVER + scope.hex(), new byte[] {1}));
+    }
+  }
+
+  /**
+   * Returns true if this device has edited a document, or if a peer relies on this device for its
+   * scope.
+   */
+  boolean mayBeOnlyCopy(DocumentName name) {
+    return isHandedOver(name.scope()) || hasLocalEdits(name.documentId());
   }
 
   private void onPeerStaying(PeerId peer, byte[] payload) {

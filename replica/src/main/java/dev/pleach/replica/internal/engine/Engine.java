@@ -72,6 +72,8 @@ import dev.pleach.replica.internal.ingest.UnsignedBlockBuffer;
 import dev.pleach.replica.internal.legacy.GenerationApplier;
 import dev.pleach.replica.internal.migration.OldStatesCleanup;
 import dev.pleach.replica.internal.pack.HistoryCompactor;
+import dev.pleach.replica.internal.partial.DocumentDiscarder;
+import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.peers.PeerClocks;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.Replicators;
@@ -147,6 +149,7 @@ public final class Engine {
   private final ErasureApplier erasures;
   private final PurgeService purges;
   private final DeferredLeaves leaves;
+  private final PartialSyncService partial;
   private Optional<AttachmentGc> attachmentGc = Optional.empty();
 
   public Engine(ReplicaPorts ports, EngineExecutor executor, ReplicaOptions options) {
@@ -191,6 +194,7 @@ public final class Engine {
     replicators = new Replicators(ports, options, events, this::isLinked);
     chunks = new ChunkTable(store);
     fetches = new ChunkFetcher(executor, chunks);
+    partial = newPartialSync();
     links = newPeerLinks(clocks);
 
     // Members, erasure and purging.
@@ -203,7 +207,8 @@ public final class Engine {
     leaves = newDeferredLeaves();
 
     // Listeners are notified in this order.
-    List.of(roots, publisher, releaser, links, quotas, changes, views).forEach(events::addListener);
+    List.of(roots, publisher, releaser, links, partial, quotas, changes, views)
+        .forEach(events::addListener);
     List.of(new ResyncTrigger(executor, links), compactor, members, erasures)
         .forEach(events::addListener);
     purges.listeners().forEach(events::addListener);
@@ -233,7 +238,48 @@ public final class Engine {
         links,
         this::leave,
         this::discard,
-        scope -> attachmentGc.ifPresent(gc -> gc.retainLocalOnlySets(scope)));
+        scope ->
+            attachmentGc.ifPresent(gc -> gc.retainLocalOnlySets(() -> local.documentsOf(scope))));
+  }
+
+  private PartialSyncService newPartialSync() {
+    var discarder =
+        new DocumentDiscarder(
+            local,
+            stored,
+            committer,
+            pipeline::isInDoubt,
+            document -> pins.ids().contains(document) || gate.contains(document),
+            name -> leaves.mayBeOnlyCopy(name),
+            evicted -> attachmentGc.ifPresent(gc -> gc.retainLocalOnlySets(() -> evicted)));
+    // Subscriptions are matched during commits, when the cache must not be trimmed.
+    JobRunner.Handle trim =
+        jobs.register(
+            JobRunner.Policy.CONTINUOUS,
+            () -> {
+              documents.trim();
+              return false;
+            });
+    return new PartialSyncService(
+        executor,
+        ports.ticker(),
+        jobs,
+        local,
+        scopes,
+        stored,
+        gate,
+        document -> {
+          trim.start();
+          documents.trimBytes();
+          return reader.visible(document);
+        },
+        discarder,
+        scope -> leaves.recordHandOver(scope));
+  }
+
+  /** Returns the service for partial sync. May be called from any thread. */
+  public PartialSyncService partial() {
+    return partial;
   }
 
   private PurgeService newPurgeService(WallClock clocks) {
@@ -291,6 +337,7 @@ public final class Engine {
         receiver::removePeer,
         fetches,
         clocks,
+        partial,
         gate::scopes);
   }
 
@@ -458,6 +505,7 @@ public final class Engine {
     leaves.resume();
     stored.resume();
     scopes.all().forEach(stored::join);
+    partial.resume();
     receiver.resume(new PeerId(ports.keys().peerKey().publicKey()));
     replicators.resume();
     local.corruption().start(ports.scheduler()::run);
@@ -543,6 +591,7 @@ public final class Engine {
       write(Scopes.record(membership));
       scopes.add(membership);
       stored.join(membership);
+      partial.update(id);
       membership.closedDatabase().ifPresent(members::onLogChanged);
       authorization.catchUp(id);
       links.scopeChanged(id);
@@ -555,10 +604,12 @@ public final class Engine {
     if (scopes.find(scope).isPresent()) {
       List<StateRecord> records = new ArrayList<>(DeferredLeaves.deletions(scope));
       records.add(Scopes.removal(scope));
+      records.addAll(partial.deletions(scope));
       authorization.recordAtLeave(scope).ifPresent(records::add);
       ports.store().commit(Batch.ofStates(records));
       scopes.remove(scope);
       stored.leave(scope);
+      partial.onLeft(scope);
       releaser.releaseExpired();
       links.scopeChanged(scope);
       leaves.onLeft(scope);
@@ -796,6 +847,7 @@ public final class Engine {
 
     replicators.close();
     links.close();
+    partial.close();
     fetches.close();
     attachmentGc.ifPresent(AttachmentGc::close);
     changes.close();

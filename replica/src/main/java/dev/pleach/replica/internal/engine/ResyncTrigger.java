@@ -15,7 +15,7 @@ import java.util.Set;
 
 /**
  * Starts a comparison of a scope with all peers when a document is found corrupt, is repaired or is
- * erased. Peers then learn promptly which documents this replica lacks. Must be used only on the
+ * removed. Peers then learn promptly which documents this replica lacks. Must be used only on the
  * engine thread.
  */
 final class ResyncTrigger implements ReplicaEvents.Listener {
@@ -48,7 +48,7 @@ final class ResyncTrigger implements ReplicaEvents.Listener {
     if (change.cause() == ChangeCause.REPAIRED) {
       scopes.add(change.scope());
       scheduleComparison();
-    } else if (change.cause() == ChangeCause.ERASED) {
+    } else if (change.isRemoval()) {
       scopesWithErasures.add(change.scope());
       erasureTimer.ifPresent(Scheduler.Cancellation::cancel);
       erasureTimer = Optional.of(scheduler.runAfter(ERASURE_DELAY, this::compareAfterErasure));

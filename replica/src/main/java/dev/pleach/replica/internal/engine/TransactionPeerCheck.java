@@ -24,7 +24,8 @@ import java.util.TreeMap;
 /**
  * Ends the wait for the rest of a transaction if a peer has the same blocks and shows the document.
  * That peer has stopped waiting, so the rest is probably lost. Without this check, each new device
- * would hide the document for a day. Must be used only on the engine thread.
+ * would hide the document for a day. The same check ends the wait for parts outside a subscription.
+ * Must be used only on the engine thread.
  *
  * <p>The payload of both notices is a list of document id (32 bytes) and SHA-256 of the digests of
  * its heads (32 bytes).
@@ -84,8 +85,11 @@ final class TransactionPeerCheck implements ReplicaEvents.Listener {
    */
   private List<PeerId> decidingPeers(DocumentId document) {
     List<PeerId> peers = new ArrayList<>();
-    local.name(document).ifPresent(name -> peers.addAll(links.peersInSync(name.scope())));
-    gate.scopesOfMissingParts(document).forEach(scope -> peers.retainAll(links.peersInSync(scope)));
+    local
+        .name(document)
+        .ifPresent(name -> peers.addAll(links.peersWithNothingToSend(name.scope())));
+    gate.scopesOfMissingParts(document)
+        .forEach(scope -> peers.retainAll(links.peersWithNothingToSend(scope)));
     return peers;
   }
 

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.peers;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Rejection;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.sync.Delivery;
@@ -21,9 +22,13 @@ import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.chunk.ChunkExchange;
 import dev.pleach.replica.internal.chunk.ChunkFetcher;
+import dev.pleach.replica.internal.partial.LinkSubscriptions;
+import dev.pleach.replica.internal.partial.PartialSyncService;
+import dev.pleach.replica.internal.partial.SessionChannel;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.TimeSliceResult;
 import dev.pleach.replica.internal.scope.SelectedReplica;
+import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -105,6 +110,11 @@ public final class PeerLink {
   private final Connection connection;
   private final StoredReplica replica;
   private final SelectedReplica visibleReplica;
+  private final LinkSubscriptions subscriptions;
+
+  /** The SUBSCRIBE message of the current frame, which is handled after the session's output. */
+  private Optional<SessionOutput.Subscribed> subscribed = Optional.empty();
+
   private final LinkProblemReporter problems;
   private final PeerSession session;
   private final BlockSink sink;
@@ -168,7 +178,8 @@ public final class PeerLink {
       Consumer<Runnable> runAfterQueuedFrames,
       Connection connection,
       StoredReplica replica,
-      SelectedReplica visibleReplica,
+      Selection selection,
+      PartialSyncService partial,
       BlockSink sink,
       Replicators replicators,
       PeerFaultLog faultLog,
@@ -188,7 +199,10 @@ public final class PeerLink {
     this.syncStates = syncStates;
     this.connection = connection;
     this.replica = replica;
-    this.visibleReplica = visibleReplica;
+    this.subscriptions = partial.newLink(new Channel());
+    this.visibleReplica =
+        new SelectedReplica(
+            replica, selection, subscriptions, connection.remote().key(), ports.wallClock());
     this.problems = new LinkProblemReporter(connection.remote(), replica);
     this.connectedAt = Instant.ofEpochMilli(ports.wallClock().millis());
     this.sink = sink;
@@ -209,7 +223,7 @@ public final class PeerLink {
               ports.entropy().fill(bytes);
               return ByteBuffer.wrap(bytes).getLong();
             },
-            syncStates.forPeer(connection.remote()));
+            new SubsetAwareMemory(connection.remote(), syncStates, subscriptions, replica));
   }
 
   PeerId peer() {
@@ -229,7 +243,12 @@ public final class PeerLink {
     return Optional.of(chunks).filter(any -> open && session.isPeerServingChunks());
   }
 
+  LinkSubscriptions subscriptions() {
+    return subscriptions;
+  }
+
   void start() {
+    subscriptions.start();
     step(() -> session.start(now()));
   }
 
@@ -239,6 +258,15 @@ public final class PeerLink {
     if (open) {
       bytesIn += frame.length;
       runGuarded(() -> receive(frame));
+      subscribed.ifPresent(message -> runGuarded(() -> onSubscribed(message)));
+    }
+  }
+
+  private void onSubscribed(SessionOutput.Subscribed message) {
+    subscribed = Optional.empty();
+    inSync.remove(message.scope());
+    if (open && !subscriptions.receive(message.scope(), message.body())) {
+      recordFault(SessionOutput.Cause.GARBAGE, "a malformed subscription");
     }
   }
 
@@ -373,6 +401,7 @@ public final class PeerLink {
   }
 
   void scopesChanged() {
+    subscriptions.updateAll();
     step(() -> session.scopesChanged(now()));
     inSync.retainAll(session.sharedScopesView());
   }
@@ -401,6 +430,14 @@ public final class PeerLink {
    */
   boolean isInSync(ScopeId scope) {
     return inSync.contains(scope) && session.isConfirmed(scope);
+  }
+
+  /** Returns true if the peer stores the whole scope, and has sent all of its documents. */
+  boolean hasDelivered(ScopeId scope) {
+    return isInSync(scope)
+        && flow(scope).takes()
+        && !subscriptions.isSubscriber(scope)
+        && !subscriptions.isPeerPartial(scope);
   }
 
   /** Returns true if the peer reads {@link PeerNotices}, which came with the support for stubs. */
@@ -439,6 +476,7 @@ public final class PeerLink {
       wakeTimer.cancel();
     }
     if (wasOpen) {
+      subscriptions.close();
       fetcher.disconnected(chunks);
       listener.closed(this);
     }
@@ -493,15 +531,14 @@ public final class PeerLink {
       send(send.frame());
     } else if (output instanceof SessionOutput.Deliver deliver) {
       arrived.add(deliver.delivery());
+      subscriptions.onReceived(deliver.delivery().scope(), deliver.delivery().document());
       arrivedBlocks += deliver.delivery().records().size();
     } else if (output instanceof SessionOutput.WakeAt at) {
       wakeAt(at.nanos());
     } else if (output instanceof SessionOutput.ScopeInSync scope) {
-      isSuspect = false;
-      if (inSync.add(scope.scope())) {
-        sliceResult.recordAgreement();
-      }
-      replica.recordAgreement(peer(), scope.scope(), flow(scope.scope()).sends());
+      onScopeEqual(scope.scope());
+    } else if (output instanceof SessionOutput.Subscribed message) {
+      subscribed = Optional.of(message);
     } else if (output instanceof SessionOutput.DocumentInSync same) {
       if (agreed.recordIfChanged(same.document(), same.heads())) {
         sliceResult.recordAgreement();
@@ -534,6 +571,18 @@ public final class PeerLink {
       isLinkedEventQueued = true;
       executor.run(this::publishLinkedEvent);
     }
+  }
+
+  private void onScopeEqual(ScopeId scope) {
+    if (!subscriptions.onEqual(scope)) {
+      inSync.remove(scope);
+      return;
+    }
+    isSuspect = false;
+    if (inSync.add(scope)) {
+      sliceResult.recordAgreement();
+    }
+    replica.recordAgreement(peer(), scope, flow(scope).sends() && !subscriptions.hasSubset(scope));
   }
 
   private void publishLinkedEvent() {
@@ -679,5 +728,57 @@ public final class PeerLink {
         connection.route(),
         connectedAt,
         unsyncedDocuments());
+  }
+
+  private final class Channel implements SessionChannel {
+    @Override
+    public PeerId peer() {
+      return connection.remote();
+    }
+
+    @Override
+    public boolean shares(ScopeId scope) {
+      return open && PeerLink.this.shares(scope) && replica.scope(scope).isPresent();
+    }
+
+    @Override
+    public boolean isPeerServingSubscriptions() {
+      return session.isPeerServingSubscriptions();
+    }
+
+    @Override
+    public Flow flow(ScopeId scope) {
+      return session.flow(scope);
+    }
+
+    @Override
+    public void send(ScopeId scope, Value.ByteString body) {
+      input(scope, () -> session.subscribe(scope, body, now()));
+    }
+
+    @Override
+    public void refresh(ScopeId scope) {
+      input(scope, () -> session.refresh(scope, now()));
+    }
+
+    @Override
+    public void pushBlocks(ScopeId scope, DocumentId document, List<SignedBlock> blocks) {
+      appended(scope, document, blocks);
+    }
+
+    @Override
+    public void pushDocument(ScopeId scope, DocumentId document) {
+      if (flow(scope).sends()) {
+        input(scope, () -> session.listed(document, now()));
+      }
+    }
+
+    /** Stores no received blocks, so that no commit changes the subsets during the call. */
+    private void input(ScopeId scope, Runnable input) {
+      if (shares(scope)) {
+        inSync.remove(scope);
+        runGuarded(input);
+      }
+    }
   }
 }

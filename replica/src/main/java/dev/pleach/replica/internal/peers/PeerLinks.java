@@ -21,13 +21,13 @@ import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.UnknownScopeException;
 import dev.pleach.replica.internal.chunk.ChunkFetcher;
+import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.FairScheduler;
 import dev.pleach.replica.internal.scheduling.Inbox;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scheduling.PeerBudget;
 import dev.pleach.replica.internal.scheduling.TimeSliceResult;
-import dev.pleach.replica.internal.scope.SelectedReplica;
 import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeEvent;
@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -72,6 +73,8 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   private final FairScheduler fairScheduler;
   private final ReplicationAcks acks;
   private final ScopeAdvertiser advertiser;
+  private final PartialSyncService partial;
+  private final UnfilteredLinks unfiltered;
   private final RequestExchange requests;
   private final PeerNotices notices;
 
@@ -93,6 +96,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
       Consumer<PeerId> onPeerRemoved,
       ChunkFetcher fetcher,
       PeerClocks clocks,
+      PartialSyncService partial,
       Supplier<Set<ScopeId>> waitingScopes) {
     this.waitingScopes = waitingScopes;
     this.notices = new PeerNotices(executor, links);
@@ -104,6 +108,8 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     this.onPeerRemoved = onPeerRemoved;
     this.fetcher = fetcher;
     this.advertiser = new ScopeAdvertiser(ports, executor, replica);
+    this.partial = partial;
+    this.unfiltered = new UnfilteredLinks(advertiser, partial);
     this.requests = new RequestExchange(ports, this::sendOnSideChannel);
     this.pools = new PoolManager(ports, links, this::closeLink, replicators);
 
@@ -142,6 +148,16 @@ public final class PeerLinks implements ReplicaEvents.Listener {
 
   /** Returns the connected peers that have the same blocks in a scope as this replica. */
   public List<PeerId> peersInSync(ScopeId scope) {
+    return peersWithNothingToSend(scope).stream()
+        .filter(peer -> !Objects.requireNonNull(links.get(peer)).subscriptions().hasSubset(scope))
+        .toList();
+  }
+
+  /**
+   * Returns the connected peers that are in sync in those documents of a scope that both sides
+   * share.
+   */
+  public List<PeerId> peersWithNothingToSend(ScopeId scope) {
     return linksSharing(scope).stream()
         .filter(link -> link.isInSync(scope))
         .map(PeerLink::peer)
@@ -272,8 +288,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   @Override
   public void scopeInSync(ScopeId scope) {
     if (awaitScopes.isAwaited(scope)
-        && linksSharing(scope).stream()
-            .anyMatch(link -> link.isInSync(scope) && link.flow(scope).takes())) {
+        && linksSharing(scope).stream().anyMatch(link -> link.hasDelivered(scope))) {
       awaitScopes.markDelivered(scope);
     }
   }
@@ -369,8 +384,8 @@ public final class PeerLinks implements ReplicaEvents.Listener {
       fairScheduler.recordLocalActivity();
       pools.onLocalWrite();
     }
-    for (PeerLink link : linksSharing(scope)) {
-      if (from.filter(link.peer()::equals).isEmpty()) {
+    for (PeerLink link : unfiltered.of(scope)) {
+      if (link.shares(scope) && from.filter(link.peer()::equals).isEmpty()) {
         offer(link, scope, document, added);
       }
     }
@@ -467,7 +482,8 @@ public final class PeerLinks implements ReplicaEvents.Listener {
             inbox::runAfterQueuedFrames,
             connection,
             replica,
-            new SelectedReplica(replica, offers, connection.remote().key(), ports.wallClock()),
+            offers,
+            partial,
             sink,
             replicators,
             faultLog,

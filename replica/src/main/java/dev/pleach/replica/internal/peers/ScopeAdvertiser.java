@@ -46,6 +46,8 @@ final class ScopeAdvertiser {
   private final Map<PeerLink, RequestedScopes> onRequest = new LinkedHashMap<>();
   private final Map<ScopeId, Set<PeerLink>> byScope = new LinkedHashMap<>();
 
+  private long version;
+
   ScopeAdvertiser(ReplicaPorts ports, EngineExecutor executor, StoredReplica replica) {
     this.ports = ports;
     this.replica = replica;
@@ -54,6 +56,7 @@ final class ScopeAdvertiser {
 
   /** Adds a link before its handshake. Any earlier link to the same peer must have been removed. */
   void add(PeerLink link) {
+    version++;
 
     fullyAdvertised.add(link);
     if (link.visibleReplica().selection().isAll()) {
@@ -65,6 +68,7 @@ final class ScopeAdvertiser {
   }
 
   void remove(PeerLink link) {
+    version++;
     if (fullyAdvertised.ceiling(link) == link) {
       fullyAdvertised.remove(link);
       switchable.remove(link);
@@ -77,6 +81,11 @@ final class ScopeAdvertiser {
             scope, (id, all) -> all.remove(link) && all.isEmpty() ? null : all);
       }
     }
+  }
+
+  /** Returns a number that grows whenever {@link #linksFor} gains a link, or a link is closed. */
+  long version() {
+    return version;
   }
 
   /** Returns the links to which one of these scopes may be advertised, ordered by peer id. */
@@ -120,7 +129,10 @@ final class ScopeAdvertiser {
         new RequestedScopes(
             link.peer().key(),
             ports.keys().peerKey().publicKey(),
-            scope -> byScope.computeIfAbsent(scope, id -> new TreeSet<>(BY_PEER)).add(link),
+            scope -> {
+              version++;
+              byScope.computeIfAbsent(scope, id -> new TreeSet<>(BY_PEER)).add(link);
+            },
             link::scopesChanged);
     onRequest.put(link, requested);
     link.visibleReplica().restrictTo(Optional.of(requested.found()));

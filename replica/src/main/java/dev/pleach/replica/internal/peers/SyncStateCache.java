@@ -85,6 +85,15 @@ public final class SyncStateCache {
     };
   }
 
+  /** Deletes the state of a peer and a scope, if there is one. */
+  void forget(PeerId peer, ScopeId scope) {
+    String name = name(peer, scope);
+    unwritten.remove(name);
+    if (names.remove(name)) {
+      store.commit(Batch.ofStates(List.of(StateRecord.delete(name))));
+    }
+  }
+
   private static String name(PeerId peer, ScopeId scope) {
     return RECORD + peer.key().hex() + "/" + scope.hex();
   }

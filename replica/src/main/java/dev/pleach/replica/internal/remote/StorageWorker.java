@@ -30,6 +30,7 @@ import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PartialScopeRecord;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.time.Duration;
@@ -137,6 +138,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   private long fullSyncNanos;
   private Duration pollInterval = MIN_POLL_INTERVAL;
   private boolean hadActivity;
+  private boolean hasReportedPartialScopes;
   private volatile boolean isFinishing;
   private volatile boolean isClosed;
   private volatile StorageStatus status;
@@ -434,6 +436,18 @@ public final class StorageWorker implements ReplicaEvents.Listener {
    */
   private List<ScopeMembership> memberships() {
     List<ScopeMembership> all = new ArrayList<>(scopes.all().values());
+    // A storage cannot filter, and a log that is rewritten from some documents would lose the
+    // others.
+    Set<ScopeId> partial = PartialScopeRecord.all(local.store());
+    if (!partial.isEmpty()
+        && all.removeIf(scope -> partial.contains(scope.scopeId()))
+        && !hasReportedPartialScopes) {
+      hasReportedPartialScopes = true;
+      String message =
+          "a collection with subscriptions does not sync through remote storages; connect this device to a peer that stores the whole collection";
+      LOG.warn(message);
+      events.report(Problem.of(Problem.Kind.STORAGE_FAILED, message));
+    }
     Set<ScopeMembership> withList =
         all.stream().filter(this::hasErasures).collect(Collectors.toSet());
     all.sort(

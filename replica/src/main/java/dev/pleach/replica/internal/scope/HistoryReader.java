@@ -43,6 +43,13 @@ public final class HistoryReader {
         .toList();
   }
 
+  /**
+   * Returns true if this device has ever removed documents of a scope that peers may still have.
+   */
+  public boolean hasDiscardedDocuments(ScopeId scope) {
+    return local.tombstones().removals(scope).discards() > 0;
+  }
+
   /** Returns the access rules of a scope. */
   public ScopeAccess access(ScopeId scope) {
     return scopes.access(scope);

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -67,6 +68,26 @@ public final class LastAgreements {
       unwritten.remove(oldest);
       evicted.add(oldest);
     }
+  }
+
+  /** Forgets all agreements on a scope, and returns the deletions of their stored records. */
+  List<StateRecord> forget(Store store, ScopeId scope) {
+    for (String name :
+        Objects.requireNonNullElse(byScope.remove(scope.hex()), Map.<String, Long>of()).keySet()) {
+      times.remove(name);
+      unwritten.remove(name);
+    }
+    List<StateRecord> deletions = new ArrayList<>();
+    store
+        .states()
+        .forEach(
+            RECORD,
+            (name, value) -> {
+              if (name.endsWith(scope.hex())) {
+                deletions.add(StateRecord.delete(name));
+              }
+            });
+    return deletions;
   }
 
   private void put(String name, long time) {

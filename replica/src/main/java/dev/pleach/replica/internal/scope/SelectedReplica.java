@@ -18,7 +18,23 @@ import java.util.SortedSet;
  * scopes are advertised on request, the same applies to scopes that the peer has not requested.
  */
 public final class SelectedReplica implements ReplicaView {
+  /** Limits the documents within the visible scopes. */
+  public interface DocumentLimits {
+    /** Returns true if no scope is limited. */
+    boolean isEmpty();
+
+    /** Returns the view of a scope that the peer sees. */
+    ScopeView view(ScopeView whole);
+
+    /** Implements {@link ReplicaView#flowLimit}. */
+    Flow flowLimit(ScopeId scope);
+
+    /** Implements {@link ReplicaView#isSubscriber}. */
+    boolean isSubscriber(ScopeId scope);
+  }
+
   private final StoredReplica replica;
+  private final DocumentLimits limits;
   private final Selection selection;
   private final PublicKey peer;
   private final WallClock clock;
@@ -27,7 +43,12 @@ public final class SelectedReplica implements ReplicaView {
   private Optional<SortedSet<ScopeId>> requested = Optional.empty();
 
   public SelectedReplica(
-      StoredReplica replica, Selection selection, PublicKey peer, WallClock clock) {
+      StoredReplica replica,
+      Selection selection,
+      DocumentLimits limits,
+      PublicKey peer,
+      WallClock clock) {
+    this.limits = limits;
     this.replica = replica;
     this.selection = selection;
     this.peer = peer;
@@ -62,19 +83,19 @@ public final class SelectedReplica implements ReplicaView {
     if (requested.isPresent()) {
       return requested.get().stream().flatMap(id -> scope(id).stream()).toList();
     }
-    return selection.isAll() && !replica.isRestricted()
+    return selection.isAll() && !replica.isRestricted() && limits.isEmpty()
         ? replica.scopes()
-        : replica.scopes().stream().filter(this::isVisible).toList();
+        : replica.scopes().stream().filter(this::isVisible).map(limits::view).toList();
   }
 
   @Override
   public Optional<ScopeView> scope(ScopeId scope) {
-    return replica.scope(scope).filter(this::isVisible);
+    return replica.scope(scope).filter(this::isVisible).map(limits::view);
   }
 
   @Override
   public Optional<ScopeView> scopeOf(DocumentId document) {
-    return replica.scopeOf(document).filter(this::isVisible);
+    return replica.scopeOf(document).filter(this::isVisible).map(limits::view);
   }
 
   @Override
@@ -86,6 +107,21 @@ public final class SelectedReplica implements ReplicaView {
   @Override
   public boolean isTwoWay(ScopeId scope) {
     return replica.isMemberLog(scope);
+  }
+
+  @Override
+  public boolean servesSubscriptions() {
+    return true;
+  }
+
+  @Override
+  public Flow flowLimit(ScopeId scope) {
+    return limits.flowLimit(scope);
+  }
+
+  @Override
+  public boolean isSubscriber(ScopeId scope) {
+    return limits.isSubscriber(scope);
   }
 
   @Override

@@ -198,6 +198,11 @@ public final class StoredReplica implements ReplicaView {
     return count;
   }
 
+  /** Forgets all agreements on a scope, and returns the deletions that the caller must write. */
+  public List<StateRecord> forgetAgreements(ScopeId scope) {
+    return agreements.forget(store, scope);
+  }
+
   /** Returns and clears the agreement records that must be written with the next batch. */
   public List<StateRecord> drainUnwritten() {
     return agreements.drainUnwritten();

@@ -176,6 +176,15 @@ public final class StoreSchema {
     /** Scopes that this device leaves as soon as their changes are sent. */
     public static final String LEAVING_SCOPES = "leaving/";
 
+    /** Scopes of which this device stores only some documents. */
+    public static final String PARTIAL_SCOPES = "partial/";
+
+    /** The documents of a scope that are synced with one peer. */
+    public static final String PEER_LIMITS = "peer-limit/";
+
+    /** The documents of partial scopes that are stored because they were fetched recently. */
+    public static final String FETCHED_DOCUMENTS = "fetched/";
+
     /**
      * Scopes in which this device may have the only copy of the changes of a peer that has left.
      */

@@ -2,6 +2,7 @@ package dev.pleach.dag.sync.internal.compare;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.sync.DocumentState;
+import dev.pleach.dag.sync.Flow;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.PackedItems;
 import dev.pleach.dag.sync.ScopeView;
@@ -90,6 +91,12 @@ final class ScopeDiffHandler {
       SharedScope scope, long doc8, List<Long> theirs, List<DocumentState> ours, StateKey key) {
     if (theirs.isEmpty()) {
       ours.forEach(state -> documents.pushDocument(scope, state.document()));
+      if (scope.oneWayState().flow() == Flow.IN
+          && (context.replica().isSubscriber(scope.id())
+              || scope.view().filter(ScopeView::isSubset).isPresent())) {
+        // The peer never sees this side's list, but may have a newer state that no longer matches.
+        ours.forEach(state -> documents.scheduleNow(state.document()));
+      }
       markSendPending(scope);
     } else if (ours.isEmpty()) {
       addUnknown(List.of(scope), doc8);
@@ -126,6 +133,13 @@ final class ScopeDiffHandler {
 
   /** Handles a doc8 for which the peer has documents and this side has no readable document. */
   void addUnknown(List<SharedScope> scopes, long doc8) {
+    for (SharedScope scope : scopes) {
+      if (scope.view().filter(view -> view.addIfStored(doc8)).isPresent()) {
+        caughtUp.remove(scope);
+        scope.markChanged(); // The next comparison finds any difference in the added document.
+        return;
+      }
+    }
     if (scopes.stream().noneMatch(SharedScope::receives)) {
       return;
     }

@@ -143,8 +143,25 @@ public final class ScopeReconciler {
     sketches.begin(sketched);
   }
 
+  /**
+   * Returns a negative number if this side should list a scope, a positive number if the peer
+   * should, and 0 if either side may. A subscriber lists even if it has more documents. Otherwise
+   * the subscriber would send each document that the peer stores but does not list.
+   */
+  static int listingOrder(SessionContext context, SharedScope scope, long ours, long theirs) {
+    if (scope.oneWayState().flow() == Flow.BOTH) {
+      if (context.replica().isSubscriber(scope.id())) {
+        return -1;
+      }
+      if (scope.view().filter(ScopeView::isSubset).isPresent()) {
+        return 1;
+      }
+    }
+    return Long.compareUnsigned(ours, theirs);
+  }
+
   private void listAfterHello(SharedScope scope) {
-    int order = Long.compareUnsigned(scope.documents(), scope.peerClaim().documents());
+    int order = listingOrder(context, scope, scope.documents(), scope.peerClaim().documents());
     if (order < 0 || (order == 0 && !context.isDialler())) {
       startListing(scope);
     }
@@ -175,7 +192,8 @@ public final class ScopeReconciler {
         scope.compareBy(scope.noListBefore());
       } else if (!prefersList(scope)) {
         sketched.add(scope);
-      } else if (Long.compareUnsigned(scope.documents(), scope.peerClaim().documents()) <= 0) {
+      } else if (listingOrder(context, scope, scope.documents(), scope.peerClaim().documents())
+          <= 0) {
         startListing(scope);
       } else {
         scopes.sendClaims(List.of(scope));
@@ -206,6 +224,9 @@ public final class ScopeReconciler {
   }
 
   private void startListing(SharedScope scope) {
+    if (scope.oneWayState().flow() == Flow.NONE) {
+      return; // A peer that does not know of the limit would send all documents.
+    }
     scope.recordListing(context.now());
     comparisons.begin(new ScopeListSender(context, scope, scope.documents()));
   }
@@ -388,6 +409,19 @@ public final class ScopeReconciler {
         scopes.sendClaims(List.of(scope));
       }
     }
+  }
+
+  /**
+   * Compares a scope whose view or flow has changed. If the peer does not know the current claim,
+   * the claim is sent instead, and the peer initiates.
+   */
+  public void refresh(SharedScope scope) {
+    if (scope.isClaimSent()) {
+      compareAfterDigest(List.of(scope));
+    } else {
+      scopes.sendClaims(List.of(scope));
+    }
+    scope.markChanged();
   }
 
   /** Compares the scopes whose last pending operation has just finished. */

@@ -5,6 +5,7 @@ import dev.pleach.dag.sketch.SketchDecoder;
 import dev.pleach.dag.sketch.SketchKind;
 import dev.pleach.dag.sketch.SketchSizing;
 import dev.pleach.dag.sync.ErrorCode;
+import dev.pleach.dag.sync.Flow;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.ScopeSketches;
 import dev.pleach.dag.sync.SessionOutput;
@@ -137,6 +138,7 @@ public final class ScopeSketchReconciler {
     for (SharedScope scope : scopes.shared()) {
       if (scope.recordRound() >= AUDIT_ROUNDS
           && !scope.isBusy()
+          && scope.oneWayState().flow() != Flow.NONE
           && !scope.oneWayState().isLeader()) {
         due.add(scope);
       }
@@ -317,7 +319,13 @@ public final class ScopeSketchReconciler {
   private void listInstead(ScopeSketchReceiver receiver) {
     comparisons.end(receiver);
     boolean isLeader = receiver.scopes().stream().anyMatch(scope -> scope.oneWayState().isLeader());
-    if (!isLeader && receiver.documents() < receiver.claimed()) {
+    if (!isLeader
+        && receiver.scopes().stream()
+            .allMatch(
+                scope ->
+                    ScopeReconciler.listingOrder(
+                            context, scope, receiver.documents(), receiver.claimed())
+                        < 0)) {
       context.resetExchange(receiver.xid(), ErrorCode.SUPERSEDED);
       receiver.scopes().forEach(startListing);
     } else {

@@ -142,6 +142,7 @@ final class DocumentPusher implements BulkSource {
           .kind()
           .scope()
           .view()
+          .filter(scope -> entry.kind().key().isPresent() || !scope.removeIfUnwanted(document))
           .flatMap(scope -> scope.document(document))
           .filter(
               view ->

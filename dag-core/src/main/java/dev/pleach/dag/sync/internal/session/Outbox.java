@@ -171,11 +171,11 @@ public final class Outbox {
   }
 
   /**
-   * Returns true if a message consumes no credit: HELLO, and small DIGEST, CREDIT, ERR, RESET and
-   * ACK messages.
+   * Returns true if a message consumes no credit: HELLO, and small DIGEST, CREDIT, ERR, RESET, ACK
+   * and SUBSCRIBE messages.
    */
   public static boolean isExempt(int type, int length) {
-    boolean isControl = type >= 1 && type <= 4 || type == 23;
+    boolean isControl = type >= 1 && type <= 4 || type == 23 || type == 65;
     return type == 0 || (isControl && length <= 4_096);
   }
 

@@ -198,6 +198,7 @@ public final class SessionContext {
         | (replica().servesChunks() ? Message.CAP_CHUNKS : 0)
         | (replica().erases() ? Message.CAP_ERASES : 0)
         | (replica().acceptsStubs() ? Message.CAP_STUBS : 0)
+        | (replica().servesSubscriptions() ? Message.CAP_SUBSCRIPTIONS : 0)
         | replica().flow().map(SessionContext::capsOf).orElse(0L);
   }
 
@@ -218,7 +219,10 @@ public final class SessionContext {
                         target.takes() && !peerHas(Message.CAP_SENDS_NONE),
                         target.sends() && !peerHas(Message.CAP_TAKES_NONE)))
             .orElse(Flow.BOTH);
-    return flow == Flow.BOTH || replica.isTwoWay(scope) ? Flow.BOTH : flow;
+    Flow limit = replica.flowLimit(scope);
+    return flow == Flow.BOTH || replica.isTwoWay(scope)
+        ? limit
+        : Flow.of(flow.takes() && limit.takes(), flow.sends() && limit.sends());
   }
 
   /** Returns true if this side may store stubs, and the peer accepts none. */

@@ -530,6 +530,11 @@ public final class SharedScope {
     }
   }
 
+  /** Forgets the pushes, because a subscriber evicts documents and may ask for them again. */
+  void resetPushThrottle() {
+    pushThrottle = Optional.empty();
+  }
+
   /** Returns true if the peer is known to have each stub of the scope, or its original. */
   public boolean hasPeerAllStubs() {
     return hasPeerAllStubs;

@@ -2,6 +2,8 @@ package dev.pleach.dag.sync.internal.session;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
+import dev.pleach.dag.sync.Flow;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.dag.sync.SessionOutput;
@@ -134,6 +136,31 @@ public final class SharedScopes {
   public List<SharedScope> active() {
     maybeActive.removeIf(scope -> !scope.isActive() || !isShared(scope));
     return List.copyOf(maybeActive);
+  }
+
+  public Optional<SharedScope> find(ScopeId id) {
+    return Optional.ofNullable(shared.get(id));
+  }
+
+  /** Sends SUBSCRIBE with the current claim of a scope. */
+  public void sendSubscribe(SharedScope scope, Value.ByteString body) {
+    scope.resetPushThrottle();
+    scope
+        .view()
+        .ifPresent(
+            view ->
+                context
+                    .outbox()
+                    .sendControl(new Message.Subscribe(masked(view, scope.markClaimSent()), body)));
+  }
+
+  /** Records the claim of a SUBSCRIBE, and passes its body to the driver. */
+  public void onSubscribe(Message.Subscribe message) {
+    if (context.replica().servesSubscriptions()) {
+      for (SharedScope scope : recordClaims(List.of(message.claim()), new ArrayList<>())) {
+        context.output(new SessionOutput.Subscribed(scope.id(), message.body()));
+      }
+    }
   }
 
   public Optional<SharedScope> sharedScopeOf(DocumentId document) {
@@ -464,7 +491,9 @@ public final class SharedScopes {
 
   private OneWaySyncState createOneWayState(ScopeId id) {
     return new OneWaySyncState(
-        () -> context.flow(id), () -> context.peerHas(Message.CAP_FLOWS), context.memory());
+        () -> context.flow(id),
+        () -> context.peerHas(Message.CAP_FLOWS) && context.replica().flowLimit(id) == Flow.BOTH,
+        context.memory());
   }
 
   private SharedScope share(ScopeView view, Message.ScopeClaim claim) {

@@ -1,6 +1,7 @@
 package dev.pleach.dag.sync.internal.wire;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.CborReader;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.sync.Heads;
@@ -25,7 +26,7 @@ public final class MessageReader {
 
   private static final long UINT32_MAX = 0xffff_ffffL;
   private static final long COUNT_MAX = Long.MAX_VALUE;
-  private static final int FIRST_LATER_TYPE = 65;
+  private static final int FIRST_LATER_TYPE = 66;
 
   /** The message type with which an earlier release reported forked chains. */
   private static final int EQUIV = 33;
@@ -68,6 +69,9 @@ public final class MessageReader {
       case 24 -> done(in);
       case 32 -> push(in);
       case 64 -> needOriginals(in);
+      case 65 ->
+          new Message.Subscribe(
+              claim(in), (Value.ByteString) Value.of(in.bytes("body", Message.BYTES_MAX)));
       case EQUIV -> new Message.Skipped(EQUIV);
       default -> throw new MalformedException("no message has the number " + type);
     };

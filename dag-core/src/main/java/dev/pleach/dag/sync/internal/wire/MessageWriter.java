@@ -46,6 +46,7 @@ public final class MessageWriter {
       case 24 -> done(out, (Message.Done) message);
       case 32 -> push(out, (Message.Push) message);
       case 64 -> needOriginals(out, (Message.NeedOriginals) message);
+      case 65 -> subscribe(out, (Message.Subscribe) message);
       default ->
           throw new IllegalArgumentException("this message can only be received: " + message);
     }
@@ -105,11 +106,18 @@ public final class MessageWriter {
       return;
     }
     out.int64(form).startList(scopes.size());
-    for (Message.ScopeClaim claim : scopes) {
-      out.startList(3).bytes(claim.tag().bytes()).int64(claim.documents());
-      out.bytes(claim.digest().bytes()).endList();
-    }
+    scopes.forEach(claim -> claim(out, claim));
     out.endList();
+  }
+
+  private static void claim(CborWriter out, Message.ScopeClaim claim) {
+    out.startList(3).bytes(claim.tag().bytes()).int64(claim.documents());
+    out.bytes(claim.digest().bytes()).endList();
+  }
+
+  private static void subscribe(CborWriter out, Message.Subscribe message) {
+    claim(start(out, 65, 2), message.claim());
+    out.bytes(message.body().bytes()).endList();
   }
 
   private static void err(CborWriter out, Message.Err err) {

@@ -44,6 +44,7 @@ public final class ClientCommand extends CommandGroup {
                     CollectionGroup.class,
                     DocCommands.class,
                     IndexCommands.class,
+                    SubscriptionCommands.class,
                     P2pGroup.class));
   }
 
@@ -140,11 +141,13 @@ public final class ClientCommand extends CommandGroup {
           "'here': the collection is on this node. 'elsewhere': only the name is known,"
               + " and the collection is downloaded when a command uses it. 'arriving': no peer"
               + " or remote storage has delivered the complete collection yet."
+              + " 'partial': only the subscribed documents are on this node."
         })
     void list(
         @Option(
                 names = {"--local", "--here"},
-                description = "Lists only collections in the state 'here' or 'arriving'.")
+                description =
+                    "Lists only collections in the state 'here', 'arriving' or 'partial'.")
             boolean isHereOnly) {
       call("collection/list", "here", isHereOnly);
     }

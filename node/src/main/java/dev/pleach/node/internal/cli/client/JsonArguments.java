@@ -38,12 +38,13 @@ public final class JsonArguments {
   private JsonArguments() {}
 
   /**
-   * Escapes the {@code @FILE} arguments of {@code doc}, so that picocli does not expand them as
-   * argument files.
+   * Escapes the {@code @FILE} arguments of {@code doc} and {@code subscription}, so that picocli
+   * does not expand them as argument files.
    */
   public static String[] escapeFileArguments(String[] arguments) {
     String[] escaped = arguments.clone();
-    int doc = Arrays.asList(arguments).indexOf("doc");
+    List<String> all = Arrays.asList(arguments);
+    int doc = all.indexOf(all.contains("doc") ? "doc" : "subscription");
     for (int i = doc + 1; doc >= 0 && i < escaped.length; i++) {
       if (escaped[i].startsWith(FILE_PREFIX) && !escaped[i].startsWith("@@")) {
         escaped[i] = FILE_PREFIX + escaped[i]; // picocli removes one @

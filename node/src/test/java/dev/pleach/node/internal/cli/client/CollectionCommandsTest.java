@@ -42,6 +42,50 @@ class CollectionCommandsTest {
   }
 
   @Test
+  void subscription_commands_syncOnlyTheChosenDocuments() {
+    try (NodeProcess server = start("server", "--listen", "/ip4/127.0.0.1/tcp/0")) {
+      run(server, "database", "create");
+      run(server, "collection", "create", "jobs");
+      run(
+          server,
+          "doc",
+          "insert",
+          "jobs",
+          "[{\"_id\": 1, \"crew\": 1}, {\"_id\": 2}, {\"_id\": 3}]");
+      String link = run(server, "database", "share").values().get(0).path("link").asText();
+      try (NodeProcess phone =
+          NodeProcess.join(
+              folder.resolve("phone"),
+              folder.resolve("phone.log"),
+              link,
+              List.of("--collection", "none"))) {
+        assertThat(
+                run(phone, "subscription", "add", "jobs", "mine", "{\"crew\": 1}", "--wait", "60")
+                    .values()
+                    .get(0)
+                    .path("complete")
+                    .asBoolean())
+            .isTrue();
+        assertThat(states(phone)).containsExactly("jobs partial");
+        assertThat(runUnchecked(phone, "doc", "find", "jobs").messages()).contains("--partial");
+        assertThat(run(phone, "doc", "find", "jobs", "--partial").values()).hasSize(1);
+        assertThat(run(phone, "subscription", "fetch", "jobs", "2", "--wait", "60").values())
+            .hasSize(1);
+        assertThat(run(phone, "subscription", "query", "jobs", "{}", "--wait", "60").values())
+            .hasSize(3);
+        assertThat(run(server, "collection", "status", "jobs").output())
+            .doesNotContain(phone.peerId());
+        assertThat(
+                runUnchecked(phone, "subscription", "query", "typo", "{}", "--wait", "0")
+                    .exitCode())
+            .isEqualTo(1);
+        run(phone, "subscription", "sync-all", "jobs");
+        assertThat(run(phone, "doc", "find", "jobs", "--wait", "60").values()).hasSize(3);
+      }
+    }
+  }
+
+  @Test
   void partialSync_otherCollections_downloadOnDemandOrFailOffline() {
     try (NodeProcess server = start("server", "--listen", "/ip4/127.0.0.1/tcp/0")) {
       run(server, "database", "create");

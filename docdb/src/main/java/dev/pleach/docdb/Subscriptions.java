@@ -1,0 +1,306 @@
+package dev.pleach.docdb;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.catalog.Catalogue;
+import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
+import dev.pleach.docdb.internal.catalog.JoinedDatabase;
+import dev.pleach.docdb.internal.catalog.LocalCollection;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.mapping.ValueConverter;
+import dev.pleach.docdb.internal.query.PlannedQuery;
+import dev.pleach.docdb.internal.store.CollectionName;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.subscription.EncodedFilter;
+import dev.pleach.docdb.internal.subscription.SubscriptionRecord;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.replica.Coverage;
+import dev.pleach.replica.DocumentSelection;
+import dev.pleach.replica.PartialSync;
+import dev.pleach.replica.Replica;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Chooses the documents of one collection that this device stores. The first subscription makes the
+ * collection {@link CollectionState#PARTIAL}. Peers then send only the matching documents, and this
+ * device evicts each other document once a peer with the whole collection has the document. Local
+ * writes always sync. Subscriptions save space and traffic, and are no access control.
+ *
+ * <p>All settings are durable, and can be changed offline and before the collection is listed. A
+ * filter is a {@link Filter} or a {@link Document}. Thread-safe. The methods block, so they must
+ * not be called on the engine thread.
+ */
+public final class Subscriptions {
+  /** Schedulers count in nanoseconds, so an infinite timeout would overflow. */
+  private static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
+
+  private final Replica replica;
+  private final EngineInvoker executor;
+  private final DatabaseRegistry registry;
+  private final Supplier<JoinedDatabase> database;
+  private final String collection;
+
+  Subscriptions(
+      Replica replica,
+      EngineInvoker executor,
+      DatabaseRegistry registry,
+      Supplier<JoinedDatabase> database,
+      String collection) {
+    this.replica = replica;
+    this.executor = executor;
+    this.registry = registry;
+    this.database = database;
+    this.collection = CollectionName.require(collection);
+  }
+
+  /**
+   * Adds a subscription, or replaces the filter of the subscription with this name. The documents
+   * arrive in the background; {@link #awaitComplete} waits for them.
+   *
+   * @throws IllegalArgumentException if the collection would have more than 256 filters, 128 KiB of
+   *     filters, or 16,384 ids in filters that only list ids
+   * @throws InvalidQueryException if the filter is invalid
+   */
+  public void subscribe(String name, FilterLike filter) {
+    CollectionName.require("subscription", name);
+    Optional<Value.ByteString> encoded = Optional.of(encode(filter));
+    change(record -> record.withFilter(name, encoded));
+  }
+
+  /**
+   * Ends a subscription. Its documents are evicted from this device in the background, and stay on
+   * all other devices. The collection stays partial, even without any subscription.
+   *
+   * @return false if no subscription has this name
+   */
+  public boolean unsubscribe(String name) {
+    return change(record -> record.withFilter(name, Optional.empty()));
+  }
+
+  /** Returns the filter of each subscription, sorted by name. */
+  public Map<String, Document> list() {
+    Map<String, Document> all = new TreeMap<>();
+    stored().filters().forEach((name, filter) -> all.put(name, decode(filter)));
+    return Collections.unmodifiableMap(all);
+  }
+
+  /**
+   * Ends all subscriptions of a partial collection, and downloads the whole collection. The
+   * collection is {@link CollectionState#ARRIVING} meanwhile.
+   */
+  public void syncAll() {
+    change(record -> record.withPartial(false));
+  }
+
+  /**
+   * Sets the number of {@linkplain #fetch fetched} documents that stay on this device. The default
+   * is 1,000.
+   *
+   * @throws IllegalArgumentException if the number is negative
+   */
+  public void setCacheSize(int documents) {
+    if (documents < 0) {
+      throw new IllegalArgumentException(
+          "the cache size must be 0 or more documents, got " + documents);
+    }
+    change(record -> record.withCacheSize(documents));
+  }
+
+  /** Returns the number of {@linkplain #fetch fetched} documents that stay on this device. */
+  public int cacheSize() {
+    return stored().cacheSize();
+  }
+
+  /**
+   * Syncs only the matching documents with one peer, for example the peer of a replicator. Call
+   * this method before the peer connects. Neither side evicts a document because of this filter,
+   * and the peer also receives the update with which a document stops matching.
+   */
+  public void setPeerFilter(PeerId peer, FilterLike filter) {
+    Optional<Value.ByteString> encoded = Optional.of(encode(filter));
+    change(record -> record.withPeerFilter(peer, encoded));
+  }
+
+  /** Syncs all documents with a peer again. Returns false if the peer had no filter. */
+  public boolean removePeerFilter(PeerId peer) {
+    return change(record -> record.withPeerFilter(peer, Optional.empty()));
+  }
+
+  /** Returns the filters that {@link #setPeerFilter} has set. */
+  public Map<PeerId, Document> peerFilters() {
+    return Collections.unmodifiableMap(stored().peerFilters(Subscriptions::decode));
+  }
+
+  /**
+   * Returns whether the subscribed documents are complete now, without waiting. A collection that
+   * is {@link CollectionState#HERE} is always complete.
+   */
+  public Coverage coverage() {
+    Catalogue catalogue =
+        database
+            .get()
+            .catalogueIfReadable()
+            .filter(one -> one.isLocalCollection(collection))
+            .orElse(null);
+    if (catalogue == null) {
+      return Coverage.OFFLINE;
+    }
+    return switch (catalogue.state(collection)) {
+      case HERE -> Coverage.COMPLETE;
+      case ARRIVING -> Coverage.SYNCING;
+      case ELSEWHERE -> Coverage.OFFLINE;
+      case PARTIAL ->
+          executor.await(
+              () ->
+                  replica
+                      .partialSync()
+                      .coverage(catalogue.secrets().membership(collection).scopeId()));
+    };
+  }
+
+  /**
+   * Waits until this device has the subscribed documents that its peers have at the time of the
+   * call.
+   *
+   * @return {@link Coverage#COMPLETE}, or the reason why the documents are incomplete after the
+   *     timeout
+   */
+  public Coverage awaitComplete(Duration timeout) {
+    return ask(
+            timeout,
+            (scope, deadline) ->
+                replica.partialSync().request(scope.id(), DocumentSelection.NONE, deadline),
+            local -> List.of())
+        .coverage();
+  }
+
+  /**
+   * Returns one document, and asks the peers if the document is not on this device. The document
+   * then receives updates until it is no longer among the {@linkplain #setCacheSize most recently
+   * fetched} documents. A document that is on this device is also returned offline, without
+   * waiting.
+   *
+   * <p>A collection that is not on this device becomes partial. A collection that is {@link
+   * CollectionState#HERE} answers locally.
+   */
+  public RemoteResult fetch(Object id, Duration timeout) {
+    Value key = ValueConverter.ofNamed(Document.ID, id);
+    return ask(
+        timeout,
+        (scope, deadline) ->
+            replica.partialSync().fetch(scope.idMapper().originalName(key), deadline),
+        local -> local.scope().get(key).stream().toList());
+  }
+
+  /**
+   * Asks the connected peers once for the matching documents, and returns them together with the
+   * matching local documents. The documents are validated and stored like subscribed documents, and
+   * are evicted after the call. An incomplete result is returned only after the timeout.
+   *
+   * <p>A collection that is not on this device becomes partial. A collection that is {@link
+   * CollectionState#HERE} answers locally.
+   *
+   * @throws IllegalArgumentException if the filter, together with the subscriptions, exceeds a
+   *     limit of {@link #subscribe}
+   */
+  public RemoteResult query(FilterLike filter, Duration timeout) {
+    List<Value.ByteString> encoded = List.of(encode(filter));
+    return ask(
+        timeout,
+        (scope, deadline) ->
+            replica
+                .partialSync()
+                .request(scope.id(), EncodedFilter.selection(encoded, scope.idMapper()), deadline),
+        local ->
+            PlannedQuery.create(
+                    local.scope(), local.indexes(), Filter.of(filter), Sort.BY_ID, Long.MAX_VALUE)
+                .run()
+                .toList());
+  }
+
+  private interface Request {
+    CompletionStage<PartialSync.Answer> send(CollectionScope scope, CompletionStage<Void> deadline);
+  }
+
+  private RemoteResult ask(
+      Duration timeout, Request request, Function<LocalCollection, List<Document>> read) {
+    CompletableFuture<Void> deadline = new CompletableFuture<>();
+    Duration bounded = timeout.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX : timeout;
+    Scheduler.Cancellation timer =
+        replica
+            .scheduler()
+            .runAfter(
+                bounded.isNegative() ? Duration.ZERO : bounded, () -> deadline.complete(null));
+    try {
+      if (!awaitExistence(deadline)) {
+        return new RemoteResult(List.of(), Coverage.OFFLINE);
+      }
+      Catalogue catalogue = database.get().requireCatalogue();
+      if (!catalogue.isLocalCollection(collection)) {
+        change(record -> record.withPartial(true));
+      }
+      LocalCollection local = executor.await(() -> catalogue.open(collection));
+      if (catalogue.state(collection) != CollectionState.PARTIAL) {
+        executor.await(
+            () -> catalogue.whenArrived(collection).applyToEither(deadline, any -> true));
+        Coverage coverage = coverage();
+        return new RemoteResult(read.apply(local), coverage);
+      }
+      CompletionStage<PartialSync.Answer> answer = request.send(local.scope(), deadline);
+      try {
+        Coverage coverage = executor.await(() -> answer).coverage();
+        return new RemoteResult(read.apply(local), coverage);
+      } finally {
+        answer.thenAccept(answered -> answered.release().run());
+      }
+    } finally {
+      timer.cancel();
+      deadline.complete(null);
+    }
+  }
+
+  /** A device that has just joined does not know the collections of the database yet. */
+  private boolean awaitExistence(CompletionStage<Void> deadline) {
+    JoinedDatabase joined = database.get();
+    if (joined
+        .catalogueIfReadable()
+        .filter(catalogue -> catalogue.exists(collection))
+        .isPresent()) {
+      return true;
+    }
+    CompletableFuture<Boolean> exists = new CompletableFuture<>();
+    deadline.thenRun(() -> exists.complete(false));
+    var unused =
+        joined
+            .catalogue()
+            .thenAccept(catalogue -> catalogue.completeWhenExisting(collection, exists));
+    return executor.await(() -> exists);
+  }
+
+  private SubscriptionRecord stored() {
+    return registry.subscriptions(database.get().id(), collection);
+  }
+
+  private boolean change(UnaryOperator<SubscriptionRecord> change) {
+    return executor.awaitWrite(
+        () -> registry.changeSubscriptions(database.get(), collection, change));
+  }
+
+  private static Value.ByteString encode(FilterLike filter) {
+    return EncodedFilter.encode(Filter.of(filter));
+  }
+
+  private static Document decode(Value.ByteString filter) {
+    return ApiBridge.mergedDocument(EncodedFilter.decode(filter));
+  }
+}

@@ -1,0 +1,86 @@
+package dev.pleach.docdb.internal.subscription;
+
+import dev.pleach.dag.Value;
+import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.filter.FilterParser;
+import dev.pleach.docdb.internal.store.DocumentIdMapper;
+import dev.pleach.docdb.internal.value.DocumentIds;
+import dev.pleach.replica.DocumentSelection;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/** Converts between filters and their DAG-CBOR bytes, which are stored and sent to peers. */
+public final class EncodedFilter {
+  private EncodedFilter() {}
+
+  /**
+   * Encodes a filter.
+   *
+   * @throws InvalidQueryException if a peer would refuse the filter
+   */
+  public static Value.ByteString encode(Filter filter) {
+    Value.ByteString bytes =
+        (Value.ByteString) Value.of(DagCbor.encode(ApiBridge.filterValue(filter)));
+    Filter unused = parse(bytes);
+    return bytes;
+  }
+
+  /** Returns the map of a filter, or throws an {@link InvalidQueryException}. */
+  public static Value.MapValue decode(Value.ByteString bytes) {
+    if (DagCbor.decode(bytes.bytes(), bytes.length() + 1).value().orElse(Value.NULL)
+        instanceof Value.MapValue map) {
+      return map;
+    }
+    throw new InvalidQueryException("the filter is malformed or nested too deeply");
+  }
+
+  /** Parses untrusted bytes, or throws an {@link InvalidQueryException}. */
+  static Filter parse(Value.ByteString bytes) {
+    return FilterParser.parse(decode(bytes), 1);
+  }
+
+  /**
+   * Returns the selection of some filters. A list of ids becomes names, which a relay can serve
+   * too.
+   */
+  public static DocumentSelection selection(
+      Collection<Value.ByteString> filters, DocumentIdMapper idMapper) {
+    return new DocumentSelection(
+        withoutIdLists(filters), listedIds(filters).stream().map(idMapper::originalName).toList());
+  }
+
+  /** Throws an {@link IllegalArgumentException} if {@link #selection} would exceed a limit. */
+  static void requireWithinLimits(Collection<Value.ByteString> filters) {
+    DocumentSelection.requireWithinLimits(withoutIdLists(filters), listedIds(filters).size());
+  }
+
+  private static List<Value.ByteString> withoutIdLists(Collection<Value.ByteString> filters) {
+    return filters.stream().filter(filter -> ids(filter).isEmpty()).toList();
+  }
+
+  private static List<Value> listedIds(Collection<Value.ByteString> filters) {
+    return filters.stream().flatMap(filter -> ids(filter).orElse(List.of()).stream()).toList();
+  }
+
+  /** Returns the ids if a filter only compares {@code _id} with valid ids. */
+  private static Optional<List<Value>> ids(Value.ByteString filter) {
+    return onlyEntry(decode(filter), Document.ID)
+        .map(
+            operand ->
+                onlyEntry(operand, "$in")
+                    .map(list -> FilterParser.list("$in", list))
+                    .orElseGet(() -> List.of(onlyEntry(operand, "$eq").orElse(operand))))
+        .filter(ids -> ids.stream().allMatch(DocumentIds::isValid));
+  }
+
+  private static Optional<Value> onlyEntry(Value value, String key) {
+    return value instanceof Value.MapValue map && map.entries().size() == 1
+        ? Optional.ofNullable(map.entries().get(key))
+        : Optional.empty();
+  }
+}

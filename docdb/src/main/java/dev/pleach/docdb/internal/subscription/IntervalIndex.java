@@ -1,0 +1,88 @@
+package dev.pleach.docdb.internal.subscription;
+
+import dev.pleach.docdb.internal.value.KeyRange;
+import dev.pleach.docdb.internal.value.OrderedKey;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Finds the key ranges that contain a key. The ranges are an implicit interval tree: an array that
+ * is sorted by start, in which the middle of each slice knows the greatest end in the slice. The
+ * array is rebuilt at the first search after a change. Not thread-safe.
+ */
+final class IntervalIndex<T> {
+  private static final class Node<T> {
+    final KeyRange range;
+    final T item;
+    byte[] greatestEnd = {};
+
+    Node(KeyRange range, T item) {
+      this.range = range;
+      this.item = item;
+    }
+  }
+
+  private final List<Node<T>> nodes = new ArrayList<>();
+  private boolean isSorted;
+
+  void add(KeyRange range, T item) {
+    nodes.add(new Node<>(range, item));
+    isSorted = false;
+  }
+
+  void remove(T item) {
+    isSorted &= !nodes.removeIf(node -> node.item.equals(item));
+  }
+
+  boolean isEmpty() {
+    return nodes.isEmpty();
+  }
+
+  void addAllTo(Set<T> found) {
+    nodes.forEach(node -> found.add(node.item));
+  }
+
+  /** Adds the items whose ranges contain a key. */
+  void search(byte[] key, Set<T> found) {
+    if (!isSorted) {
+      nodes.sort((one, other) -> Arrays.compareUnsigned(one.range.from(), other.range.from()));
+      byte[] unused = computeEnds(0, nodes.size());
+      isSorted = true;
+    }
+    search(key, 0, nodes.size(), found);
+  }
+
+  private byte[] computeEnds(int from, int to) {
+    if (from == to) {
+      return new byte[0];
+    }
+    int middle = (from + to) >>> 1;
+    Node<T> node = nodes.get(middle);
+    node.greatestEnd =
+        max(
+            OrderedKey.afterPrefix(node.range.to()),
+            max(computeEnds(from, middle), computeEnds(middle + 1, to)));
+    return node.greatestEnd;
+  }
+
+  private static byte[] max(byte[] one, byte[] other) {
+    return Arrays.compareUnsigned(one, other) >= 0 ? one : other;
+  }
+
+  private void search(byte[] key, int from, int to, Set<T> found) {
+    int middle = (from + to) >>> 1;
+    if (from == to || Arrays.compareUnsigned(key, nodes.get(middle).greatestEnd) >= 0) {
+      return;
+    }
+    search(key, from, middle, found);
+    Node<T> node = nodes.get(middle);
+    if (Arrays.compareUnsigned(key, node.range.from()) >= 0) {
+      if (!node.range.endsBefore(key)) {
+        found.add(node.item);
+      }
+      search(key, middle + 1, to, found);
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** Stores the subscriptions of collections, and evaluates filters for the engine. */
+package dev.pleach.docdb.internal.subscription;

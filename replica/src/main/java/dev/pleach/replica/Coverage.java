@@ -1,0 +1,30 @@
+package dev.pleach.replica;
+
+/**
+ * States whether a device has all documents that it has subscribed to or asked for, and why not. If
+ * the connected peers differ, the first constant that applies to any peer is reported.
+ */
+public enum Coverage {
+  /** A connected peer that stores the whole collection has sent all matching documents. */
+  COMPLETE,
+  /** A connected peer has not finished sending. */
+  SYNCING,
+  /** The peer has refused a filter that matches too many documents for the peer's memory. */
+  TOO_MANY_DOCUMENTS,
+  /**
+   * The peer has sent only the documents that were requested by id. The peer is a relay that cannot
+   * read the documents, or does not know an operator of a filter.
+   */
+  PEER_CANNOT_FILTER,
+  /** The peer runs a release without subscriptions, and only receives this device's writes. */
+  PEER_TOO_OLD,
+  /** The peer has only a part of the collection, or does not send all documents to this device. */
+  PEER_INCOMPLETE,
+  /** No connected peer has the collection. */
+  OFFLINE;
+
+  /** Returns true for {@link #COMPLETE}. */
+  public boolean isComplete() {
+    return this == COMPLETE;
+  }
+}

@@ -1,0 +1,91 @@
+package dev.pleach.replica;
+
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.internal.partial.PartialSyncService;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Limits the documents of a scope that this device stores, or syncs with one peer
+ * (docs/design/0028-subscriptions.md). Thread-safe. Results complete on the engine thread.
+ *
+ * @hidden
+ */
+@InternalApi
+public final class PartialSync {
+  private final EngineExecutor executor;
+  private final PartialSyncService service;
+
+  /**
+   * The durable limits of one scope.
+   *
+   * @param stored the documents that this device stores, or empty if the device stores all
+   *     documents
+   * @param cacheSize the number of fetched documents that are stored in addition
+   * @param byPeer the documents that are synced with individual peers
+   */
+  public record Limits(
+      Optional<DocumentSelection> stored, int cacheSize, Map<PeerId, DocumentSelection> byPeer) {
+    public static final Limits NONE = new Limits(Optional.empty(), 0, Map.of());
+
+    /** Copies the map. */
+    public Limits {
+      byPeer = Map.copyOf(byPeer);
+    }
+  }
+
+  /**
+   * The result of a request.
+   *
+   * @param release allows the requested documents to be evicted; must be called, on any thread
+   */
+  public record Answer(Coverage coverage, Runnable release) {}
+
+  PartialSync(EngineExecutor executor, PartialSyncService service) {
+    this.executor = executor;
+    this.service = service;
+  }
+
+  /** Sets the provider of filter evaluators. Without a provider, peers are served only by id. */
+  public void evaluateWith(FilterEvaluator.Provider provider) {
+    executor.run(() -> service.setProvider(provider));
+  }
+
+  /**
+   * Sets the limits of a scope, which need not be joined yet. Leaving the scope deletes its limits.
+   * Must be called on the engine thread.
+   */
+  public void setLimitsOnEngineThread(ScopeId scope, Limits limits) {
+    service.setLimits(scope, limits);
+  }
+
+  /** Returns the current coverage of the documents that a partial scope stores. */
+  public CompletionStage<Coverage> coverage(ScopeId scope) {
+    return executor.call(() -> service.requests().coverage(scope));
+  }
+
+  /**
+   * Asks the peers for the stored documents of a partial scope and for further documents. Completes
+   * when the coverage is complete and all connected peers have answered, or when the deadline
+   * completes.
+   */
+  public CompletionStage<Answer> request(
+      ScopeId scope, DocumentSelection further, CompletionStage<?> deadline) {
+    return executor.callWithFuture(
+        result -> service.requests().request(scope, further, deadline, result));
+  }
+
+  /**
+   * Requests one document of a partial scope, and keeps the document as the most recently fetched
+   * one. Once the document is stored, the call waits only while the coverage is {@link
+   * Coverage#SYNCING}.
+   */
+  public CompletionStage<Answer> fetch(DocumentName name, CompletionStage<?> deadline) {
+    return executor.callWithFuture(result -> service.requests().fetch(name, deadline, result));
+  }
+}

@@ -1,0 +1,212 @@
+package dev.pleach.replica.internal.partial;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
+import dev.pleach.dag.sync.DocumentState;
+import dev.pleach.port.Ticker;
+import dev.pleach.replica.FilterEvaluator;
+import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.store.CommitSequence;
+import dev.pleach.replica.internal.store.LocalStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Removes the documents of one partial scope that this device no longer wants, once a peer that
+ * stores the whole scope has them. Must be used only on the engine thread.
+ */
+final class DocumentEvictor {
+  /**
+   * Combines the evictions of a burst of changes, and lets the peers learn of a new interest first.
+   */
+  private static final Duration DELAY = Duration.ofSeconds(1);
+
+  private static final int DOCUMENTS_PER_STEP = 128;
+
+  /**
+   * A peer may find a document matching that does not match here, for example while the document
+   * waits for a transaction there. Such a document is evicted only this often in an hour.
+   */
+  private static final int REPEATED_EVICTIONS_MAX = 2;
+
+  private static final Duration REPETITION_PERIOD = Duration.ofHours(1);
+  private static final int REMEMBERED_EVICTIONS_MAX = 16_384;
+
+  private final ScopeId id;
+  private final LimitedScope scope;
+  private final LocalStore local;
+  private final DocumentMatcher matcher;
+  private final DocumentDiscarder discarder;
+  private final Ticker ticker;
+  private final JobRunner.Handle job;
+  private final Set<DocumentId> unchecked = new LinkedHashSet<>();
+
+  /** The documents that are not subscribed to, but cannot be evicted yet. */
+  private final Set<DocumentId> postponed = new LinkedHashSet<>();
+
+  private final Map<DocumentState, Integer> evictionCounts = new LinkedHashMap<>();
+  private long countedSinceNanos;
+  private long countedVersion;
+
+  /** The key at which the check of all documents continues. */
+  private Optional<byte[]> scanFrom = Optional.empty();
+
+  private long pulledUpTo = DocumentDiscarder.NEVER;
+  private Optional<FilterEvaluator> evaluator = Optional.empty();
+  private final Map<Value.ByteString, FilterEvaluator.CompiledFilter> compiled = new HashMap<>();
+  private boolean isOpening;
+  private boolean isClosed;
+
+  DocumentEvictor(
+      ScopeId id,
+      LimitedScope scope,
+      LocalStore local,
+      DocumentMatcher matcher,
+      DocumentDiscarder discarder,
+      JobRunner jobs,
+      Ticker ticker) {
+    this.id = id;
+    this.scope = scope;
+    this.local = local;
+    this.matcher = matcher;
+    this.discarder = discarder;
+    this.ticker = ticker;
+    this.job = jobs.register(JobRunner.Policy.RETRYING, this::step);
+  }
+
+  void checkAll() {
+    scanFrom = Optional.of(new byte[0]);
+    job.startAfter(DELAY);
+  }
+
+  void check(Collection<DocumentId> documents) {
+    unchecked.addAll(documents);
+    if (hasWork()) {
+      job.startAfter(DELAY);
+    }
+  }
+
+  /** Checks the postponed documents again, because a peer is in sync or a request has ended. */
+  void checkPostponed() {
+    check(postponed);
+    postponed.clear();
+  }
+
+  void onPulled() {
+    pulledUpTo = CommitSequence.read(local.store().indexes()).current();
+    checkPostponed();
+  }
+
+  private boolean hasWork() {
+    return !unchecked.isEmpty() || scanFrom.isPresent();
+  }
+
+  private boolean step() {
+    if (isClosed || !discarder.mayDiscardAny(id, pulledUpTo) || !compileFilters()) {
+      return false;
+    }
+    if (unchecked.isEmpty()) {
+      scanFrom.ifPresent(this::scanPage);
+    }
+    if (countedVersion != scope.askedSince()
+        || ticker.nanos() - countedSinceNanos > REPETITION_PERIOD.toNanos()) {
+      countedVersion = scope.askedSince();
+      countedSinceNanos = ticker.nanos();
+      evictionCounts.clear();
+    }
+    List<DocumentId> page = unchecked.stream().limit(DOCUMENTS_PER_STEP).toList();
+    List<DocumentId> evicted = new ArrayList<>();
+    for (DocumentId document : page) {
+      if (local.name(document).isPresent() && !isKept(document)) {
+        List<DocumentId> group = new ArrayList<>(matcher.purgeRecords(id, document));
+        group.add(document);
+        if (!isRequested(document)
+            && group.stream().allMatch(one -> discarder.isSafe(one, pulledUpTo))
+            && tryCountEviction(document)) {
+          evicted.addAll(group);
+        } else {
+          postponed.add(document);
+        }
+      }
+    }
+    discarder.discard(id, evicted);
+    page.forEach(unchecked::remove);
+    return hasWork();
+  }
+
+  private void scanPage(byte[] from) {
+    List<DocumentId> page = local.rows().pageOfScope(id, from, DOCUMENTS_PER_STEP);
+    unchecked.addAll(page);
+    scanFrom =
+        Optional.of(page)
+            .filter(full -> full.size() == DOCUMENTS_PER_STEP)
+            .map(full -> full.get(DOCUMENTS_PER_STEP - 1).bytes())
+            .map(last -> Arrays.copyOf(last, last.length + 1));
+  }
+
+  private boolean isKept(DocumentId document) {
+    Optional<DocumentId> target = matcher.purgeTarget(document);
+    return target.isPresent()
+        ? local.name(target.get()).isPresent()
+        : scope.fetched().contains(document) || matcher.matches(scope.stored(), compiled, document);
+  }
+
+  private boolean isRequested(DocumentId document) {
+    return matcher.matches(scope.wanted(), compiled, document);
+  }
+
+  private boolean tryCountEviction(DocumentId document) {
+    if (evictionCounts.size() >= REMEMBERED_EVICTIONS_MAX) {
+      evictionCounts.remove(evictionCounts.keySet().iterator().next());
+    }
+    return evictionCounts.merge(DocumentState.of(document, local.heads(document)), 1, Integer::sum)
+        <= REPEATED_EVICTIONS_MAX;
+  }
+
+  /** Returns false if a filter cannot be evaluated now. Nothing is evicted then. */
+  private boolean compileFilters() {
+    if (evaluator.isEmpty()) {
+      if (!isOpening) {
+        isOpening = true;
+        matcher.openEvaluator(id, this::onOpened);
+      }
+      return false;
+    }
+    Set<Value.ByteString> filters = scope.wanted().filters();
+    for (Value.ByteString obsolete :
+        compiled.keySet().stream().filter(one -> !filters.contains(one)).toList()) {
+      Objects.requireNonNull(compiled.remove(obsolete)).remove();
+    }
+    filters.forEach(
+        filter ->
+            compiled.computeIfAbsent(
+                filter, any -> evaluator.orElseThrow().add(filter).orElse(null)));
+    return compiled.size() == filters.size();
+  }
+
+  private void onOpened(Optional<FilterEvaluator> opened) {
+    isOpening = false;
+    evaluator = opened;
+    if (isClosed) {
+      close();
+    } else if (opened.isPresent()) {
+      job.start();
+    }
+  }
+
+  void close() {
+    isClosed = true;
+    evaluator.ifPresent(FilterEvaluator::close);
+  }
+}

@@ -1,0 +1,106 @@
+package dev.pleach.replica.internal.partial;
+
+import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.Scheduler;
+import dev.pleach.replica.FilterEvaluator;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeIndex;
+import dev.pleach.replica.internal.store.PurgeRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads stored documents in order to match them. Must be used only on the engine thread. */
+final class DocumentMatcher {
+  private static final Logger LOG = LoggerFactory.getLogger(DocumentMatcher.class);
+
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final Scheduler scheduler;
+  private final Function<DocumentId, Optional<DocumentSnapshot>> reader;
+  private FilterEvaluator.Provider provider =
+      scope -> CompletableFuture.completedFuture(Optional.empty());
+
+  DocumentMatcher(
+      LocalStore local,
+      Scopes scopes,
+      Scheduler scheduler,
+      Function<DocumentId, Optional<DocumentSnapshot>> reader) {
+    this.local = local;
+    this.scopes = scopes;
+    this.scheduler = scheduler;
+    this.reader = reader;
+  }
+
+  void setProvider(FilterEvaluator.Provider value) {
+    provider = value;
+  }
+
+  /** Opens an evaluator for a joined scope, and passes the result to an action in a later task. */
+  void openEvaluator(ScopeId scope, Consumer<Optional<FilterEvaluator>> action) {
+    var unused =
+        CompletableFuture.completedFuture(scopes.require(scope))
+            .thenCompose(provider::open)
+            .exceptionally(
+                failure -> {
+                  LOG.debug("filters cannot be evaluated in scope {} now", scope, failure);
+                  return Optional.empty();
+                })
+            .thenAccept(opened -> scheduler.run(() -> action.accept(opened)));
+  }
+
+  /** Returns the visible state, or empty if the document is absent, corrupt or no map document. */
+  Optional<DocumentSnapshot> read(DocumentId document) {
+    try {
+      return local
+          .name(document)
+          .filter(name -> name.rootType() == ContainerType.MAP.number())
+          .flatMap(name -> reader.apply(document));
+    } catch (CorruptDataException e) {
+      local.corruption().reportSuspect(document, e);
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Tests whether an interest selects a document. A filter that is not compiled selects nothing.
+   */
+  boolean matches(
+      Interest interest,
+      Map<Value.ByteString, FilterEvaluator.CompiledFilter> compiled,
+      DocumentId document) {
+    if (interest.isAll() || interest.idPrefixes().contains(document.prefix64())) {
+      return true;
+    }
+    return !interest.filters().isEmpty()
+        && read(document)
+            .filter(
+                state ->
+                    interest.filters().stream()
+                        .map(compiled::get)
+                        .anyMatch(filter -> filter != null && filter.matches(document, state)))
+            .isPresent();
+  }
+
+  /** Returns the purged document if a document is a purge record. A record follows its target. */
+  Optional<DocumentId> purgeTarget(DocumentId document) {
+    return local.name(document).flatMap(local.purges()::read).map(PurgeRecord::target);
+  }
+
+  List<DocumentId> purgeRecords(ScopeId scope, DocumentId target) {
+    return local.purges().entries(new PurgeIndex.Target(scope, target)).stream()
+        .map(PurgeIndex.Entry::id)
+        .toList();
+  }
+}

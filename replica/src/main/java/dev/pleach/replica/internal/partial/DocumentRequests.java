@@ -1,0 +1,200 @@
+package dev.pleach.replica.internal.partial;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.StoreException;
+import dev.pleach.replica.Coverage;
+import dev.pleach.replica.DocumentSelection;
+import dev.pleach.replica.PartialSync;
+import dev.pleach.replica.ReplicaClosedException;
+import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.store.LocalStore;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Runs the one-time requests of partial scopes. A request extends the interest of this device until
+ * the caller has read the documents. Must be used only on the engine thread.
+ */
+public final class DocumentRequests {
+
+  /**
+   * A call that waits for the peers.
+   *
+   * @param since the first version of the interest that contains the request
+   * @param fetched the document if the request is a fetch
+   */
+  private record Wait(
+      ScopeId scope,
+      long since,
+      boolean hasFilters,
+      Optional<DocumentName> fetched,
+      Runnable release,
+      CompletableFuture<PartialSync.Answer> result) {}
+
+  private final Scheduler scheduler;
+  private final LocalStore local;
+  private final LimitedScopes limits;
+  private final TransactionGate gate;
+  private final Set<LinkSubscriptions> links;
+  private final Consumer<ScopeId> onInterestChanged;
+  private final BiConsumer<ScopeId, List<DocumentId>> onNoLongerCached;
+  private final Set<Wait> waits = new LinkedHashSet<>();
+  private boolean isCheckQueued;
+
+  DocumentRequests(
+      Scheduler scheduler,
+      LocalStore local,
+      LimitedScopes limits,
+      TransactionGate gate,
+      Set<LinkSubscriptions> links,
+      Consumer<ScopeId> onInterestChanged,
+      BiConsumer<ScopeId, List<DocumentId>> onNoLongerCached) {
+    this.scheduler = scheduler;
+    this.local = local;
+    this.limits = limits;
+    this.gate = gate;
+    this.links = links;
+    this.onInterestChanged = onInterestChanged;
+    this.onNoLongerCached = onNoLongerCached;
+  }
+
+  /** Implements {@link PartialSync#coverage}. */
+  public Coverage coverage(ScopeId id) {
+    return limits
+        .findPartial(id)
+        .map(
+            scope ->
+                coverages(id, scope.storedSince(), !scope.stored().filters().isEmpty()).first())
+        .orElse(Coverage.SYNCING);
+  }
+
+  /** Returns the coverage that each peer gives, the best one first. */
+  private SortedSet<Coverage> coverages(ScopeId scope, long since, boolean hasFilters) {
+    SortedSet<Coverage> all = new TreeSet<>(List.of(Coverage.OFFLINE));
+    links.forEach(
+        link -> link.find(scope).ifPresent(one -> all.add(one.coverage(since, hasFilters))));
+    if (gate.scopes().contains(scope) && all.remove(Coverage.COMPLETE)) {
+      all.add(Coverage.SYNCING);
+    }
+    return all;
+  }
+
+  /** Implements {@link PartialSync#request}. */
+  public void request(
+      ScopeId id,
+      DocumentSelection further,
+      CompletionStage<?> deadline,
+      CompletableFuture<PartialSync.Answer> result) {
+    ask(id, further, Optional.empty(), deadline, result);
+  }
+
+  /** Implements {@link PartialSync#fetch}. */
+  public void fetch(
+      DocumentName name,
+      CompletionStage<?> deadline,
+      CompletableFuture<PartialSync.Answer> result) {
+    ScopeId id = name.scope();
+    if (limits.limitsOf(id).cacheSize() > 0
+        && cacheIfStored(name)) { // Each stored document receives live updates.
+      await(new Wait(id, 0, false, Optional.of(name), () -> {}, result), deadline);
+    } else {
+      ask(id, new DocumentSelection(List.of(), List.of(name)), Optional.of(name), deadline, result);
+    }
+  }
+
+  private void ask(
+      ScopeId id,
+      DocumentSelection further,
+      Optional<DocumentName> fetched,
+      CompletionStage<?> deadline,
+      CompletableFuture<PartialSync.Answer> result) {
+    LimitedScope scope = limits.findPartial(id).orElse(null);
+    if (scope == null) { // Another call has just ended the limits.
+      result.complete(new PartialSync.Answer(Coverage.SYNCING, () -> {}));
+      return;
+    }
+    long since = limits.nextVersion();
+    scope.addRequest(further, since);
+    Runnable release =
+        () -> {
+          scope.removeRequest(further);
+          onInterestChanged.accept(id);
+        };
+    boolean hasFilters =
+        !(further.equals(DocumentSelection.NONE) ? scope.stored().filters() : further.filters())
+            .isEmpty();
+    await(new Wait(id, since, hasFilters, fetched, () -> scheduler.run(release), result), deadline);
+    onInterestChanged.accept(id);
+  }
+
+  private void await(Wait wait, CompletionStage<?> deadline) {
+    waits.add(wait);
+    deadline.thenRun(() -> scheduler.run(() -> finish(wait)));
+    checkSoon();
+  }
+
+  /** Ends the answered waits in a task of its own. */
+  void checkSoon() {
+    if (!isCheckQueued && !waits.isEmpty()) {
+      isCheckQueued = true;
+      scheduler.run(
+          () -> {
+            isCheckQueued = false;
+            waits.stream().filter(this::isAnswered).toList().forEach(this::finish);
+          });
+    }
+  }
+
+  private boolean isAnswered(Wait wait) {
+    SortedSet<Coverage> all = coverages(wait.scope(), wait.since(), wait.hasFilters());
+    return wait.fetched().flatMap(this::findStored).isPresent()
+        ? all.first() != Coverage.SYNCING
+        : all.first().isComplete() && !all.contains(Coverage.SYNCING);
+  }
+
+  private void finish(Wait wait) {
+    if (!waits.remove(wait)) {
+      return;
+    }
+    try {
+      wait.fetched().ifPresent(this::cacheIfStored);
+      wait.result()
+          .complete(
+              new PartialSync.Answer(
+                  coverages(wait.scope(), wait.since(), wait.hasFilters()).first(),
+                  wait.release()));
+    } catch (StoreException e) {
+      wait.release().run();
+      wait.result().completeExceptionally(e);
+    }
+  }
+
+  private Optional<DocumentId> findStored(DocumentName name) {
+    return Optional.of(local.tombstones().current(name).documentId())
+        .filter(id -> local.name(id).isPresent());
+  }
+
+  private boolean cacheIfStored(DocumentName name) {
+    Optional<DocumentId> document = findStored(name);
+    document.ifPresent(
+        id -> onNoLongerCached.accept(name.scope(), limits.markFetched(name.scope(), id)));
+    return document.isPresent();
+  }
+
+  void close() {
+    List.copyOf(waits)
+        .forEach(wait -> wait.result().completeExceptionally(new ReplicaClosedException()));
+    waits.clear();
+  }
+}

@@ -1,0 +1,255 @@
+package dev.pleach.replica.internal.partial;
+
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.sync.ScopeView;
+import dev.pleach.port.Batch;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.Ticker;
+import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.FilterEvaluator;
+import dev.pleach.replica.PartialSync;
+import dev.pleach.replica.Position;
+import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Connects the components of partial sync, and passes the engine's events to them. Must be used
+ * only on the engine thread.
+ */
+public final class PartialSyncService implements ReplicaEvents.Listener {
+  private final Scheduler scheduler;
+  private final Ticker ticker;
+  private final JobRunner jobs;
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final StoredReplica stored;
+  private final DocumentDiscarder discarder;
+  private final Consumer<ScopeId> recordHandOver;
+  private final LimitedScopes limits;
+  private final DocumentMatcher matcher;
+  private final SubsetServer server;
+  private final DocumentRequests requests;
+  private final Set<LinkSubscriptions> links = new LinkedHashSet<>();
+  private final Map<ScopeId, DocumentEvictor> evictors = new TreeMap<>();
+
+  /**
+   * Creates the service.
+   *
+   * @param reader returns the visible state of a document, also during a commit
+   * @param recordHandOver records durably that this device may have the only copy of a peer's
+   *     changes
+   */
+  public PartialSyncService(
+      Scheduler scheduler,
+      Ticker ticker,
+      JobRunner jobs,
+      LocalStore local,
+      Scopes scopes,
+      StoredReplica stored,
+      TransactionGate gate,
+      Function<DocumentId, Optional<DocumentSnapshot>> reader,
+      DocumentDiscarder discarder,
+      Consumer<ScopeId> recordHandOver) {
+    this.scheduler = scheduler;
+    this.ticker = ticker;
+    this.jobs = jobs;
+    this.local = local;
+    this.scopes = scopes;
+    this.stored = stored;
+    this.discarder = discarder;
+    this.recordHandOver = recordHandOver;
+    limits = new LimitedScopes(local);
+    matcher = new DocumentMatcher(local, scopes, scheduler, reader);
+    server = new SubsetServer(jobs, matcher);
+    requests =
+        new DocumentRequests(
+            scheduler,
+            local,
+            limits,
+            gate,
+            links,
+            this::onInterestChanged,
+            (scope, documents) -> evictor(scope).ifPresent(one -> one.check(documents)));
+  }
+
+  public void resume() {
+    limits.resume();
+    limits.ids().forEach(this::update);
+  }
+
+  public void setProvider(FilterEvaluator.Provider provider) {
+    matcher.setProvider(provider);
+  }
+
+  public DocumentRequests requests() {
+    return requests;
+  }
+
+  /** Returns the state for a new connection. */
+  public LinkSubscriptions newLink(SessionChannel channel) {
+    return new LinkSubscriptions(
+        ticker,
+        limits,
+        links,
+        scope ->
+            new ScopeNegotiation(scope, channel, new NegotiationHost(), limits, server, scheduler));
+  }
+
+  /** Returns true if some connection lists only a subset of a scope. */
+  public boolean hasSubsets(ScopeId scope) {
+    return server.hasSubsets(scope);
+  }
+
+  /** Returns a number that grows whenever a connection starts or stops listing a subset. */
+  public long subsetsVersion() {
+    return server.version();
+  }
+
+  /** Returns true if this device stores only some documents of a scope. */
+  public boolean isPartial(ScopeId scope) {
+    return limits.findPartial(scope).isPresent();
+  }
+
+  /** Sets the limits of a scope durably. Does nothing if the scope already has these limits. */
+  public void setLimits(ScopeId scope, PartialSync.Limits next) {
+    if (next.equals(limits.limitsOf(scope))) {
+      return;
+    }
+    limits
+        .find(scope)
+        .ifPresent(old -> next.stored().ifPresent(old::withRequests)); // Checks the size.
+    List<StateRecord> records = new ArrayList<>(limits.records(scope, next));
+    if (next.stored().isPresent() && !isPartial(scope)) {
+      // A peer that had all documents earlier may have evicted them since, relying on this device.
+      records.addAll(stored.forgetAgreements(scope));
+    }
+    local.store().commit(Batch.ofStates(records));
+    limits.apply(scope, next);
+    update(scope);
+  }
+
+  /** Returns the deletions that must be written when a scope is left. */
+  public List<StateRecord> deletions(ScopeId scope) {
+    return limits.records(scope, PartialSync.Limits.NONE);
+  }
+
+  /** Must be called after a scope was left, before the sessions are notified. */
+  public void onLeft(ScopeId scope) {
+    limits.apply(scope, PartialSync.Limits.NONE);
+    update(scope);
+  }
+
+  /**
+   * Applies the limits of a scope. Must be called after a join, before the sessions are notified.
+   */
+  public void update(ScopeId id) {
+    Optional<LimitedScope> scope =
+        limits.findPartial(id).filter(any -> scopes.find(id).isPresent());
+    if (scope.isPresent()) {
+      evictors
+          .computeIfAbsent(
+              id,
+              any -> new DocumentEvictor(id, scope.get(), local, matcher, discarder, jobs, ticker))
+          .checkAll();
+    } else {
+      Optional.ofNullable(evictors.remove(id)).ifPresent(DocumentEvictor::close);
+    }
+    onInterestChanged(id);
+  }
+
+  private void onInterestChanged(ScopeId scope) {
+    List.copyOf(links).forEach(link -> link.update(scope));
+    evictor(scope).ifPresent(DocumentEvictor::checkPostponed);
+  }
+
+  private Optional<DocumentEvictor> evictor(ScopeId scope) {
+    return Optional.ofNullable(evictors.get(scope));
+  }
+
+  @Override
+  public void changed(ChangeEvent change) {
+    server.changed(change);
+    ScopeId id = change.scope();
+    LimitedScope scope = limits.find(id).orElse(null);
+    if (scope == null) {
+      return;
+    }
+    if (change.cause() == ChangeCause.ERASED) {
+      scope.resolveNames();
+      scheduler.run(() -> onInterestChanged(id));
+    } else if (!change.isRemoval() && scope.isPartial()) {
+      evictor(id).ifPresent(evictor -> evictor.check(change.documents()));
+      links.forEach(link -> link.find(id).ifPresent(ScopeNegotiation::onCommitted));
+    }
+    requests.checkSoon();
+  }
+
+  @Override
+  public void documentCorrupted(ScopeId scope, DocumentId document) {
+    server.documentCorrupted(scope, document);
+  }
+
+  @Override
+  public void peerAcknowledged(PeerId peer, ScopeId scope) {
+    evictor(scope).ifPresent(DocumentEvictor::checkPostponed);
+  }
+
+  public void close() {
+    requests.close();
+  }
+
+  private final class NegotiationHost implements ScopeNegotiation.Host {
+    @Override
+    public Optional<ScopeView> wholeScope(ScopeId scope) {
+      return stored.scope(scope);
+    }
+
+    @Override
+    public boolean mayRead(PeerId peer, ScopeId scope) {
+      return scopes.access(scope).isReadableBy(peer.key());
+    }
+
+    @Override
+    public boolean hasUnsentChanges(ScopeId scope) {
+      Position sent =
+          stored.lastAgreement(scope).map(ChangeLog::positionAfter).orElse(Position.START);
+      return !new ChangeLog(local.store().indexes()).changes(scope, sent, 1).documents().isEmpty();
+    }
+
+    @Override
+    public void recordHandOver(ScopeId scope) {
+      if (!isPartial(scope)) {
+        recordHandOver.accept(scope);
+      }
+    }
+
+    @Override
+    public void onProgress() {
+      requests.checkSoon();
+    }
+
+    @Override
+    public void onPulled(ScopeId scope) {
+      evictor(scope).ifPresent(DocumentEvictor::onPulled);
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package dev.pleach.test.model;
+
+import dev.pleach.docdb.CollectionState;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.RemoteResult;
+import dev.pleach.docdb.Subscriptions;
+import dev.pleach.replica.Coverage;
+import dev.pleach.simulator.SeededRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/** Performs the actions that sync only some documents, and checks their results. */
+final class SubscriptionActions {
+  private static final List<Filter> FILTERS =
+      List.of(
+          Filter.lte("rank", 2),
+          Filter.gte("rank", 2),
+          Filter.in("rank", 0, 1, 5),
+          Filter.ne("rank", 3),
+          Filter.eq("_id", "x"),
+          Filter.in("_id", "y", DocumentLocation.ACCOUNT));
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  private SubscriptionActions() {}
+
+  static void change(Run run, SeededRandom random) {
+    Peer peer = random.chance(0.5) ? run.peers.get(2) : run.drawPeer(random);
+    String collection = DocumentLocation.draw(random).collection();
+    String name = random.pick(List.of("a", "b"));
+    int filter = random.nextInt(FILTERS.size());
+    Peer other = run.drawPeer(random);
+    Subscriptions subscriptions = peer.database().subscriptions(collection);
+    run.model.subscribers.add(peer.name());
+    boolean isOnline = random.chance(0.3);
+    if (isOnline) {
+      run.log("all devices connect");
+      run.network.heal();
+      run.network.pass(Duration.ofMillis(random.between(20, 300)));
+    }
+    try {
+      switch (random.nextInt(9)) {
+        case 0 -> {
+          run.log(peer + " syncs all of " + collection);
+          subscriptions.syncAll();
+        }
+        case 1 -> {
+          run.log(peer + " ends subscription " + name + " of " + collection);
+          subscriptions.unsubscribe(name);
+        }
+        case 2 -> {
+          run.log(peer + " syncs " + collection + " with " + other + " by filter " + filter);
+          subscriptions.setPeerFilter(other.device.peerId(), FILTERS.get(filter));
+        }
+        default -> {
+          run.log(peer + " subscribes to " + collection + " with filter " + filter + " as " + name);
+          subscriptions.subscribe(name, FILTERS.get(filter));
+        }
+      }
+    } finally {
+      run.network.settle();
+      run.network.disconnectAll();
+    }
+  }
+
+  /** Fetches a document or runs a remote query, while all devices are connected. */
+  static void askPeers(Run run, SeededRandom random) {
+    Peer peer = random.chance(0.5) ? run.peers.get(2) : run.drawPeer(random);
+    DocumentLocation location = DocumentLocation.draw(random);
+    int filter = random.nextInt(FILTERS.size());
+    boolean isFetch = random.chance(0.5);
+    run.log(
+        "all devices connect, and "
+            + peer
+            + (isFetch
+                ? " fetches " + location
+                : " queries " + location.collection() + " with filter " + filter));
+    run.model.subscribers.add(peer.name());
+    run.network.heal();
+    try {
+      Subscriptions subscriptions = peer.database().subscriptions(location.collection());
+      subscriptions.setCacheSize(1);
+      run.logResult(
+          (isFetch
+                  ? subscriptions.fetch(location.id(), TIMEOUT)
+                  : subscriptions.query(FILTERS.get(filter), TIMEOUT))
+              .coverage()
+              .name());
+    } finally {
+      run.network.settle();
+      run.network.disconnectAll();
+    }
+  }
+
+  /** Compares each partial device with the owner, and then lets all devices sync everything. */
+  static void checkAndSyncAll(Run run, Set<String> writers) {
+    run.log(Run.OWNER + " syncs all documents, and the peer filters and caches end");
+    for (String collection : DocumentLocation.COLLECTIONS) {
+      run.owner().database().createCollection(collection);
+      run.owner().database().subscriptions(collection).syncAll();
+      for (Peer peer : run.peers) {
+        Subscriptions subscriptions = peer.database().subscriptions(collection);
+        subscriptions.peerFilters().keySet().forEach(subscriptions::removePeerFilter);
+        subscriptions.setCacheSize(0);
+      }
+    }
+    run.network.settle();
+    // A device shows its own revoked writes, and hides a transaction that has lost a part.
+    List<Peer> compared =
+        run.peers.stream()
+            .filter(peer -> writers.contains(peer.name()) && Checks.hasOnlyAcceptedWrites(peer))
+            .toList();
+    if (!(run.model.hasLostData || !run.model.demoted.isEmpty())
+        || run.peers.stream().noneMatch(peer -> Checks.hasHiddenChanges(run, peer))) {
+      compared.forEach(
+          peer -> peer.database().localCollections().forEach(name -> check(run, peer, name)));
+    }
+    run.log("all devices sync all documents");
+    run.peers.forEach(
+        peer ->
+            DocumentLocation.COLLECTIONS.forEach(
+                name -> peer.database().subscriptions(name).syncAll()));
+    run.network.settle();
+  }
+
+  private static void check(Run run, Peer peer, String name) {
+    if (peer.database().collectionState(name) != CollectionState.PARTIAL) {
+      return;
+    }
+    Subscriptions subscriptions = peer.database().subscriptions(name);
+    Filter any =
+        Filter.or(subscriptions.list().values().stream().map(Filter::parse).toArray(Filter[]::new));
+    List<Document> all = run.owner().readAll().get(name);
+    List<Document> expected = all.stream().filter(any::matches).toList();
+    List<Document> stored = peer.readAll().get(name);
+    run.check(
+        stored.equals(expected),
+        Invariant.SUBSCRIBED_EXACTLY,
+        () -> peer + " has " + stored + " instead of " + expected);
+    if (run.owner().database().collectionState(name) == CollectionState.HERE) {
+      RemoteResult result = subscriptions.query(Filter.all(), Duration.ofMinutes(10));
+      run.check(
+          result.equals(new RemoteResult(all, Coverage.COMPLETE)),
+          Invariant.TRUTHFUL_STATUS,
+          () -> peer + " gets " + result + " instead of " + all);
+    }
+  }
+}
