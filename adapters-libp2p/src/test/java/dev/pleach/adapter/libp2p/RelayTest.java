@@ -16,9 +16,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests how peers reach a peer that cannot be dialled directly through a relay. All nodes use
@@ -191,6 +194,66 @@ class RelayTest {
       CompletionStage<PeerId> again = alice.transport.dial(bob.address());
       dialled.countDown();
       assertThat(TestNode.get(again)).isEqualTo(bob.id());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "/p2p-circuit",
+        "/p2p/ID/p2p-circuit",
+        "/p2p-circuit/ip4/127.0.0.1/tcp/0/ws",
+        "ADDRESS/p2p-circuit/ip4/127.0.0.1/tcp/0"
+      })
+  void dial_eachCircuitForm_findsTheRelayOfTheTarget(String form) throws Exception {
+    try (TestNode relay = relay(DEFAULTS);
+        TestNode otherRelay = TestNode.started(4, DEFAULTS.asRelay());
+        TestNode bob = startBehindRelay(2, relay);
+        TestNode alice = startBehindRelay(3, otherRelay)) {
+      alice.dial(relay);
+      await().until(() -> alice.host.connectedRelays().contains(relay.id()));
+      String prefix =
+          form.replace("ID", relay.id().toString()).replace("ADDRESS", relay.address().text());
+      PeerAddress address = new PeerAddress(prefix + "/p2p/" + bob.id());
+
+      assertThat(alice.transport.canDial(address)).isTrue();
+      assertThat(TestNode.get(alice.transport.dial(address))).isEqualTo(bob.id());
+      assertThat(TestNode.await(bob.connected).connection.route()).isEqualTo(Route.RELAYED);
+    }
+  }
+
+  @Test
+  void dial_anyRelayWithoutARelay_namesTheRemedy() {
+    try (TestNode alice = TestNode.started(3)) {
+      PeerAddress address = new PeerAddress("/p2p-circuit/p2p/" + UNKNOWN_PEER);
+
+      assertThatThrownBy(() -> TestNode.get(alice.transport.dial(address)))
+          .hasMessageContaining("put the full address of a relay before /p2p-circuit");
+      assertThat(alice.transport.canDial(new PeerAddress(address.text().repeat(2)))).isFalse();
+    }
+  }
+
+  @Test
+  void listen_atThreeRelays_isReachableThroughEach() throws Exception {
+    try (TestNode first = relay(DEFAULTS);
+        TestNode second = TestNode.started(2, DEFAULTS.asRelay());
+        TestNode third = TestNode.started(3, DEFAULTS.asRelay());
+        TestNode bob =
+            TestNode.listening(
+                4,
+                DEFAULTS,
+                Stream.of(first, second, third)
+                    .map(relay -> relay.address().text() + "/p2p-circuit")
+                    .toArray(String[]::new))) {
+      assertThat(bob.transport.listenAddresses()).hasSize(3);
+      int seed = 5;
+      for (PeerAddress address : bob.transport.listenAddresses()) {
+        try (TestNode alice = TestNode.started(seed++)) {
+          await()
+              .ignoreExceptions()
+              .until(() -> TestNode.get(alice.transport.dial(address)).equals(bob.id()));
+        }
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package dev.pleach.adapter.libp2p.internal.host;
 
 import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
+import dev.pleach.adapter.libp2p.internal.address.CircuitAddress;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.address.PeerIds;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
@@ -228,7 +229,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
   }
 
   private static boolean isPeerAddress(Multiaddr address) {
-    boolean isCircuit = address.relay().isPresent() && address.peerMultihash().isPresent();
+    boolean isCircuit = CircuitAddress.of(address).isPresent();
     return (isCircuit || address.tcpTarget().isPresent()) && hasSupportedKeyType(address);
   }
 

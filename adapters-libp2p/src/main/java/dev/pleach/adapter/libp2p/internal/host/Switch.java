@@ -3,6 +3,7 @@ package dev.pleach.adapter.libp2p.internal.host;
 import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
 import dev.pleach.adapter.libp2p.internal.address.AnnouncedAddressParser;
+import dev.pleach.adapter.libp2p.internal.address.CircuitAddress;
 import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.address.PeerIds;
@@ -15,6 +16,7 @@ import dev.pleach.adapter.libp2p.internal.identify.Ping;
 import dev.pleach.adapter.libp2p.internal.identify.PushRateLimiter;
 import dev.pleach.adapter.libp2p.internal.nat.RateLimiter;
 import dev.pleach.adapter.libp2p.internal.relay.RelayClient;
+import dev.pleach.adapter.libp2p.internal.relay.RelayMessage;
 import dev.pleach.adapter.libp2p.internal.relay.RelayServer;
 import dev.pleach.adapter.libp2p.internal.socket.NameResolver;
 import dev.pleach.adapter.libp2p.internal.socket.NettySockets;
@@ -302,6 +304,14 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     return relays.isRelay(peer);
   }
 
+  @Override
+  public List<PeerId> connectedRelays() {
+    return identified.entrySet().stream()
+        .filter(peer -> peer.getValue().protocols().contains(RelayMessage.HOP))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
   /** Returns whether peers can currently dial this node through a relay. */
   public boolean isReserved() {
     return relays.isReserved();
@@ -372,12 +382,12 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
    * through the relays on which this node listens.
    */
   public CompletableFuture<Link> dial(Multiaddr address, Optional<PeerId> expected) {
-    Optional<Multiaddr> relay = address.relay();
+    Optional<CircuitAddress> circuit = CircuitAddress.of(address);
     if (expected.isEmpty()) {
       return connect(address, expected);
     }
-    return relay.isPresent()
-        ? relays.dial(relay.get(), expected.get())
+    return circuit.isPresent()
+        ? relays.dial(circuit.get(), expected.get())
         : Futures.orElse(
             connect(address, expected), e -> relays.dialThroughOwnRelays(expected.get(), e));
   }
@@ -386,7 +396,12 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
    * Returns whether this host can dial addresses of this type. A link to a relay may exist already.
    */
   boolean canDial(Multiaddr address) {
-    return address.relay().orElse(address).tcpTarget().map(sockets::canDial).orElse(true);
+    return CircuitAddress.of(address)
+        .flatMap(CircuitAddress::relayAddress)
+        .orElse(address)
+        .tcpTarget()
+        .map(sockets::canDial)
+        .orElse(true);
   }
 
   /** Dials a direct address of the peer. */

@@ -1,5 +1,6 @@
 package dev.pleach.adapter.libp2p.internal.relay;
 
+import dev.pleach.adapter.libp2p.internal.address.CircuitAddress;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.address.PeerIds;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
@@ -11,6 +12,7 @@ import dev.pleach.adapter.libp2p.internal.stream.SingleMessageHandler;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.TransportException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Implements the client side of circuit relay v2. Maintains reservations at relays so that this
@@ -40,10 +43,16 @@ public final class RelayClient {
    */
   private static final long RENEWAL_SECONDS_MAX = 1_800;
 
+  /** The maximum number of relays that one dial tries. */
+  private static final int RELAYS_PER_DIAL_MAX = 8;
+
   /** The services that the relay client needs from its host. */
   public interface Host {
     /** Returns the link to a peer, if there is one. */
     Optional<Link> link(PeerId peer);
+
+    /** Returns the connected peers that offer to relay. */
+    List<PeerId> connectedRelays();
 
     /** Connects to a relay. */
     CompletableFuture<Link> connect(Multiaddr relay, Optional<PeerId> id);
@@ -297,6 +306,51 @@ public final class RelayClient {
     relays.add(id);
     startChecks();
     return host.connect(relay, Optional.of(id));
+  }
+
+  /**
+   * Dials a peer through the relay of an address. Without the address of a relay, tries the relays
+   * at which this node listens and then the connected relays, one relay after the other.
+   */
+  public CompletableFuture<Link> dial(CircuitAddress circuit, PeerId target) {
+    if (circuit.relayAddress().isPresent()) {
+      return dial(circuit.relayAddress().get(), target);
+    }
+    List<PeerId> candidates =
+        circuit
+            .relayId()
+            .map(Stream::of)
+            .orElseGet(
+                () ->
+                    Stream.concat(reservations.keySet().stream(), host.connectedRelays().stream()))
+            .filter(relay -> !relay.equals(target))
+            .distinct()
+            .sorted(Comparator.comparing(relay -> host.link(relay).isEmpty()))
+            .limit(RELAYS_PER_DIAL_MAX)
+            .toList();
+    CompletableFuture<Link> result = CompletableFuture.failedFuture(notConnectedTo("any relay"));
+    for (PeerId relay : candidates) {
+      result = Futures.orElse(result, failure -> dialThroughKnownRelay(relay, target));
+    }
+    return result;
+  }
+
+  private CompletableFuture<Link> dialThroughKnownRelay(PeerId relay, PeerId target) {
+    ReservationState own = reservations.get(relay);
+    if (own != null) {
+      return dial(own.relay, target);
+    }
+    return host.link(relay)
+        .map(link -> connect(link, target))
+        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
+        .thenApply(link -> link.orElseThrow(() -> notConnectedTo("the relay " + relay)));
+  }
+
+  private static TransportException notConnectedTo(String relay) {
+    return new TransportException(
+        "this node is not connected to "
+            + relay
+            + "; put the full address of a relay before /p2p-circuit");
   }
 
   /** Dials a peer that has a reservation at a relay. */

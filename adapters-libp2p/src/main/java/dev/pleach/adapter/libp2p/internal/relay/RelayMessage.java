@@ -24,8 +24,8 @@ import java.util.Optional;
  * @param expires the expiry time of a reservation in Unix seconds; 0 if the field was absent
  * @param status {@link #OK} or an error code; 0 if the field was absent
  */
-record RelayMessage(int type, Optional<PeerId> peer, long expires, int status) {
-  static final String HOP = "/libp2p/circuit/relay/0.2.0/hop";
+public record RelayMessage(int type, Optional<PeerId> peer, long expires, int status) {
+  public static final String HOP = "/libp2p/circuit/relay/0.2.0/hop";
   static final String STOP = "/libp2p/circuit/relay/0.2.0/stop";
 
   static final int HOP_RESERVE = 0;
