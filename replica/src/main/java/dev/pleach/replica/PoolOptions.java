@@ -17,6 +17,7 @@ import java.util.function.Predicate;
  * @param isPeerValid selects the peers that the pool dials and counts. The transport decides
  *     separately which incoming connections it accepts
  * @param fixed the peers that are always dialled, in addition to the discovered peers
+ * @param direction the direction in which documents are replicated; see {@link #withDirection}
  */
 public record PoolOptions(
     int neighboursMax,
@@ -24,7 +25,19 @@ public record PoolOptions(
     Duration redialFirst,
     Duration redialMax,
     Predicate<PeerId> isPeerValid,
-    List<PeerAddress> fixed) {
+    List<PeerAddress> fixed,
+    Direction direction) {
+  /** Creates the settings of a pool that replicates in both directions. */
+  public PoolOptions(
+      int neighboursMax,
+      int membersMax,
+      Duration redialFirst,
+      Duration redialMax,
+      Predicate<PeerId> isPeerValid,
+      List<PeerAddress> fixed) {
+    this(neighboursMax, membersMax, redialFirst, redialMax, isPeerValid, fixed, Direction.BOTH);
+  }
+
   /** Validates the settings and copies the list. */
   public PoolOptions {
     fixed = List.copyOf(fixed);
@@ -48,17 +61,30 @@ public record PoolOptions(
 
   /** Returns a copy with a different peer filter. */
   public PoolOptions withPeers(Predicate<PeerId> isValid) {
-    return new PoolOptions(neighboursMax, membersMax, redialFirst, redialMax, isValid, fixed);
+    return new PoolOptions(
+        neighboursMax, membersMax, redialFirst, redialMax, isValid, fixed, direction);
   }
 
   /** Returns a copy with a different list of peers that are always dialled. */
   public PoolOptions withFixed(List<PeerAddress> addresses) {
     return new PoolOptions(
-        neighboursMax, membersMax, redialFirst, redialMax, isPeerValid, addresses);
+        neighboursMax, membersMax, redialFirst, redialMax, isPeerValid, addresses, direction);
   }
 
   /** Returns a copy with a different target number of connections. */
   public PoolOptions withNeighboursMax(int neighbours) {
-    return new PoolOptions(neighbours, membersMax, redialFirst, redialMax, isPeerValid, fixed);
+    return new PoolOptions(
+        neighbours, membersMax, redialFirst, redialMax, isPeerValid, fixed, direction);
+  }
+
+  /**
+   * Returns a copy that only pulls or only pushes. A connection does not name a topic, and a peer
+   * may connect before the pool discovers the peer. The direction therefore limits the sync with
+   * <b>every peer that {@link #isPeerValid} accepts</b>, until the pool is cancelled. Nothing is
+   * exchanged with a peer for which another pool or a replicator has the opposite direction.
+   */
+  public PoolOptions withDirection(Direction newDirection) {
+    return new PoolOptions(
+        neighboursMax, membersMax, redialFirst, redialMax, isPeerValid, fixed, newDirection);
   }
 }

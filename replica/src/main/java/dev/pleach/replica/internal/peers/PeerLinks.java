@@ -111,7 +111,9 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     this.partial = partial;
     this.unfiltered = new UnfilteredLinks(advertiser, partial);
     this.requests = new RequestExchange(ports, this::sendOnSideChannel);
-    this.pools = new PoolManager(ports, links, this::closeLink, replicators);
+    this.pools =
+        new PoolManager(
+            ports, links, this::closeLink, replicators, this::reconnectIfSelectionChanged);
 
     this.syncStates = new SyncStateCache(ports.store(), clocks, replica.events());
     this.acks = new ReplicationAcks(executor, jobs, ports.store(), replica, advertiser::linksFor);

@@ -294,6 +294,10 @@ public final class PeerPool {
         && (member.wanted || !member.isDialledByThisPool());
   }
 
+  PoolOptions options() {
+    return options;
+  }
+
   boolean isPaused() {
     return paused;
   }

@@ -39,6 +39,7 @@ public final class PoolManager implements PoolLinks {
   private final Map<PeerId, PeerLink> links;
   private final Consumer<PeerId> disconnect;
   private final Replicators replicators;
+  private final Runnable onSelectionChanged;
   private final List<PeerPool> pools = new ArrayList<>();
 
   /**
@@ -74,7 +75,9 @@ public final class PoolManager implements PoolLinks {
       ReplicaPorts ports,
       Map<PeerId, PeerLink> links,
       Consumer<PeerId> disconnect,
-      Replicators replicators) {
+      Replicators replicators,
+      Runnable onSelectionChanged) {
+    this.onSelectionChanged = onSelectionChanged;
     this.ports = ports;
     this.links = links;
     this.disconnect = disconnect;
@@ -102,6 +105,9 @@ public final class PoolManager implements PoolLinks {
       knownPeerDialer =
           Optional.of(new KnownPeerDialer(ports, links.keySet(), this::isReplicatorAddress));
       Map.copyOf(addresses).forEach(this::recordAddress);
+    }
+    if (replicators.poolDirections().add(pool.options())) {
+      onSelectionChanged.run();
     }
     pool.startDiscovery();
     updateBackgroundPause();
@@ -309,6 +315,9 @@ public final class PoolManager implements PoolLinks {
     pools.remove(pool);
     background.remove(pool);
     watched.remove(pool);
+    if (replicators.poolDirections().remove(pool.options())) {
+      onSelectionChanged.run();
+    }
     updateBackgroundPause();
   }
 }

@@ -49,6 +49,7 @@ public final class Replicators {
   private final Map<PeerId, Boolean> handshakes = new HashMap<>();
 
   private final ReplicaEvents events;
+  private final PoolDirections poolDirections = new PoolDirections();
   private boolean running = true;
 
   /**
@@ -190,7 +191,7 @@ public final class Replicators {
   /**
    * Returns the scopes that are exchanged with a peer: the union of the selections of its
    * replicators, or everything if it has none. A one-way replicator takes precedence over two-way
-   * replicators, because an invite may add a two-way replicator.
+   * replicators, because an invite may add a two-way replicator. One-way pools limit the result.
    */
   Selection selectionFor(PeerId peer) {
     List<Selection> all =
@@ -204,10 +205,16 @@ public final class Replicators {
             .filter(direction -> direction != Direction.BOTH)
             .distinct()
             .toList();
-    return all.stream()
-        .reduce(Selection::union)
-        .orElse(Selection.ALL)
-        .with(directions.size() == 1 ? directions.get(0) : Direction.BOTH);
+    Selection selection =
+        all.stream()
+            .reduce(Selection::union)
+            .orElse(Selection.ALL)
+            .with(directions.size() == 1 ? directions.get(0) : Direction.BOTH);
+    return poolDirections.limit(peer, selection);
+  }
+
+  PoolDirections poolDirections() {
+    return poolDirections;
   }
 
   /**
