@@ -36,12 +36,14 @@ import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.RoomUsage;
 import dev.pleach.replica.StorageSync;
 import dev.pleach.replica.Subscription;
+import dev.pleach.replica.SyncResult;
 import dev.pleach.replica.TransferProgress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -608,6 +610,19 @@ public final class Pleach implements AutoCloseable {
     RemoteStorage storage = options.storages().apply(address);
     storages.add(storage);
     return replica().via(storage);
+  }
+
+  /**
+   * Syncs all databases now, and returns when the sync has finished or the timeout has expired. The
+   * method dials absent peers, syncs the remote storages, and waits until each shared collection
+   * has been in sync with each peer once. The method then waits one more second for further
+   * collections, so a shorter timeout never gives a complete result. The background sync continues
+   * afterwards. See docs/SYNC.md.
+   *
+   * @return the reason why the sync ended, and what is still missing
+   */
+  public SyncResult sync(Duration timeout) {
+    return executor.await(() -> replica.syncOnce(timeout));
   }
 
   /**

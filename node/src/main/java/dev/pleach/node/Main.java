@@ -13,6 +13,7 @@ import dev.pleach.node.internal.cli.SignalCommand;
 import dev.pleach.node.internal.cli.SimulateCommand;
 import dev.pleach.node.internal.cli.StartCommand;
 import dev.pleach.node.internal.cli.Subcommands;
+import dev.pleach.node.internal.cli.SyncCommand;
 import dev.pleach.node.internal.cli.VerifyCommand;
 import dev.pleach.node.internal.cli.client.ClientCommand;
 import dev.pleach.node.internal.cli.client.JsonArguments;
@@ -96,6 +97,7 @@ public final class Main implements Runnable {
             DemoCommand.class,
             StartCommand.class,
             JoinCommand.class,
+            SyncCommand.class,
             SignalCommand.class,
             ClientCommand.class,
             VerifyCommand.class,

@@ -621,6 +621,25 @@ public final class Replica implements AutoCloseable {
     return executor.call(() -> engine.transactionGate().documents());
   }
 
+  /**
+   * Returns what a document is waiting for, or empty if no received change of the document is
+   * waiting. An empty result does not mean that peers have no newer changes.
+   */
+  public CompletionStage<Optional<MissingData>> missingData(DocumentId document) {
+    return executor.call(() -> engine.missingData().find(document));
+  }
+
+  /**
+   * Implements {@code Pleach.sync}. The result may never complete if this replica closes.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<SyncResult> syncOnce(Duration timeout) {
+    return executor.callWithFuture(
+        result -> engine.newOneTimeSync(storages).start(timeout, result));
+  }
+
   /** Returns the hashes by which replicas can be compared. Reads every document. */
   public CompletionStage<ReplicaRoots> roots() {
     return executor.call(engine::roots).thenCompose(roots -> roots);

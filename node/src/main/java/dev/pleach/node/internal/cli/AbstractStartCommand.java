@@ -31,13 +31,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Contains the options and the node lifecycle that {@code start} and {@code join} share. */
+/**
+ * Contains the options and the node lifecycle that {@code start}, {@code join} and {@code sync}
+ * share.
+ */
 abstract class AbstractStartCommand implements Callable<Integer> {
   /** The maximum time from the signal to the exit, even if servers or peers are unreachable. */
   private static final long CLOSING_SECONDS_MAX = 8;
@@ -110,6 +114,24 @@ abstract class AbstractStartCommand implements Callable<Integer> {
       closed.countDown();
     }
     return 0;
+  }
+
+  /** Opens the node without its HTTP servers, runs a task, and closes the node. */
+  final void runOnce(Consumer<NodeRuntime> task) {
+    network.check();
+    var terms = hosting.terms();
+    try (NodeRuntime node =
+        NodeRuntime.open(
+            encryption.open(folder()),
+            parts(),
+            network.peers(),
+            network.topics(),
+            this::applyOptions,
+            counters)) {
+      terms.ifPresent(node.pleach()::hostFor);
+      storeOptions.storages().forEach(node::syncThrough);
+      task.accept(node);
+    }
   }
 
   /**

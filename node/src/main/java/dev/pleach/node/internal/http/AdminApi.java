@@ -79,6 +79,7 @@ public final class AdminApi {
     handlers.putAll(new PubsubApi(node.pleach()).handlers());
     handlers.putAll(new MembersApi(node, documents::database).handlers());
     handlers.put("status", (arguments, answer) -> answer.send(status(arguments)));
+    handlers.put("sync", (arguments, answer) -> answer.send(SyncApi.handle(node, arguments)));
     handlers.put("compact", (arguments, answer) -> answer.send(compact()));
     handlers.put("p2p/info", (arguments, answer) -> answer.send(info()));
     handlers.put(

@@ -491,6 +491,15 @@ public final class Engine {
     return quotas;
   }
 
+  public MissingDataFinder missingData() {
+    return new MissingDataFinder(orphans, gate);
+  }
+
+  public OneTimeSync newOneTimeSync(List<StorageWorker> storages) {
+    return new OneTimeSync(
+        ports, local.rows(), scopes, links, replicators, missingData(), storages);
+  }
+
   public Replicators replicators() {
     return replicators;
   }

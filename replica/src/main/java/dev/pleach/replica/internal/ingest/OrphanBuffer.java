@@ -74,6 +74,17 @@ public final class OrphanBuffer {
     return Optional.ofNullable(entries.get(new BlockKey(document, cid))).map(Entry::block);
   }
 
+  /** Returns the parents that buffered blocks wait for and that are not buffered, by document. */
+  public Map<DocumentId, List<Cid>> missingParents() {
+    Map<DocumentId, List<Cid>> missing = new HashMap<>();
+    for (BlockKey parent : childrenByParent.keySet()) {
+      if (!entries.containsKey(parent)) {
+        missing.computeIfAbsent(parent.document(), any -> new ArrayList<>()).add(parent.cid());
+      }
+    }
+    return missing;
+  }
+
   public int blocks() {
     return entries.size();
   }

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.peers;
 
+import dev.pleach.dag.DocumentId;
 import dev.pleach.port.Broadcaster;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerDiscovery;
@@ -124,6 +125,17 @@ public final class PoolManager implements PoolLinks {
     List<PeerPool> all = new ArrayList<>(background);
     all.addAll(pools);
     return all;
+  }
+
+  /** Dials all absent peers now, regardless of earlier failures. */
+  public void redialAll() {
+    replicators.networkChanged();
+    networkChanged();
+  }
+
+  /** Makes a connected peer report its state of a document. */
+  public void requestDocumentState(PeerId peer, DocumentId document) {
+    link(peer).ifPresent(link -> link.requestDocumentState(document));
   }
 
   void networkChanged() {

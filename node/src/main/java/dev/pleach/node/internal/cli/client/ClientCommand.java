@@ -3,6 +3,7 @@ package dev.pleach.node.internal.cli.client;
 import dev.pleach.node.internal.cli.Subcommands;
 import dev.pleach.node.internal.cli.console.DropWarning;
 import dev.pleach.node.internal.http.AdminServer;
+import dev.pleach.node.internal.http.SyncApi;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.internal.text.StatusFormatter;
 import dev.pleach.node.internal.text.Terminal;
@@ -106,6 +107,19 @@ public final class ClientCommand extends CommandGroup {
       })
   void compact() {
     call("compact");
+  }
+
+  @Command(
+      name = "sync",
+      description = "Syncs now, and prints what is still missing. Fails if the sync is incomplete.")
+  void sync(
+      @Option(
+              names = "--timeout",
+              paramLabel = "SECONDS",
+              defaultValue = "" + SyncApi.DEFAULT_SECONDS,
+              description = SyncApi.TIMEOUT_HELP)
+          int seconds) {
+    client.stream("sync", Json.node("timeout", seconds), SyncApi::print);
   }
 
   @Command(name = "watch", description = "Prints each change of a collection, until interrupted.")

@@ -61,7 +61,7 @@ public final class SettingsFile {
    *     the line and a remedy
    */
   public static String[] addTo(String[] arguments, Function<String[], CommandLine> parser) {
-    if (arguments.length == 0 || !Set.of("start", "join").contains(arguments[0])) {
+    if (arguments.length == 0 || !Set.of("start", "join", "sync").contains(arguments[0])) {
       return arguments;
     }
     Log.initialize();

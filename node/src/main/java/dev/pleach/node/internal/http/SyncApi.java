@@ -1,0 +1,87 @@
+package dev.pleach.node.internal.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.Json;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.MissingData;
+import dev.pleach.replica.SyncResult;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Set;
+
+/** Runs a one-time sync for the commands and the HTTP endpoint. */
+public final class SyncApi {
+  public static final int DEFAULT_SECONDS = 60;
+  public static final String TIMEOUT_HELP =
+      "The time limit of the sync. Default: " + DEFAULT_SECONDS + ".";
+  private static final int SECONDS_MIN = 2;
+  private static final int SECONDS_MAX = 86_400;
+
+  private SyncApi() {}
+
+  /** Validates a time limit in seconds. */
+  public static Duration timeout(long seconds) {
+    if (seconds < SECONDS_MIN || seconds > SECONDS_MAX) {
+      throw new Failures.BadInputException(
+          "the timeout must be %d to %d seconds, got %d"
+              .formatted(SECONDS_MIN, SECONDS_MAX, seconds));
+    }
+    return Duration.ofSeconds(seconds);
+  }
+
+  static ObjectNode handle(NodeRuntime node, JsonNode in) {
+    return sync(node, timeout(in.has("timeout") ? in.path("timeout").asLong() : DEFAULT_SECONDS));
+  }
+
+  /** Syncs once, and returns the result as JSON. */
+  public static ObjectNode sync(NodeRuntime node, Duration timeout) {
+    SyncResult result = node.pleach().sync(timeout);
+    DatabaseApi databases = new DatabaseApi(node);
+    ObjectNode json =
+        Json.node(
+            "outcome",
+            result.outcome().name().toLowerCase(Locale.ROOT),
+            "synced",
+            result.synced().stream().map(PeerId::toString).toList());
+    ArrayNode unfinished = json.putArray("unfinished");
+    for (SyncResult.UnfinishedPeer peer : result.unfinished()) {
+      unfinished.add(
+          Json.node(
+              "peer",
+              peer.peer().toString(),
+              "collections",
+              databases.collectionsOf(Set.copyOf(peer.scopes())),
+              "documents",
+              peer.documents()));
+    }
+    result.unreachable().forEach(json.putObject("unreachable")::put);
+    ArrayNode waiting = json.putArray("waiting");
+    for (MissingData missing : result.waiting()) {
+      waiting.add(
+          Json.node(
+              "document",
+              missing.document().hex(),
+              "ancestors",
+              DatabaseApi.toStrings(missing.ancestors()),
+              "awaitsTransaction",
+              missing.awaitsTransaction()));
+    }
+    return json;
+  }
+
+  /** Prints a result, and fails the command unless the sync is complete. */
+  public static void print(JsonNode result) {
+    Json.print(result);
+    String outcome = result.path("outcome").asText();
+    if (!outcome.equals("complete")) {
+      throw new Failures.FailedException(
+          "the sync is incomplete ("
+              + outcome
+              + "): check that the peers are running, or raise --timeout");
+    }
+  }
+}

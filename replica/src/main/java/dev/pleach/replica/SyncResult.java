@@ -1,0 +1,67 @@
+package dev.pleach.replica;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The result of a one-time sync.
+ *
+ * @param outcome the reason why the sync ended
+ * @param synced the peers that were in sync in every shared scope
+ * @param unfinished the other peers that share a scope, including peers that have disconnected
+ * @param unreachable the address of each silent peer, and of each replicator and remote storage
+ *     that has not synced, with the reason
+ * @param waiting the documents that wait for data, up to {@value #WAITING_MAX}
+ */
+public record SyncResult(
+    Outcome outcome,
+    List<PeerId> synced,
+    List<UnfinishedPeer> unfinished,
+    Map<String, String> unreachable,
+    List<MissingData> waiting) {
+  /** The maximum number of waiting documents in a result. */
+  public static final int WAITING_MAX = 1_000;
+
+  /** The reason why a sync ended. */
+  public enum Outcome {
+    /** All connected peers, replicators and remote storages have synced. */
+    COMPLETE,
+    /** At least one peer or remote storage has synced, and all others are unreachable. */
+    PARTIAL,
+    /** No remote storage, and no peer that shares a scope, was reached within the time limit. */
+    NO_PEER,
+    /** The time limit expired during the sync. */
+    TIMED_OUT
+  }
+
+  /**
+   * A peer with which the sync has not finished.
+   *
+   * @param peer the id of the peer
+   * @param scopes the scopes that are not known to be equal
+   * @param documents the number of documents that are known to differ; more documents may differ
+   */
+  public record UnfinishedPeer(PeerId peer, List<ScopeId> scopes, long documents) {
+    /** Copies the list. */
+    public UnfinishedPeer {
+      scopes = List.copyOf(scopes);
+    }
+  }
+
+  /** Copies the collections. */
+  public SyncResult {
+    synced = List.copyOf(synced);
+    unfinished = List.copyOf(unfinished);
+    unreachable = Collections.unmodifiableMap(new TreeMap<>(unreachable));
+    waiting = List.copyOf(waiting);
+  }
+
+  /** Returns true if the outcome is {@link Outcome#COMPLETE}. */
+  public boolean isComplete() {
+    return outcome == Outcome.COMPLETE;
+  }
+}

@@ -1,0 +1,47 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.replica.MissingData;
+import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.ingest.OrphanBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds what documents are waiting for. Must be used only on the engine thread. */
+public final class MissingDataFinder {
+  private final OrphanBuffer orphans;
+  private final TransactionGate gate;
+
+  MissingDataFinder(OrphanBuffer orphans, TransactionGate gate) {
+    this.orphans = orphans;
+    this.gate = gate;
+  }
+
+  /** Returns what a document is waiting for, or empty if the document is not waiting. */
+  public Optional<MissingData> find(DocumentId document) {
+    return Optional.of(describe(document, orphans.missingParents()))
+        .filter(missing -> missing.awaitsTransaction() || !missing.ancestors().isEmpty());
+  }
+
+  /** Returns the first waiting documents in the order of their ids. */
+  List<MissingData> list(int max) {
+    Map<DocumentId, List<Cid>> parents = orphans.missingParents();
+    return Stream.concat(parents.keySet().stream(), gate.documents().stream())
+        .distinct()
+        .sorted()
+        .limit(max)
+        .map(document -> describe(document, parents))
+        .toList();
+  }
+
+  private MissingData describe(DocumentId document, Map<DocumentId, List<Cid>> parents) {
+    return new MissingData(
+        document,
+        parents.getOrDefault(document, List.of()).stream().sorted().toList(),
+        gate.contains(document),
+        gate.scopesOfMissingParts(document));
+  }
+}
