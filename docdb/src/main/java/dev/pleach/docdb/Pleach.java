@@ -626,6 +626,16 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
+   * Turns the connections to peers off or on. An offline node closes and refuses connections, and
+   * stops the timers for dialling and discovery, to save battery. Reads and writes work as usual. A
+   * node that goes online dials its peers at once. Every node starts online. This method is
+   * idempotent, and does not affect {@linkplain #syncThrough remote storages}. See docs/SYNC.md.
+   */
+  public void setOnline(boolean isOnline) {
+    executor.await(() -> replica.setOnline(isOnline));
+  }
+
+  /**
    * Calls {@link #syncThrough(String)}.
    *
    * @deprecated use {@link #syncThrough(String)}

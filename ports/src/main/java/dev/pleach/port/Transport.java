@@ -80,6 +80,14 @@ public interface Transport extends AutoCloseable {
     return Optional.empty();
   }
 
+  /**
+   * Tells the transport whether the application wants to use the network. While offline, a
+   * transport should close its connections and stop its periodic work. The default does nothing,
+   * which is correct, because the engine closes its connections and stops dialling. The method is
+   * idempotent.
+   */
+  default void setOnline(boolean isOnline) {}
+
   /** Closes all connections and stops listening. The method is idempotent. */
   @Override
   void close();

@@ -144,6 +144,11 @@ public final class Admission implements Transport {
   }
 
   @Override
+  public void setOnline(boolean isOnline) {
+    inner.setOnline(isOnline);
+  }
+
+  @Override
   public boolean canDial(PeerAddress address) {
     return inner.canDial(address);
   }

@@ -692,6 +692,15 @@ public final class Replica implements AutoCloseable {
     return peer;
   }
 
+  /**
+   * Turns the connections to peers off or on. An offline replica closes and refuses connections,
+   * and neither dials nor discovers peers. The setting is not stored, and does not affect remote
+   * storages.
+   */
+  public CompletionStage<Void> setOnline(boolean isOnline) {
+    return run(() -> engine.links().pools().setOnline(isOnline));
+  }
+
   /** Closes the connection to a peer. Completes with false if the peer is not connected. */
   public CompletionStage<Boolean> disconnect(PeerId peer) {
     return executor.call(() -> engine.links().disconnect(peer));

@@ -14,6 +14,7 @@ import dev.pleach.port.Route;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
@@ -254,6 +255,27 @@ class RelayTest {
               .until(() -> TestNode.get(alice.transport.dial(address)).equals(bob.id()));
         }
       }
+    }
+  }
+
+  @Test
+  void setOnline_offAndOn_closesTheLinkToTheRelayAndReservesAgain() {
+    try (TestNode relay = relay(DEFAULTS);
+        TestNode bob = startBehindRelay(2, relay);
+        TestNode alice = TestNode.started(3)) {
+      bob.transport.setOnline(false);
+      await().until(() -> bob.host.connections() == 0);
+      CompletableFuture<Boolean> periodic = new CompletableFuture<>();
+      CompletableFuture<Boolean> later = new CompletableFuture<>();
+      bob.host.schedulePeriodic(0, () -> periodic.complete(true));
+      bob.host.schedule(1, () -> later.complete(true));
+      await().until(later::isDone);
+      assertThatThrownBy(() -> bob.dial(alice)).hasMessageContaining("this node is offline");
+      assertThat(periodic).isNotDone();
+
+      bob.transport.setOnline(true);
+
+      await().until(() -> periodic.isDone() && canDial(alice, bob));
     }
   }
 

@@ -97,6 +97,11 @@ public final class AssertingTransport implements Transport {
   }
 
   @Override
+  public void setOnline(boolean isOnline) {
+    transport.setOnline(isOnline);
+  }
+
+  @Override
   public boolean canDial(PeerAddress address) {
     return transport.canDial(address);
   }

@@ -35,6 +35,11 @@ record CountingTransport(Transport inner, Counters counters) implements Transpor
   }
 
   @Override
+  public void setOnline(boolean isOnline) {
+    inner.setOnline(isOnline);
+  }
+
+  @Override
   public boolean canDial(PeerAddress address) {
     return inner.canDial(address);
   }

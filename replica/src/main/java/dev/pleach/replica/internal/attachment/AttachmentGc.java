@@ -72,6 +72,7 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
 
   private Scheduler.Cancellation nextSweep;
   private final JobRunner.Handle runner;
+  private boolean isSweepScheduled = true;
   private boolean isUpdateScheduled;
   private boolean isEvictionPending;
   private boolean isClosed;
@@ -131,6 +132,7 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   public ChunkLease acquireLease(Digest id, ChunkHold.Purpose purpose) {
     ChunkLease lease = new ChunkLease(id, purpose, ticker);
     leases.add(lease);
+    scheduler.run(this::scheduleSweep);
     if (purpose == ChunkHold.Purpose.READ) {
       scheduler.run(
           () -> {
@@ -193,12 +195,14 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   }
 
   public CompletableFuture<Void> collect() {
+    scheduleSweep();
     return submit(
         BackgroundJob.inOrder(
             List.of(recheckReferencesJob(), sweeper.deleteUnreferencedJob(true), evictionJob())));
   }
 
   public CompletableFuture<Void> erase(ChunkSet set) {
+    scheduleSweep();
     ChunkRefCounts.Edit edit = refCounts.edit();
     edit.rowFor(set.id()).setFlags(ChunkSetRow.ERASED);
     edit.write();
@@ -229,7 +233,16 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
     };
   }
 
+  /** Schedules a sweep after any activity. An idle device without garbage needs no timer. */
+  private void scheduleSweep() {
+    if (!isSweepScheduled && !isClosed) {
+      isSweepScheduled = true;
+      nextSweep = scheduler.runAfter(SWEEP_INTERVAL, () -> sweep(false));
+    }
+  }
+
   private void scheduleUpdate() {
+    scheduleSweep();
     if (!isUpdateScheduled && !isClosed && (hasLimit || referrers.isBehind())) {
       isUpdateScheduled = true;
       var unused = scheduler.runAfter(UPDATE_DELAY, this::update);
@@ -247,7 +260,7 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
 
   /** Starts a periodic sweep. The first sweep also finds work that a crash has left unfinished. */
   private void sweep(boolean isFirst) {
-    nextSweep = scheduler.runAfter(SWEEP_INTERVAL, () -> sweep(false));
+    isSweepScheduled = false;
     leases.stream().filter(ChunkLease::isExpired).forEach(this::expireLease);
     BackgroundJob unreferenced = sweeper.deleteUnreferencedJob(false);
     var unused =
@@ -260,6 +273,9 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
                             && unreferenced.step(),
                     () -> {
                       persistUsage();
+                      if (!leases.isEmpty() || refCounts.totals().unreferencedBytes() != 0) {
+                        scheduleSweep();
+                      }
                       return false;
                     })));
   }
@@ -320,6 +336,7 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   }
 
   private void failJobs(RuntimeException failure) {
+    scheduleSweep();
     List<Job> failed = List.copyOf(jobs);
     jobs.clear();
     failed.forEach(job -> job.done().completeExceptionally(failure));

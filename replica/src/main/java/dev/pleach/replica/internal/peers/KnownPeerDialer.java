@@ -90,7 +90,13 @@ final class KnownPeerDialer {
 
   /** Pauses or resumes dialling. */
   void setPaused(boolean paused) {
+    boolean isResumed = isPaused && !paused;
     isPaused = paused;
+    if (paused) {
+      stop();
+    } else if (isResumed) {
+      nextRound.failed();
+    }
   }
 
   /**
@@ -132,7 +138,7 @@ final class KnownPeerDialer {
     if (entry != null) {
       var unused = DialAttempt.start(ports, entry.addresses(), this::recordAddress);
       step = ports.scheduler().runAfter(DIAL_INTERVAL, this::dialNext);
-    } else {
+    } else if (!isPaused) {
       nextRound.failed();
     }
   }

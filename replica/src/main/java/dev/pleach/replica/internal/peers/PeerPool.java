@@ -86,7 +86,19 @@ public final class PeerPool {
 
   // ---- discovery
 
+  /** Leaves or rejoins the topic after the replica has gone offline or online. */
+  void onOnlineChanged() {
+    if (!links.isOnline()) {
+      stopDiscovery();
+    } else if (!paused && !cancelled) {
+      startDiscovery();
+    }
+  }
+
   void startDiscovery() {
+    if (!links.isOnline()) {
+      return;
+    }
     unreachable.clear();
     List<PeerDiscovery> discoveries = links.discoveries(this);
     completeDiscoveries = (int) discoveries.stream().filter(PeerDiscovery::findsAll).count();

@@ -58,6 +58,7 @@ public final class PoolManager implements PoolLinks {
   private final Set<PeerPool> watched = new LinkedHashSet<>();
 
   private boolean hasHadExplicitPool;
+  private boolean isOnline = true;
   private boolean isExpediteScheduled;
 
   /** Created when the first background pool starts. */
@@ -127,6 +128,30 @@ public final class PoolManager implements PoolLinks {
     return all;
   }
 
+  /** Closes all connections and stops dialling and discovery, or resumes both. Idempotent. */
+  public void setOnline(boolean online) {
+    if (isOnline == online) {
+      return;
+    }
+    isOnline = online;
+    ports.transports().forEach(transport -> transport.setOnline(online));
+    all().forEach(PeerPool::onOnlineChanged);
+    if (!online) {
+      oneOffDials.close();
+      connectedPeers().forEach(disconnect);
+    }
+    replicators.setOnline(online);
+    updateBackgroundPause();
+    if (online) {
+      redialAll();
+    }
+  }
+
+  @Override
+  public boolean isOnline() {
+    return isOnline;
+  }
+
   /** Dials all absent peers now, regardless of earlier failures. */
   public void redialAll() {
     replicators.networkChanged();
@@ -145,7 +170,7 @@ public final class PoolManager implements PoolLinks {
 
   /** Dials absent peers sooner after a local write, because they may be back and lack the write. */
   void onLocalWrite() {
-    if (!isExpediteScheduled) {
+    if (isOnline && !isExpediteScheduled) {
       isExpediteScheduled = true;
       ports.scheduler().runAfter(WRITE_DEBOUNCE, this::expedite);
     }
@@ -194,7 +219,7 @@ public final class PoolManager implements PoolLinks {
   public void updateBackgroundPause() {
     boolean areAllPaused = hasHadExplicitPool && pools.stream().allMatch(PeerPool::isPaused);
     List.copyOf(background).forEach(pool -> pool.pause(areAllPaused));
-    knownPeerDialer.ifPresent(known -> known.setPaused(areAllPaused));
+    knownPeerDialer.ifPresent(known -> known.setPaused(areAllPaused || !isOnline));
   }
 
   private List<Replicator> listReplicators() {
@@ -262,14 +287,15 @@ public final class PoolManager implements PoolLinks {
 
   /**
    * Returns true if nothing needs a new connection, and it either results from an abandoned dial or
-   * is incoming while all pools are paused.
+   * is incoming while all pools are paused. Every connection is unwanted while the replica is
+   * offline.
    */
   boolean isUnwanted(PeerId peer, boolean isDialler) {
     boolean isLate =
         isDialler
             ? abandoned.containsKey(peer)
             : !pools.isEmpty() && pools.stream().allMatch(PeerPool::isPaused);
-    return isLate && !isWanted(peer);
+    return !isOnline || (isLate && !isWanted(peer));
   }
 
   private boolean isWanted(PeerId peer) {

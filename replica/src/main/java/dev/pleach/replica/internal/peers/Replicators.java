@@ -51,6 +51,7 @@ public final class Replicators {
   private final ReplicaEvents events;
   private final PoolDirections poolDirections = new PoolDirections();
   private boolean running = true;
+  private boolean isOnline = true;
 
   /**
    * Creates an instance without replicators.
@@ -252,6 +253,12 @@ public final class Replicators {
         .forEach(ReplicatorTask::redialNow);
   }
 
+  /** Stops all dialling, or allows dialling again. */
+  void setOnline(boolean online) {
+    isOnline = online;
+    tasks.values().forEach(task -> task.redial.reset());
+  }
+
   /** Dials absent peers sooner because there is new data for them. */
   void expedite() {
     tasks.values().forEach(task -> task.redial.expedite());
@@ -359,6 +366,10 @@ public final class Replicators {
 
     void dial() {
       if (settings.isPaused() || dialling) {
+        return;
+      }
+      if (!isOnline) {
+        recordError("this node is offline; call setOnline(true) first");
         return;
       }
       if (transportFor(address).isEmpty()) {

@@ -168,6 +168,11 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
   }
 
   @Override
+  public void setOnline(boolean isOnline) {
+    host.setOnline(isOnline);
+  }
+
+  @Override
   public boolean canDial(PeerAddress address) {
     return dialable(address).isPresent();
   }

@@ -42,7 +42,7 @@ final class NetworkMonitor {
 
   void start() {
     knownAddresses = localAddresses(knownAddresses);
-    host.schedule(POLL_MILLIS, this::poll);
+    host.schedulePeriodic(POLL_MILLIS, this::poll);
   }
 
   private void poll() {
@@ -54,7 +54,7 @@ final class NetworkMonitor {
           .forEach(this::closeLink);
       host.schedule(NOTIFY_DELAY_MILLIS, host::networkChanged);
     }
-    host.schedule(POLL_MILLIS, this::poll);
+    host.schedulePeriodic(POLL_MILLIS, this::poll);
   }
 
   private static Set<InetAddress> localAddresses(Set<InetAddress> fallback) {

@@ -62,6 +62,7 @@ import org.slf4j.LoggerFactory;
 public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Switch.class);
   private static final int SECRET_BYTES = 64;
+  private static final String OFFLINE = "this node is offline; call setOnline(true) first";
 
   /** The maximum number of addresses that a relay sends to a peer that makes a reservation. */
   private static final int RELAY_ADDRESSES_MAX = 16;
@@ -105,6 +106,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   private volatile BiConsumer<Link, Identify> identifyListener = (link, identify) -> {};
   private final NetworkMonitor networkMonitor;
   private volatile List<Multiaddr> relayAddresses = List.of();
+  private final OfflineGate offlineGate = new OfflineGate();
   private volatile boolean closed;
 
   private static final Listener NO_OP_LISTENER =
@@ -247,7 +249,8 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   GossipBroadcaster createGossip(Function<String, Executor> threads) {
     int maxRelayedTopics = options.relay() ? options.limit(Limit.RELAY_TOPICS_MAX) : 0;
     GossipBroadcaster gossip =
-        new GossipBroadcaster(identity, maxRelayedTopics, entropy, ticker, this::schedule, threads);
+        new GossipBroadcaster(
+            identity, maxRelayedTopics, entropy, ticker, this::schedulePeriodic, threads);
     GossipBroadcaster.PROTOCOLS.forEach(id -> registerProtocol(link -> gossip.protocol(id, link)));
     addIdentifyListener(gossip::onIdentified);
     return gossip;
@@ -414,6 +417,9 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     if (closed) {
       return failed("the transport is closed");
     }
+    if (!offlineGate.isOnline()) {
+      return failed(OFFLINE);
+    }
     CompletableFuture<Link> dialled = new CompletableFuture<>();
     sockets.connect(
         target.get(),
@@ -460,6 +466,9 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   @Override
   public void secured(Link link) throws WireFault {
     pending.remove(link);
+    if (!offlineGate.isOnline()) {
+      throw new WireFault(WireFault.Kind.CLOSED, OFFLINE);
+    }
     LinkTable.Admission<Link> admission =
         table.admit(link.remote(), link, link.isDialer(), link.isRelayed(), nowMillis());
     Optional<Link> other = admission.other();
@@ -582,8 +591,22 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     return links.size();
   }
 
-  /** Runs a task after a delay. */
+  /** Closes all links and postpones the periodic tasks, or resumes those tasks. */
+  void setOnline(boolean isOnline) {
+    offlineGate.setOnline(isOnline).forEach(task -> schedulePeriodic(0, task));
+    if (isOnline) {
+      relays.networkChanged();
+    } else {
+      links.forEach(link -> link.close(OFFLINE));
+    }
+  }
+
   @Override
+  public void schedulePeriodic(long millis, Runnable task) {
+    schedule(millis, () -> offlineGate.runWhenOnline(task));
+  }
+
+  /** Runs a task after a delay. */
   public void schedule(long millis, Runnable task) {
     sockets.schedule(millis, task);
   }

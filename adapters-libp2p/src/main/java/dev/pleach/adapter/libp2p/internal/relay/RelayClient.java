@@ -66,7 +66,8 @@ public final class RelayClient {
     /** Reports that this node has obtained a new reservation. */
     void onReserved();
 
-    void schedule(long millis, Runnable task);
+    /** Runs the next round of a periodic task after a delay, but not while the host is offline. */
+    void schedulePeriodic(long millis, Runnable task);
 
     long nowMillis();
 
@@ -150,7 +151,7 @@ public final class RelayClient {
         .flatMap(id -> host.link(id).stream())
         .filter(Link::isDialer)
         .forEach(link -> link.closeIfUnused("nothing goes through this relay any more"));
-    host.schedule(CHECK_MILLIS, this::check);
+    host.schedulePeriodic(CHECK_MILLIS, this::check);
   }
 
   private void check(ReservationState state) {
