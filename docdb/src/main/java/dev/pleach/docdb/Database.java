@@ -14,6 +14,7 @@ import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.history.BackupManager;
 import dev.pleach.docdb.internal.messaging.TopicFactory;
+import dev.pleach.docdb.internal.network.Announcements;
 import dev.pleach.docdb.internal.network.HostRequest;
 import dev.pleach.docdb.internal.network.InviteAddresses;
 import dev.pleach.docdb.internal.store.CollectionName;
@@ -284,6 +285,28 @@ public final class Database {
         InviteAddresses.select(database().commonScope(), replica.listenAddresses(), status);
     return new Invite(
         id, InviteAddresses.withHosts(peers, HostRequest.hosts(replica, executor, id), status));
+  }
+
+  /**
+   * Announces this database under the id of this node, for {@link Pleach#watchAnnouncements}. The
+   * current {@linkplain #invite() invite} is repeated every five seconds, until the result is
+   * closed, the database is left or the node closes.
+   *
+   * <p><b>The announcement is not encrypted, and a peer id is no secret. Anyone who can connect can
+   * then read and write a public database.</b> The announcement of a private database grants no
+   * membership.
+   *
+   * @param collections the collection names to include
+   * @throws IllegalArgumentException if a name is invalid, or if the names do not fit into one
+   *     message
+   * @throws IllegalStateException if no transport supports broadcasting
+   */
+  public Watch announce(String... collections) {
+    return Announcements.publish(
+        topics.unencrypted(replica.peerId().toString()),
+        replica.scheduler(),
+        new DatabaseAnnouncement(invite(), List.of(collections)),
+        () -> databases.contains(id));
   }
 
   /**

@@ -17,6 +17,7 @@ import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.executor.TrackingScheduler;
 import dev.pleach.docdb.internal.history.BackupManager;
 import dev.pleach.docdb.internal.messaging.TopicFactory;
+import dev.pleach.docdb.internal.network.Announcements;
 import dev.pleach.docdb.internal.network.DatabaseHost;
 import dev.pleach.docdb.internal.network.DatabaseLeaver;
 import dev.pleach.docdb.internal.network.PeerDiscovery;
@@ -26,6 +27,7 @@ import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.store.WriteRules;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ChunkSets;
@@ -591,6 +593,18 @@ public final class Pleach implements AutoCloseable {
    */
   public MessageTopic topic(String name) {
     return topics.unencrypted(name);
+  }
+
+  /**
+   * Registers a listener for the databases that a peer {@linkplain Database#announce announces}.
+   * This node must be connected to the peer, or to a node that forwards the peer's topic.
+   * Repetitions and the messages of other peers are skipped. The listener runs on the listener
+   * thread. No database is joined automatically.
+   *
+   * @throws IllegalStateException if no transport supports broadcasting
+   */
+  public Watch watchAnnouncements(PeerId peer, Consumer<DatabaseAnnouncement> listener) {
+    return Announcements.subscribe(topic(peer.toString()), peer, listener);
   }
 
   /**
