@@ -4,6 +4,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.access.DirectAccess;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.DatabaseNames;
@@ -13,6 +14,8 @@ import dev.pleach.docdb.internal.catalog.LocalCollection;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.history.BackupManager;
+import dev.pleach.docdb.internal.history.ConflictResolver;
+import dev.pleach.docdb.internal.history.ValidatedConflictHandler;
 import dev.pleach.docdb.internal.messaging.TopicFactory;
 import dev.pleach.docdb.internal.network.Announcements;
 import dev.pleach.docdb.internal.network.HostRequest;
@@ -22,6 +25,9 @@ import dev.pleach.docdb.internal.store.CollectionPatterns;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.undo.UndoManagers;
+import dev.pleach.docdb.internal.update.UpdateParser;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.Direction;
@@ -74,6 +80,7 @@ public final class Database {
   private final TransactionRunner transactions;
   private final UndoManagers undoManagers;
   private final TopicFactory topics;
+  private final Entropy entropy;
   private final Function<JoinedDatabase, Members> membersFactory;
   private final DatabaseRegistry databases;
   private final DatabaseId id;
@@ -91,6 +98,7 @@ public final class Database {
       TransactionRunner transactions,
       UndoManagers undoManagers,
       TopicFactory topics,
+      Entropy entropy,
       Function<JoinedDatabase, Members> membersFactory,
       DatabaseRegistry databases,
       DatabaseId id,
@@ -101,6 +109,7 @@ public final class Database {
     this.transactions = transactions;
     this.undoManagers = undoManagers;
     this.topics = topics;
+    this.entropy = entropy;
     this.membersFactory = membersFactory;
     this.databases = databases;
     this.id = id;
@@ -526,6 +535,42 @@ public final class Database {
   @Deprecated
   public TransactionResult commit(Consumer<Transaction> function) {
     return runInTransaction(function);
+  }
+
+  /**
+   * Registers a handler that resolves the existing and future conflicts of a field in the
+   * background. Each result is an ordinary write, which undo managers do not record. The
+   * conflicting values stay in the history. If the handler throws or the write is refused, the
+   * failure is logged, and the conflict stays until the document changes again. See
+   * docs/CONFLICTS.md.
+   *
+   * <p>The handler runs on its own thread until the result is closed, the collection is removed
+   * from this device, or the node closes. Register the handler after each start. Each registration
+   * reads the whole collection once.
+   *
+   * @param examples 3 to 12 different values of the field. This method calls the handler with all
+   *     their combinations
+   * @throws IllegalArgumentException if the handler is not commutative, associative and idempotent
+   *     on the examples
+   * @throws UnknownCollectionException if the name is not in {@link #collectionNames}
+   * @throws InvalidQueryException if the path cannot be updated
+   */
+  public Watch resolveConflicts(
+      String collection, String path, List<?> examples, ConflictHandler handler) {
+    FieldPath field = UpdateParser.parseUpdatablePath(path);
+    ValidatedConflictHandler validated = new ValidatedConflictHandler(handler, examples);
+    LocalCollection local = collection(collection).local();
+    DirectAccess withoutUndo =
+        new DirectAccess(
+            local.scope(),
+            local.schema(),
+            local.indexes(),
+            replica,
+            transactions,
+            new UndoManagers());
+    return new ConflictResolver(
+            replica, local.scope(), local.writer(withoutUndo), entropy, field, validated)
+        .start(databases.acquire(id).release());
   }
 
   /**

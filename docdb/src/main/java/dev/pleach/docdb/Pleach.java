@@ -480,6 +480,7 @@ public final class Pleach implements AutoCloseable {
         transactions,
         undoManagers,
         topics,
+        options.entropy(),
         this::members,
         databases,
         database,

@@ -45,7 +45,9 @@ enum Feature {
   /** Makes other calls while a call of several tasks runs. */
   LARGE_CALLS,
   /** Restarts devices on a store without small documents, which the engine then converts. */
-  OLD_FORMAT;
+  OLD_FORMAT,
+  /** Resolves the conflicts of one field with a handler on every device. */
+  CONFLICT_HANDLER;
 
   /** Parses names that are joined by {@code +}. */
   static Set<Feature> parse(String names) {

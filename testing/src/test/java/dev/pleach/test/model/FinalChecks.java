@@ -53,6 +53,9 @@ final class FinalChecks {
     run.join(FRESH, Role.WRITE, "*");
     run.network.settle();
     checkState(peer -> true, true);
+    if (run.has(Feature.CONFLICT_HANDLER)) {
+      ConflictHandlers.check(run, run.peers.get(run.peers.size() - 1));
+    }
   }
 
   /** Returns the devices that may write according to the owner. */

@@ -57,6 +57,8 @@ enum Invariant {
   BACKUP_RESTORES,
   /** Every device can read each attachment that a document names. */
   ATTACHMENTS_READABLE,
+  /** No conflict remains in a field that has a conflict handler. */
+  CONFLICTS_RESOLVED,
   /** The devices stop writing when the application makes no edits. */
   SETTLES,
   /** Calls and background tasks throw only documented exceptions. */

@@ -6,8 +6,10 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.UndoManager;
+import dev.pleach.docdb.Watch;
 import dev.pleach.test.DeviceSnapshot;
 import dev.pleach.test.TestDevice;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,7 @@ final class Peer {
   /** The live queries of the current process, by collection. */
   final Map<String, LiveQueries> liveQueries = new TreeMap<>();
 
+  final List<Watch> conflictHandlers = new ArrayList<>();
   Optional<UndoManager> undo = Optional.empty();
   Optional<DeviceSnapshot> snapshot = Optional.empty();
   Optional<byte[]> backup = Optional.empty();
@@ -34,6 +37,7 @@ final class Peer {
     device.onStart(
         pleach -> {
           liveQueries.clear();
+          conflictHandlers.clear();
           undo = Optional.empty();
         });
   }

@@ -281,6 +281,9 @@ final class Run {
     if (has(Feature.UNDO) && peer.undo.isEmpty() && !peer.database().localCollections().isEmpty()) {
       peer.undo = Optional.of(peer.database().undoManager());
     }
+    if (has(Feature.CONFLICT_HANDLER)) {
+      ConflictHandlers.register(peer);
+    }
     if (has(Feature.LIVE_QUERIES)) {
       LiveQueries.openMissing(this, peer);
     }

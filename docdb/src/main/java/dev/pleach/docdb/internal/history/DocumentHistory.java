@@ -221,7 +221,7 @@ public final class DocumentHistory {
         .anyMatch(op -> keysOf(op.container()).equals(path));
   }
 
-  private static List<Value> keysOf(ContainerRef container) {
+  static List<Value> keysOf(ContainerRef container) {
     List<Value> keys = new ArrayList<>();
     for (ContainerRef at = container; at.parent().isPresent(); at = at.parent().get()) {
       keys.add(0, at.key().orElse(Value.NULL));
@@ -246,7 +246,7 @@ public final class DocumentHistory {
   }
 
   /** Returns the heads and all their ancestors, in the original topological order. */
-  private static List<Block> withAncestors(List<Block> blocks, Frontier heads) {
+  static List<Block> withAncestors(List<Block> blocks, Frontier heads) {
     Set<Cid> pending = new HashSet<>(heads.heads());
     List<Block> ancestors = new ArrayList<>();
     for (int i = blocks.size() - 1; i >= 0; i--) {
@@ -264,7 +264,7 @@ public final class DocumentHistory {
     return ancestors;
   }
 
-  private static DocumentState replay(DocumentState empty, List<Block> blocks, Set<Cid> excluded) {
+  static DocumentState replay(DocumentState empty, List<Block> blocks, Set<Cid> excluded) {
     EventGraph<Payload> graph = new EventGraph<>();
     blocks.forEach(
         block -> graph.append(block, Payload.of(block), !excluded.contains(block.cid())));

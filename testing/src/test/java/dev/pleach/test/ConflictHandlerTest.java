@@ -1,0 +1,177 @@
+package dev.pleach.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.ConflictHandler;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.UndoManager;
+import dev.pleach.docdb.Update;
+import dev.pleach.docdb.WriteResult;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests {@code Database.resolveConflicts}. */
+@Tag("long")
+class ConflictHandlerTest {
+  private static final List<Integer> EXAMPLES = List.of(1, 2, 3);
+  private static final ConflictHandler MAX =
+      (base, ours, theirs) -> Collections.max(List.of(ours, theirs), Sort.ofValues());
+
+  private final Team team = new Team(false);
+  private final TestDevice ann = team.ann;
+  private final TestDevice bob = team.join("bob");
+
+  @AfterEach
+  void close() {
+    team.close();
+  }
+
+  private static Set<Value> mergeTags(Optional<Value> base, Value ours, Value theirs) {
+    List<Value> left = ((Value.ListValue) ours).values();
+    List<Value> right = ((Value.ListValue) theirs).values();
+    Set<Value> tags = new TreeSet<>(Sort.ofValues());
+    tags.addAll(left);
+    tags.addAll(right);
+    for (Value tag : base.map(list -> ((Value.ListValue) list).values()).orElse(List.of())) {
+      if (!left.contains(tag) || !right.contains(tag)) {
+        tags.remove(tag); // One side has removed the tag.
+      }
+    }
+    return tags;
+  }
+
+  private static void register(Database database) {
+    List<?> examples = List.of(List.of(), List.of("a"), List.of("a", "b"));
+    database.resolveConflicts("till", "tags", examples, ConflictHandlerTest::mergeTags);
+  }
+
+  private WriteResult set(TestDevice device, Object value) {
+    return team.collection(device, "till").updateOne(Filter.all(), Update.set("tags", value));
+  }
+
+  private List<Value> values(TestDevice device) {
+    return team.collection(device, "till").conflicts("x", "tags").stream().distinct().toList();
+  }
+
+  private static Value json(String text) {
+    return Document.parse("{\"v\": " + text + "}").get("v").orElseThrow();
+  }
+
+  @Test
+  void handler_onThreePeers_mergesAgainstTheBaseAndStopsWriting() {
+    set(ann, List.of(1, 2));
+    TestDevice cat = team.join("cat");
+    team.network.devices().forEach(device -> register(team.database(device)));
+    WriteResult ofAnn = set(ann, List.of(2));
+    set(bob, List.of(1, 2, 3));
+    set(cat, List.of(1, 2, 4));
+
+    team.network.heal();
+    team.network.assertConverged();
+
+    Collection till = team.collection(cat, "till");
+    assertThat(values(cat)).containsExactly(json("[2, 3, 4]"));
+    assertThat(till.history("x")).hasSizeBetween(6, 8);
+    assertThat(till.at("x", ofAnn.commits()).orElseThrow().get("tags")).contains(json("[2]"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1|2|3", "[1]|[3]|[2]", "{\"a\":1}|{}|{\"b\":2}", "\"a\"|\"b\"|null"})
+  void handler_registeredAfterLaterEdits_seesTheBaseOnce(String versions) {
+    List<Value> written = Stream.of(versions.split("\\|")).map(ConflictHandlerTest::json).toList();
+    set(ann, written.get(0));
+    team.network.meet(ann, bob);
+    set(ann, 7);
+    set(ann, written.get(1));
+    set(bob, written.get(2));
+    team.network.meet(ann, bob);
+    team.transfer(ann);
+    List<Value> conflict = values(ann);
+    UndoManager undo = team.database(ann).undoManager();
+    List<List<?>> calls = new ArrayList<>();
+    team.database(ann)
+        .resolveConflicts(
+            "till",
+            "tags",
+            EXAMPLES,
+            (base, ours, theirs) -> {
+              calls.add(List.of(base, ours, theirs));
+              return MAX.merge(base, ours, theirs);
+            });
+    calls.clear();
+
+    team.network.meet(ann, bob);
+
+    assertThat(calls)
+        .containsExactly(List.of(Optional.of(written.get(0)), conflict.get(0), conflict.get(1)));
+    assertThat(values(bob)).hasSize(1);
+    assertThat(undo.canUndo()).isFalse();
+  }
+
+  @Test
+  void handlers_thatDisagree_stopWriting() {
+    team.database(ann).resolveConflicts("till", "tags", EXAMPLES, MAX);
+    team.database(bob)
+        .resolveConflicts(
+            "till",
+            "tags",
+            EXAMPLES,
+            (base, ours, theirs) -> Collections.min(List.of(ours, theirs), Sort.ofValues()));
+    set(ann, 1);
+    set(bob, 2);
+    team.network.setFrameDelay(Duration.ofSeconds(1), Duration.ofSeconds(1));
+
+    team.network.meet(ann, bob);
+
+    assertThat(values(ann)).hasSize(1).isEqualTo(values(bob));
+  }
+
+  @Test
+  void handler_thatThrowsOrIsClosed_keepsAllValues() {
+    register(team.database(ann));
+    team.database(bob).resolveConflicts("till", "tags", EXAMPLES, MAX).close();
+    set(ann, 1);
+    set(bob, 2);
+    team.network.meet(ann, bob);
+    assertThat(values(ann)).hasSize(2);
+  }
+
+  @Test
+  void resolveConflicts_handlerViolatesALaw_isRefused() {
+    Map<String, ConflictHandler> handlers =
+        Map.of(
+            "commutative",
+            (base, ours, theirs) -> ours,
+            "idempotent",
+            (base, ours, theirs) -> 0,
+            "associative",
+            (base, ours, theirs) ->
+                (((Value.Int) ours).int64() + ((Value.Int) theirs).int64()) / 2);
+    Database database = team.database(ann);
+
+    handlers.forEach(
+        (law, handler) ->
+            assertThatThrownBy(() -> database.resolveConflicts("till", "tags", EXAMPLES, handler))
+                .hasMessageContaining("not " + law));
+    assertThatThrownBy(() -> database.resolveConflicts("till", "tags", List.of(1), MAX))
+        .hasMessageContaining("got 1");
+  }
+}
