@@ -20,6 +20,7 @@ import dev.pleach.docdb.internal.messaging.TopicFactory;
 import dev.pleach.docdb.internal.network.Announcements;
 import dev.pleach.docdb.internal.network.HostRequest;
 import dev.pleach.docdb.internal.network.InviteAddresses;
+import dev.pleach.docdb.internal.network.UnhostRequest;
 import dev.pleach.docdb.internal.store.CollectionName;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
@@ -158,6 +159,21 @@ public final class Database {
   public HostedUser hostAt(String node, String token) {
     return HostRequest.send(
         replica, executor, this, new PeerAddress(node), token, Duration.ofSeconds(30));
+  }
+
+  /**
+   * Asks a node that {@linkplain #hostAt hosts} this database to delete its copy, which frees the
+   * user's quota. The replicator to the node and the node's role in a private database remain. This
+   * method is idempotent. See docs/HOSTING.md.
+   *
+   * @param token a token of the user who first registered the database with the node
+   * @param unsent with {@link UnsentChanges#KEEP}, this device syncs for up to 30 seconds, and the
+   *     node refuses unless this device then has the same documents as the node
+   * @throws NotHostedException if the node refuses, or does not respond within 30 seconds
+   * @throws dev.pleach.port.TransportException if the node cannot be reached
+   */
+  public void stopHostingAt(String node, String token, UnsentChanges unsent) {
+    UnhostRequest.send(replica, executor, this, new PeerAddress(node), token, unsent);
   }
 
   /** Loads the database into memory, and returns this object. */

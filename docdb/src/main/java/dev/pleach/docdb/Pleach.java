@@ -18,6 +18,7 @@ import dev.pleach.docdb.internal.executor.TrackingScheduler;
 import dev.pleach.docdb.internal.history.BackupManager;
 import dev.pleach.docdb.internal.messaging.TopicFactory;
 import dev.pleach.docdb.internal.network.Announcements;
+import dev.pleach.docdb.internal.network.DatabaseDeleter;
 import dev.pleach.docdb.internal.network.DatabaseHost;
 import dev.pleach.docdb.internal.network.DatabaseLeaver;
 import dev.pleach.docdb.internal.network.PeerDiscovery;
@@ -91,6 +92,7 @@ public final class Pleach implements AutoCloseable {
   private final UndoManagers undoManagers = new UndoManagers();
   private final PeerDiscovery peerDiscovery;
   private final DatabaseLeaver leaver;
+  private final DatabaseDeleter deleter;
   private final Optional<AttachmentPrefetcher> attachmentPrefetcher;
   private final DatabaseRegistry databases;
   private volatile Optional<DatabaseHost> host = Optional.empty();
@@ -141,6 +143,7 @@ public final class Pleach implements AutoCloseable {
           new DatabaseRegistry(replica, executor, collections, attachmentPrefetcher, options);
       peerDiscovery = new PeerDiscovery(replica);
       leaver = new DatabaseLeaver(replica, executor, databases, peerDiscovery);
+      deleter = new DatabaseDeleter(replica, executor, options.store(), databases, names, leaver);
     } catch (RuntimeException | Error e) {
       shutDown();
       throw e;
@@ -235,6 +238,7 @@ public final class Pleach implements AutoCloseable {
         pleach.findPeers(removal.database());
         pleach.leaver.stopDiscoveryWhenLeft(removal.database());
       }
+      pleach.deleter.resume();
       return pleach;
     } catch (RuntimeException | Error e) {
       pleach.close();
@@ -443,8 +447,9 @@ public final class Pleach implements AutoCloseable {
 
   /** Joins a database without blocking. See {@link #joinDatabase}. */
   public CompletionStage<Database> joinDatabaseAsync(DatabaseId database) {
-    return databases
-        .join(database)
+    return deleter
+        .cancel(database)
+        .thenCompose(cancelled -> databases.join(database))
         .thenApply(
             lease -> {
               findPeers(database);
@@ -538,7 +543,7 @@ public final class Pleach implements AutoCloseable {
   public synchronized void hostFor(HostTerms terms) {
     DatabaseHost newHost =
         new DatabaseHost(
-            replica, executor, options.store(), databases, attachmentPrefetcher, terms);
+            replica, executor, options.store(), databases, deleter, attachmentPrefetcher, terms);
     if (host.isPresent()) {
       throw new IllegalStateException("this node hosts databases already");
     }
@@ -574,7 +579,31 @@ public final class Pleach implements AutoCloseable {
    * @throws UnknownDatabaseException if the database is unknown on this node
    */
   public boolean leaveDatabase(DatabaseId database, UnsentChanges unsent) {
+    // A failed deletion of a database that is still joined must not continue after this call.
+    if (databases.contains(database)) {
+      executor.awaitWrite(() -> deleter.cancel(database));
+    }
     return executor.awaitWrite(() -> leaver.leave(database, unsent, host));
+  }
+
+  /**
+   * Leaves a database, and deletes its documents, histories, indexes and local name from this
+   * device. Other devices retain the database. The database may have been left earlier. The disk
+   * space is freed at the next {@linkplain #compact compaction}. This method is idempotent. See
+   * docs/OPENING.md.
+   *
+   * <p>With {@link UnsentChanges#KEEP}, no document is deleted until a peer or a remote storage has
+   * the changes that exist only on this device, and the attachments that were added on this device
+   * are kept. Joining the database before then cancels the deletion. A database that was never
+   * shared needs {@link UnsentChanges#DISCARD}.
+   *
+   * @return true if the database is deleted, or false if the database is among the {@linkplain
+   *     #pendingRemovals pending removals}
+   * @throws IllegalArgumentException if this node {@linkplain #hostFor hosts} the database, and
+   *     {@code unsent} is {@link UnsentChanges#KEEP}
+   */
+  public boolean deleteDatabase(DatabaseId database, UnsentChanges unsent) {
+    return executor.awaitWrite(() -> deleter.delete(database, unsent, host));
   }
 
   /**

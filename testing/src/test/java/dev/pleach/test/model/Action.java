@@ -33,6 +33,7 @@ enum Action {
   LET_VALUES_EXPIRE(3, PurgeActions::passTime, Feature.RETENTION),
   EDIT_BEFORE_EXPIRY(5, PurgeActions::editMemo, Feature.RETENTION),
   DROP_COLLECTION(3, RemovalActions::dropCollection, Feature.DROP_COLLECTION),
+  DELETE_DATABASE(2, RemovalActions::deleteDatabase, Feature.DELETE_DATABASE),
   DROP_EVERYWHERE(2, RemovalActions::dropEverywhere, Feature.DROP_EVERYWHERE),
   ERASE_COLLECTION(2, RemovalActions::eraseCollection, Feature.ERASE_COLLECTION),
 

@@ -47,7 +47,9 @@ enum Feature {
   /** Restarts devices on a store without small documents, which the engine then converts. */
   OLD_FORMAT,
   /** Resolves the conflicts of one field with a handler on every device. */
-  CONFLICT_HANDLER;
+  CONFLICT_HANDLER,
+  /** Deletes the database from a device, which then joins again. */
+  DELETE_DATABASE;
 
   /** Parses names that are joined by {@code +}. */
   static Set<Feature> parse(String names) {

@@ -1,5 +1,6 @@
 package dev.pleach.test.model;
 
+import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.Collection;
@@ -102,6 +103,53 @@ final class RemovalActions {
           count > 0 || database.collectionState(name) == CollectionState.ARRIVING,
           Invariant.TRUTHFUL_STATUS,
           () -> peer + " reports that " + name + " is synced, but has none of its documents");
+    }
+  }
+
+  /** Deletes the database from a member's device, which may meet the owner and then joins again. */
+  static void deleteDatabase(Run run, SeededRandom random) {
+    Peer peer = run.peers.get(random.between(1, 2));
+    UnsentChanges unsent = random.chance(0.3) ? UnsentChanges.DISCARD : UnsentChanges.KEEP;
+    boolean meetsOwner = random.chance(0.6);
+    if (peer.isDiskFull) {
+      return; // The device could not join again.
+    }
+    run.log(
+        peer
+            + " deletes the database with "
+            + unsent
+            + (meetsOwner ? ", meets the owner" : "")
+            + " and joins again");
+    DatabaseId id = peer.database().id();
+    List<Write> ownWrites =
+        run.model.writesOn(peer.name()).stream()
+            .filter(write -> write.author().equals(peer.name()))
+            .toList();
+    run.model.writesOn(peer.name()).clear();
+    run.model.discards.merge(peer.name(), 1, Integer::sum);
+    if (unsent == UnsentChanges.DISCARD) {
+      run.model.onDataLoss();
+      run.model.restored.add(peer.name());
+    }
+    peer.liveQueries.clear();
+    run.attempt(
+        () -> {
+          if (!peer.device.pleach().deleteDatabase(id, unsent)
+              && !run.has(Feature.FOLDER)
+              && !run.model.hasLostData) {
+            run.logResult("deferred");
+            run.model
+                .unsent
+                .computeIfAbsent(peer.name(), any -> new LinkedHashSet<>())
+                .addAll(ownWrites);
+          }
+          if (meetsOwner) {
+            run.network.meet(peer.device, run.owner().device);
+          }
+        });
+    run.attempt(() -> peer.device.pleach().joinDatabase(id));
+    if (peer.device.pleach().databaseCount() == 0) {
+      peer.device.pleach().joinDatabase(id); // A crash has interrupted the first attempt.
     }
   }
 

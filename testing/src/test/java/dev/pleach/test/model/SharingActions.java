@@ -61,6 +61,7 @@ final class SharingActions {
       if (run.has(Feature.PARTIAL_DEVICE)
           || run.has(Feature.SUBSCRIPTIONS)
           || run.has(Feature.DROP_COLLECTION)
+          || run.has(Feature.DELETE_DATABASE)
           || run.has(Feature.DROP_EVERYWHERE)) {
         // The owner may show a part of a transaction, which the removal revokes with the rest.
         seen.removeAll(run.model.transactional);

@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.store.CollectionName;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.port.StateRecord;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -80,6 +82,13 @@ public final class DatabaseNames {
           .map(MetadataRecords::databaseNameRemoval)
           .forEach(this::put);
     }
+  }
+
+  /** Deletes the names of a database without blocking. May be called on the engine thread. */
+  public CompletionStage<Void> deleteNames(DatabaseId database) {
+    return SequentialRunner.run(
+            namesOf(database), name -> replica.putState(MetadataRecords.databaseNameRemoval(name)))
+        .whenComplete((done, failure) -> writes.incrementAndGet());
   }
 
   private void put(StateRecord record) {

@@ -1,12 +1,15 @@
 package dev.pleach.docdb.internal.network;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
@@ -44,8 +47,9 @@ import org.slf4j.LoggerFactory;
  * Hosts databases at the request of users, and tracks the storage that each user consumes.
  *
  * <p>The name of the state record is {@code docdb/hosted/} followed by the SHA-256 of the database
- * id in hex. The value is a DAG-CBOR list of the database address, the user, and the size in bytes.
- * A crash loses the size changes of the last few seconds. Must be used only on the engine thread.
+ * id in hex. The value is a DAG-CBOR list of the database address, the user, the size in bytes, and
+ * whether the user may delete the database. A crash loses the size changes of the last few seconds.
+ * Must be used only on the engine thread.
  */
 public final class DatabaseHost {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseHost.class);
@@ -68,6 +72,7 @@ public final class DatabaseHost {
   private final EngineInvoker executor;
   private final Store store;
   private final DatabaseRegistry databases;
+  private final DatabaseDeleter deleter;
   private final Optional<AttachmentPrefetcher> prefetcher;
   private final HostTerms terms;
   private final Scheduler authenticator;
@@ -91,6 +96,7 @@ public final class DatabaseHost {
       EngineInvoker executor,
       Store store,
       DatabaseRegistry databases,
+      DatabaseDeleter deleter,
       Optional<AttachmentPrefetcher> prefetcher,
       HostTerms terms) {
     this.prefetcher = prefetcher;
@@ -98,6 +104,7 @@ public final class DatabaseHost {
     this.executor = executor;
     this.store = store;
     this.databases = databases;
+    this.deleter = deleter;
     this.terms = terms;
     this.authenticator = Tasks.newWorker(replica.scheduler(), "pleach-host-users");
   }
@@ -119,13 +126,17 @@ public final class DatabaseHost {
     List<Value> items = MetadataRecords.decodeList(record, value);
     DatabaseId id = DatabaseId.parse(((Value.Text) items.get(0)).value());
     if (databases.contains(id)) {
-      add(id, ((Value.Text) items.get(1)).value())
+      add(
+              id,
+              ((Value.Text) items.get(1)).value(),
+              items.size() > 3 && items.get(3).equals(Value.of(true)))
           .addBytes(((Value.Int) items.get(2)).big().longValue());
     }
   }
 
-  private HostedDatabase add(DatabaseId id, String name) {
-    HostedDatabase entry = new HostedDatabase(id, users.computeIfAbsent(name, User::new));
+  private HostedDatabase add(DatabaseId id, String name, boolean isDeletable) {
+    HostedDatabase entry =
+        new HostedDatabase(id, users.computeIfAbsent(name, User::new), isDeletable);
     entry.user.databases++;
     hosted.put(id, entry);
     return entry;
@@ -163,12 +174,24 @@ public final class DatabaseHost {
   // ---- Requests
 
   private CompletionStage<byte[]> handleRequest(PeerId peer, byte[] bytes) {
+    Optional<UnhostRequest> unhost = UnhostRequest.decode(bytes);
+    if (unhost.isPresent()) {
+      return authenticate(peer, unhost.get().token())
+          .thenCompose(name -> executor.call(() -> deleteDatabase(name, unhost.get())))
+          .thenCompose(response -> response);
+    }
     Optional<HostRequest> request = HostRequest.decode(bytes);
     if (request.isEmpty()) {
       return refusal("it cannot read the request, and may be of an earlier release");
     }
     return authenticate(peer, request.get().token())
-        .thenCompose(name -> executor.call(() -> acceptDatabase(name, request.get().invite())))
+        .thenCompose(
+            name ->
+                hasData(request.get().invite().database())
+                    .thenCompose(
+                        hasData ->
+                            executor.call(
+                                () -> acceptDatabase(name, request.get().invite(), hasData))))
         .thenCompose(response -> response);
   }
 
@@ -198,7 +221,8 @@ public final class DatabaseHost {
     return CompletableFuture.completedFuture(HostRequest.encodeRefusal(reason));
   }
 
-  private CompletionStage<byte[]> acceptDatabase(Optional<String> name, Invite invite) {
+  private CompletionStage<byte[]> acceptDatabase(
+      Optional<String> name, Invite invite, boolean hasData) {
     if (name.isEmpty()) {
       return refusal("it does not know the token; ask its operator for one");
     }
@@ -217,13 +241,10 @@ public final class DatabaseHost {
     if (mayHaveMore
         && !hosted.containsKey(
             id)) { // The database may already be joined, for example after an import.
-      write(
-          List.of(
-              toRecord(
-                  id,
-                  requester.name,
-                  0))); // Written first, so that a crash cannot leave the database without a quota.
-      requester = add(id, requester.name).user;
+      boolean isDeletable = !hasData && !databases.contains(id);
+      // The record is written first, so that a crash cannot leave the database without a quota.
+      write(List.of(toRecord(id, requester.name, 0, isDeletable)));
+      requester = add(id, requester.name, isDeletable).user;
       LOG.info("hosting another database for '{}'", requester.name);
     }
     User owner = hosted.containsKey(id) ? hosted.get(id).user : requester;
@@ -234,6 +255,66 @@ public final class DatabaseHost {
                     () ->
                         HostRequest.encodeResponse(
                             toHostedUser(owner), isFetchingAttachments(id))));
+  }
+
+  /** Completes with true if a database is joined, or was left without being deleted. */
+  private CompletionStage<Boolean> hasData(DatabaseId id) {
+    if (databases.contains(id)) {
+      return CompletableFuture.completedFuture(true);
+    }
+    ScopeId scope =
+        (id.isPrivate() ? ScopeMembership.memberLog(id) : ScopeMembership.open(id.scopeSecret("")))
+            .scopeId();
+    DocumentId erasures = ScopeMembership.erasureListName(scope).documentId();
+    return replica
+        .documents(scope)
+        .thenApply(documents -> !documents.stream().allMatch(erasures::equals));
+  }
+
+  private CompletionStage<byte[]> deleteDatabase(Optional<String> name, UnhostRequest request) {
+    if (name.isEmpty()) {
+      return refusal("the token is unknown; ask the operator for a token");
+    }
+    DatabaseId id = request.database();
+    HostedDatabase entry = hosted.get(id);
+    if (entry == null || !entry.isDeletable) {
+      return hasData(id)
+          .thenCompose(
+              hasData ->
+                  hasData
+                      ? refusal(
+                          "only the operator can delete this database, with 'client database delete'")
+                      : CompletableFuture.completedFuture(UnhostRequest.encodeResponse(true)));
+    }
+    if (!entry.user.name.equals(name.get())) {
+      return refusal("the database is hosted for another user; use the token of that user");
+    }
+    CompletionStage<Boolean> mayDelete =
+        request.digest().equals(Value.NULL)
+            ? CompletableFuture.completedFuture(true)
+            : digestOf(id).thenApply(request.digest()::equals);
+    return mayDelete
+        .thenCompose(
+            isAllowed ->
+                isAllowed
+                    ? deleter.delete(id, UnsentChanges.DISCARD, Optional.of(this))
+                    : CompletableFuture.completedFuture(false))
+        .thenApply(UnhostRequest::encodeResponse);
+  }
+
+  private CompletionStage<Value> digestOf(DatabaseId id) {
+    DatabaseRegistry.Lease lease = databases.acquire(id);
+    Set<ScopeId> scopes = new HashSet<>();
+    return lease
+        .joined()
+        .thenCompose(
+            joined -> {
+              scopes.add(joined.commonScope());
+              return new StoredScopeFinder(replica).find(joined);
+            })
+        .thenAccept(found -> found.forEach(scope -> scopes.add(scope.scopeId())))
+        .thenCompose(found -> executor.call(() -> UnhostRequest.digestOf(replica, scopes)))
+        .whenComplete((result, failure) -> lease.release().run());
   }
 
   private boolean isFetchingAttachments(DatabaseId id) {
@@ -247,7 +328,10 @@ public final class DatabaseHost {
     CompletionStage<Void> joined =
         databases.contains(id)
             ? CompletableFuture.completedFuture(null)
-            : databases.join(id).thenAccept(lease -> lease.release().run());
+            : deleter
+                .cancel(id)
+                .thenCompose(cancelled -> databases.join(id))
+                .thenAccept(lease -> lease.release().run());
     return invite.secret().isEmpty()
         ? joined
         : joined
@@ -280,7 +364,11 @@ public final class DatabaseHost {
     private final User user;
     private long bytes;
 
-    HostedDatabase(DatabaseId id, User user) {
+    /** False if the data was on this node before the user's request, or if that is unknown. */
+    private final boolean isDeletable;
+
+    HostedDatabase(DatabaseId id, User user, boolean isDeletable) {
+      this.isDeletable = isDeletable;
       this.id = id;
       this.user = user;
     }
@@ -348,8 +436,11 @@ public final class DatabaseHost {
     }
   }
 
-  private static StateRecord toRecord(DatabaseId id, String user, long bytes) {
-    Value value = Value.of(List.of(Value.of(id.address()), Value.of(user), Value.of(bytes)));
+  private static StateRecord toRecord(DatabaseId id, String user, long bytes, boolean isDeletable) {
+    Value value =
+        Value.of(
+            List.of(
+                Value.of(id.address()), Value.of(user), Value.of(bytes), Value.of(isDeletable)));
     return StateRecord.put(RECORD_PREFIX + MetadataRecords.hash(id), DagCbor.encode(value));
   }
 
@@ -359,7 +450,9 @@ public final class DatabaseHost {
    */
   public void flush() {
     List<StateRecord> records =
-        dirty.stream().map(entry -> toRecord(entry.id, entry.user.name, entry.bytes)).toList();
+        dirty.stream()
+            .map(entry -> toRecord(entry.id, entry.user.name, entry.bytes, entry.isDeletable))
+            .toList();
     dirty.clear();
     try {
       write(records);

@@ -128,7 +128,7 @@ public record HostRequest(String token, Invite invite) {
     }
   }
 
-  private static List<Value> decodeList(byte[] bytes) {
+  static List<Value> decodeList(byte[] bytes) {
     return DagCbor.decode(bytes, Requests.BYTES_MAX).value().orElse(Value.NULL)
             instanceof Value.ListValue list
         ? list.values()

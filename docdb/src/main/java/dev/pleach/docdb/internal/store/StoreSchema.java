@@ -46,6 +46,9 @@ public final class StoreSchema {
   /** The databases that this node hosts, with their users and sizes. */
   public static final String HOSTED_DATABASES = "docdb/hosted/";
 
+  /** The scopes of the databases that are being deleted from this device. */
+  public static final String PENDING_DELETIONS = "docdb/deleting/";
+
   /** Cache: the digest of each database when the database was unloaded. */
   public static final String UNLOAD_CHECKPOINTS = "docdb/left/";
 

@@ -81,6 +81,8 @@ final class DatabaseApi {
                 out.send(databaseJson(database(in).setName(AdminApi.requiredString(in, NAME))))),
         Map.entry("database/join", this::join),
         Map.entry("database/leave", this::leave),
+        Map.entry("database/delete", this::delete),
+        Map.entry("database/unhost", this::unhost),
         Map.entry("database/share", this::share),
         Map.entry("database/address", (in, out) -> out.send(databaseJson(database(in)))),
         Map.entry("database/list", (in, out) -> list(out)),
@@ -142,6 +144,26 @@ final class DatabaseApi {
       left.put("pending", true);
     }
     out.send(left);
+  }
+
+  /** Deletes a database. An address also selects a database that was left. */
+  private void delete(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    DatabaseId database = NamedDatabases.findId(pleach, AdminApi.requiredString(in, "database"));
+    boolean isDeleted = pleach.deleteDatabase(database, unsentChanges(in));
+    out.send(Json.node("address", database.address(), "deleted", isDeleted, "pending", !isDeleted));
+  }
+
+  private void unhost(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    PeerAddress host =
+        NodeRuntime.dialable(
+            node.replica(), new PeerAddress(AdminApi.requiredString(in, "address")));
+    try {
+      database(in)
+          .stopHostingAt(host.text(), AdminApi.requiredString(in, "hostToken"), unsentChanges(in));
+    } catch (NotHostedException e) {
+      throw new Failures.FailedException(String.valueOf(e.getMessage()));
+    }
+    out.send(Json.node("deleted", true));
   }
 
   /** Reads the option that decides about changes that exist only on this node. */

@@ -25,6 +25,13 @@ public final class NamedDatabases {
         .orElseGet(() -> RequestDatabases.track(pleach.database(address(pleach, nameOrAddress))));
   }
 
+  /** Returns the id for a name or an address. The database of an address need not be joined. */
+  public static DatabaseId findId(Pleach pleach, String nameOrAddress) {
+    return named(pleach, nameOrAddress)
+        .map(Database::id)
+        .orElseGet(() -> address(pleach, nameOrAddress));
+  }
+
   private static Optional<Database> named(Pleach pleach, String name) {
     return pleach.findDatabase(name).map(RequestDatabases::track);
   }

@@ -74,9 +74,19 @@ class HostingTest {
           .extracting(one -> one.path("user").asText())
           .containsExactly("alice");
 
+      String address = run(alice, "database", "address").values().get(0).path("address").asText();
+      assertThat(run(host, "--database", address, "database", "delete").messages())
+          .contains("--discard-unsent");
+      assertThat(run(alice, "database", "unhost", host.address(), token).exitCode()).isZero();
+      assertThat(run(host, "database", "list").values()).isEmpty();
+      assertThat(run(alice, "database", "host", host.address(), token).exitCode()).isZero();
       assertThat(run(host, "database", "leave").output()).contains("left");
       assertThat(run(host, "database", "list").values()).isEmpty();
       assertThat(run(host, "database", "users").values()).isEmpty();
+      assertThat(
+              run(host, "--database", address, "database", "delete", "--discard-unsent", "--yes")
+                  .output())
+          .contains("\"deleted\":true");
     }
   }
 }

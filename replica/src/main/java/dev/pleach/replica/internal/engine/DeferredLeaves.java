@@ -173,6 +173,9 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
   public CompletionStage<Boolean> request(ScopeId scope, boolean deletesDocuments, String label) {
     Request request = new Request(deletesDocuments, label);
     if (scopes.find(scope).isEmpty()) {
+      if (deletesDocuments) {
+        retainAttachments.accept(scope);
+      }
       return leaveNow(scope, request).thenApply(left -> true);
     }
     write(StateRecord.put(LEAVING + scope.hex(), request.toBytes()));

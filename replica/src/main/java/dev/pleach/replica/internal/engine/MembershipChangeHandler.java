@@ -138,6 +138,7 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
       case COMMITTED ->
           onCommitted(change.scope(), change.document(), change.added(), change.from());
       case REPAIRED -> onRepaired(change.scope());
+      case DISCARDED -> onDiscarded(change);
       default -> {}
     }
   }
@@ -163,6 +164,15 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
                 onLogChanged(database);
               }
             });
+  }
+
+  /** Reloads a member log that was deleted. A log is the only document of its scope. */
+  private void onDiscarded(ChangeEvent change) {
+    if (change.documents().size() == 1) {
+      scopes.logs().all().stream()
+          .filter(log -> log.name().scope().equals(change.scope()))
+          .forEach(LocalMemberLog::invalidate);
+    }
   }
 
   /** Reloads a member log that was corrupt and has been repaired. */

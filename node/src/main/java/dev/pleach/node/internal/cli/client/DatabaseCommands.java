@@ -3,6 +3,7 @@ package dev.pleach.node.internal.cli.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.node.internal.cli.JoinCommand;
+import dev.pleach.node.internal.cli.console.Confirmation;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.internal.text.MemberFormatter;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -319,6 +321,41 @@ final class DatabaseCommands extends CommandGroup {
               description = "Stops syncing now, although changes may exist only on this node.")
           boolean discardsUnsent) {
     call("database/leave", "discardUnsent", discardsUnsent);
+  }
+
+  @Command(
+      name = "delete",
+      description = {
+        "Deletes the database that --database names, from this node only.",
+        "If changes exist only on this node, the deletion waits until they are sent."
+      })
+  void delete(
+      @Option(
+              names = "--discard-unsent",
+              description = "Deletes now, although changes may exist only on this node.")
+          boolean discardsUnsent,
+      @Mixin Confirmation confirmation) {
+    if (discardsUnsent) {
+      confirmation.require("Changes that exist only on this node will be lost.");
+    }
+    call("database/delete", "discardUnsent", discardsUnsent);
+  }
+
+  @Command(
+      name = "unhost",
+      description = "Asks a hosting node to delete its copy of this database.")
+  void unhost(
+      @Parameters(paramLabel = "MULTIADDR", description = "The address of the hosting node.")
+          String address,
+      @Parameters(paramLabel = "TOKEN", description = "The token that 'database host' used.")
+          String token,
+      @Option(
+              names = "--discard-unsent",
+              description =
+                  "Deletes the copy, although changes may exist only on the hosting node.")
+          boolean discardsUnsent) {
+    call(
+        "database/unhost", "address", address, "hostToken", token, "discardUnsent", discardsUnsent);
   }
 
   @Command(name = "address", description = "Prints the address with which others can join.")

@@ -1,0 +1,103 @@
+package dev.pleach.docdb.internal.network;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.docdb.internal.catalog.Catalogue;
+import dev.pleach.docdb.internal.catalog.JoinedDatabase;
+import dev.pleach.docdb.internal.executor.SequentialRunner;
+import dev.pleach.docdb.internal.store.CollectionName;
+import dev.pleach.docdb.internal.store.DatabaseSecrets;
+import dev.pleach.docdb.internal.store.DocumentIdMapper;
+import dev.pleach.replica.MembersHandle;
+import dev.pleach.replica.Replica;
+import dev.pleach.replica.ScopeMembership;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Finds the scopes in which this device has data of a database. These include the collections that
+ * were dropped everywhere, whose documents stay in the store. Thread-safe.
+ */
+final class StoredScopeFinder {
+  private final Replica replica;
+
+  StoredScopeFinder(Replica replica) {
+    this.replica = replica;
+  }
+
+  /** Returns the scopes that are joined or have documents, without the member log. */
+  CompletionStage<List<ScopeMembership>> find(JoinedDatabase database) {
+    Map<ScopeId, ScopeMembership> candidates = new TreeMap<>();
+    Consumer<ScopeMembership> add = scope -> candidates.put(scope.scopeId(), scope);
+    List<ScopeMembership> found = new ArrayList<>();
+    return SequentialRunner.run(
+            database.catalogueIfReadable().stream().toList(),
+            catalogue -> visitCatalogue(catalogue, add))
+        .thenCompose(
+            done ->
+                SequentialRunner.run(
+                    database.members().stream().toList(), members -> visitMemberLog(members, add)))
+        .thenCompose(
+            done -> SequentialRunner.run(candidates.values(), scope -> addIfStored(scope, found)))
+        .thenApply(done -> found);
+  }
+
+  private static CompletionStage<Void> visitMemberLog(
+      MembersHandle members, Consumer<ScopeMembership> visitor) {
+    return members
+        .state()
+        .thenAccept(
+            state ->
+                state
+                    .scopes()
+                    .forEach(
+                        secret ->
+                            visitor.accept(ScopeMembership.closed(secret, members.database()))));
+  }
+
+  private CompletionStage<Void> visitCatalogue(
+      Catalogue catalogue, Consumer<ScopeMembership> visitor) {
+    DatabaseSecrets secrets = catalogue.secrets();
+    visitor.accept(secrets.membership(""));
+    catalogue.localNames().forEach(name -> visitor.accept(secrets.membership(name)));
+    if (!secrets.known().hasAll()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    DocumentIdMapper ids =
+        new DocumentIdMapper(secrets.documentSecret(""), catalogue.scope(), replica.erasures());
+    Function<DocumentId, CompletionStage<Void>> visitEntry =
+        entry ->
+            replica
+                .history(entry)
+                .thenAccept(
+                    history ->
+                        ids.findIdInHistory(entry, history)
+                            .flatMap(CollectionName::fromId)
+                            .map(secrets::membership)
+                            .ifPresent(visitor));
+    return replica
+        .documents(catalogue.scope())
+        .thenCompose(entries -> SequentialRunner.run(entries, visitEntry));
+  }
+
+  private CompletionStage<Void> addIfStored(ScopeMembership scope, List<ScopeMembership> found) {
+    if (replica.hasJoined(scope.scopeId())) {
+      found.add(scope);
+      return CompletableFuture.completedFuture(null);
+    }
+    return replica
+        .documents(scope.scopeId())
+        .thenAccept(
+            documents -> {
+              if (!documents.isEmpty()) {
+                found.add(scope);
+              }
+            });
+  }
+}
