@@ -5,6 +5,7 @@ import dev.pleach.benchmark.peers.PeersRun;
 import dev.pleach.benchmark.results.QuickRun;
 import dev.pleach.benchmark.results.ResultComparison;
 import dev.pleach.benchmark.support.BadInputException;
+import dev.pleach.simulator.ReplicationFigures;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -17,23 +18,24 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 
 /**
  * Runs the benchmarks from the command line. JMH arguments run JMH, with the processor time
- * reported next to every score. Three additional commands measure a selection of benchmarks,
- * compare two result files, and compare Pleach with other libraries:
+ * reported next to every score. Four additional commands measure a selection of benchmarks, compare
+ * two result files, measure replication, and compare Pleach with other libraries:
  *
  * <pre>
  * java -jar benchmarks/target/benchmarks.jar Commit -p store=memory
  * java -jar benchmarks/target/benchmarks.jar quick --out new.json
  * java -jar benchmarks/target/benchmarks.jar compare old.json new.json
  * java -jar benchmarks/target/benchmarks.jar peers --install
+ * java -jar benchmarks/target/benchmarks.jar replication
  * </pre>
  */
 public final class Benchmarks {
   private Benchmarks() {}
 
   /**
-   * Runs {@code quick}, {@code compare} or {@code peers}, or passes the arguments to JMH. {@code
-   * -l} lists the benchmarks, {@code -lp} adds their parameters, and {@code -h} lists the JMH
-   * arguments.
+   * Runs {@code quick}, {@code compare}, {@code replication} or {@code peers}, or passes the
+   * arguments to JMH. {@code -l} lists the benchmarks, {@code -lp} adds their parameters, and
+   * {@code -h} lists the JMH arguments.
    */
   public static void main(String[] arguments)
       throws CommandLineOptionException, RunnerException, IOException {
@@ -44,6 +46,7 @@ public final class Benchmarks {
       switch (command) {
         case "quick" -> QuickRun.run(rest, System.out, System.err);
         case "peers" -> PeersRun.run(rest, System.out, System.err);
+        case "replication" -> ReplicationFigures.run(rest);
         case "compare" -> System.out.print(ResultComparison.compare(rest));
         default -> runJmh(new CommandLineOptions(arguments));
       }
