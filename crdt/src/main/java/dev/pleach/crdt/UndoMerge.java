@@ -223,8 +223,10 @@ final class UndoMerge extends ThreeWayMerge {
     if (exact(before).compareTo(exact(after)) == 0) {
       return;
     }
+    // An increment also counts on top of a concurrent write. A restored write contains increments
+    // that no longer exist.
     Optional<Boolean> isLive =
-        isSumOfIncrements(current) ? context.hasIncrementOfStep(current) : Optional.empty();
+        context.hasIncrementOfStep(current).filter(counts -> counts || isSumOfIncrements(current));
     if (isLive.orElseGet(() -> isCounter || hasSameBaseWrite(after, current))) {
       // A restored number has the rounded value that was visible.
       BigDecimal from = exact(isSame(after, current) ? current : after);

@@ -50,6 +50,14 @@ class UndoIncrementTest {
     assertThat(number.value()).isEqualTo(10);
   }
 
+  @Test
+  void undo_afterAConcurrentWriteOfTheNumber_subtractsTheIncrement() {
+    SharedNumber number = new SharedNumber("tips");
+    number.peer.edit(editor -> editor.set(number.path, Value.of(100)));
+    number.increment(5).incrementOnPeer(10).undo();
+    assertThat(number.value()).isEqualTo(110);
+  }
+
   @Property(tries = 1_000)
   void undoAndRedo_betweenIncrementsOfAPeer_preserveTheSum(@ForAll long seed) {
     Random random = new Random(seed);

@@ -211,7 +211,10 @@ public abstract class Container {
   /** Adds the live content of this container and its descendants. */
   public abstract void collectLive(LiveContent live);
 
-  /** Returns true if this container is a number with a live increment whose op matches. */
+  /**
+   * Returns true if this container is a number whose visible value includes an increment whose op
+   * matches.
+   */
   public boolean hasIncrement(LongPredicate ops) {
     return false;
   }

@@ -141,6 +141,13 @@ final class NumberContainer extends Container {
 
   @Override
   public boolean hasIncrement(LongPredicate ops) {
+    for (int i = 0; i < writes.size(); i++) {
+      long write = writes.op(i);
+      if (node() instanceof Node.OfNumber number
+          && number.write() == causality.fingerprint(write)) {
+        return adds.anyMatch(op -> ops.test(op) && !causality.isPast(op, write));
+      }
+    }
     return adds.anyMatch(ops);
   }
 
