@@ -471,7 +471,7 @@ public final class Members {
     if (count > 0) {
       LOG.warn(
           "the decision does not limit writes to {} collections that this device lacks;"
-              + " repeat the decision on a device that has all collections",
+              + " repeat the decision on a device that has all collections. If only the removed devices have a collection, grant the role again and sync that collection first",
           count);
     }
   }

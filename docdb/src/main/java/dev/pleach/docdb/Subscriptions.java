@@ -147,12 +147,11 @@ public final class Subscriptions {
    */
   public Coverage coverage() {
     Catalogue catalogue =
-        database
-            .get()
-            .catalogueIfReadable()
-            .filter(one -> one.isLocalCollection(collection))
-            .orElse(null);
+        database.get().catalogueIfReadable().filter(one -> one.exists(collection)).orElse(null);
     if (catalogue == null) {
+      return Coverage.UNKNOWN_COLLECTION;
+    }
+    if (!catalogue.isLocalCollection(collection)) {
       return Coverage.OFFLINE;
     }
     return switch (catalogue.state(collection)) {
@@ -205,7 +204,8 @@ public final class Subscriptions {
   /**
    * Asks the connected peers once for the matching documents, and returns them together with the
    * matching local documents. The documents are validated and stored like subscribed documents, and
-   * are evicted after the call. An incomplete result is returned only after the timeout.
+   * are evicted before a complete call returns. An incomplete result is returned only after the
+   * timeout.
    *
    * <p>A collection that is not on this device becomes partial. A collection that is {@link
    * CollectionState#HERE} answers locally.
@@ -243,7 +243,7 @@ public final class Subscriptions {
                 bounded.isNegative() ? Duration.ZERO : bounded, () -> deadline.complete(null));
     try {
       if (!awaitExistence(deadline)) {
-        return new RemoteResult(List.of(), Coverage.OFFLINE);
+        return new RemoteResult(List.of(), Coverage.UNKNOWN_COLLECTION);
       }
       Catalogue catalogue = database.get().requireCatalogue();
       if (!catalogue.isLocalCollection(collection)) {
@@ -261,7 +261,9 @@ public final class Subscriptions {
         Coverage coverage = executor.await(() -> answer).coverage();
         return new RemoteResult(read.apply(local), coverage);
       } finally {
-        answer.thenAccept(answered -> answered.release().run());
+        // Otherwise the caller's next query or update could still see the requested documents.
+        CompletionStage<Void> evicted = answer.thenCompose(answered -> answered.release().get());
+        executor.await(() -> evicted.applyToEither(deadline, any -> true));
       }
     } finally {
       timer.cancel();

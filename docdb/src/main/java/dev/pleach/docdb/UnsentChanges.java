@@ -12,6 +12,9 @@ public enum UnsentChanges {
    */
   KEEP,
 
-  /** The call takes full effect at once, and no other device receives the changes. */
+  /**
+   * The call takes full effect at once, and no other device receives the changes. These include the
+   * documents that devices with {@link Subscriptions} have evicted because this device had them.
+   */
   DISCARD
 }

@@ -21,7 +21,10 @@ public enum Coverage {
   /** The peer has only a part of the collection, or does not send all documents to this device. */
   PEER_INCOMPLETE,
   /** No connected peer has the collection. */
-  OFFLINE;
+  OFFLINE,
+
+  /** This device knows no collection of this name. The name is wrong, or has not synced yet. */
+  UNKNOWN_COLLECTION;
 
   /** Returns true for {@link #COMPLETE}. */
   public boolean isComplete() {

@@ -9,6 +9,7 @@ import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Limits the documents of a scope that this device stores, or syncs with one peer
@@ -42,9 +43,10 @@ public final class PartialSync {
   /**
    * The result of a request.
    *
-   * @param release allows the requested documents to be evicted; must be called, on any thread
+   * @param release evicts the documents that are no longer wanted, as far as that is safe now; must
+   *     be called, on any thread
    */
-  public record Answer(Coverage coverage, Runnable release) {}
+  public record Answer(Coverage coverage, Supplier<CompletionStage<Void>> release) {}
 
   PartialSync(EngineExecutor executor, PartialSyncService service) {
     this.executor = executor;

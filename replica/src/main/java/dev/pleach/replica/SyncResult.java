@@ -14,7 +14,8 @@ import java.util.TreeMap;
  * @param synced the peers that were in sync in every shared scope
  * @param unfinished the other peers that share a scope, including peers that have disconnected
  * @param unreachable the address of each silent peer, and of each replicator and remote storage
- *     that has not synced, with the reason
+ *     that has not synced, with the reason; also each scope whose subscriptions no peer has served
+ *     completely
  * @param waiting the documents that wait for data, up to {@value #WAITING_MAX}
  */
 public record SyncResult(

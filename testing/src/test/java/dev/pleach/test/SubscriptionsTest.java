@@ -130,8 +130,9 @@ class SubscriptionsTest {
     assertThat(one).isEqualTo(new RemoteResult(List.of(order(2, 2)), Coverage.COMPLETE));
     assertThat(many)
         .isEqualTo(new RemoteResult(List.of(order(0, 0), order(3, 0)), Coverage.COMPLETE));
-    network.settle();
     assertThat(ids(phone)).containsExactly(1, 2, 4);
+    assertThat(database.subscriptions("ordres").awaitComplete(TIMEOUT))
+        .isEqualTo(Coverage.UNKNOWN_COLLECTION);
   }
 
   @ParameterizedTest
@@ -304,6 +305,48 @@ class SubscriptionsTest {
 
   @Test
   @Tag("long")
+  void sync_withSubscriptions_isCompleteOnlyWithAFullPeer() {
+    TestDevice phone = subscriber("phone", region(1));
+    connectAll();
+    assertThat(phone.pleach().sync(TIMEOUT).isComplete()).isTrue();
+    assertThat(ann.pleach().sync(TIMEOUT).isComplete()).isTrue();
+    subscriptions(ann).subscribe("mine", region(0));
+    network.settle();
+    assertThat(phone.pleach().sync(TIMEOUT).unreachable().values())
+        .singleElement()
+        .asString()
+        .contains("PEER_INCOMPLETE");
+  }
+
+  @Test
+  @Tag("long")
+  void stopHostingAt_onAPartialDevice_isRefused() {
+    TestDevice phone = subscriber("phone", Filter.all());
+    connectAll();
+    assertThatThrownBy(
+            () ->
+                team.database(phone)
+                    .stopHostingAt(ann.address().text(), "token", UnsentChanges.KEEP))
+        .hasMessageContaining("syncAll");
+  }
+
+  @Test
+  @Tag("long")
+  void syncAll_whileTheMemberIsRemoved_takesEffectWithTheNextGrant() {
+    TestDevice bob = team.join("bob");
+    connectAll();
+    subscriptions(ann).subscribe("mine", region(1));
+    network.settle();
+    team.database(ann).members().revoke("bob");
+    subscriptions(ann).syncAll();
+    network.settle();
+    team.database(ann).members().grant("bob", Role.WRITE, List.of());
+    network.settle();
+    assertThat(ids(ann)).hasSize(6).isEqualTo(ids(bob));
+  }
+
+  @Test
+  @Tag("long")
   void relay_servesOnlyIds() {
     TestDevice relay = team.join("relay", Role.RELAY, "*");
     TestDevice phone = team.join("phone", Role.WRITE, "none");
@@ -394,7 +437,7 @@ class SubscriptionsTest {
     for (int i = 0; i < 12; i++) {
       assertThat(ids(subscriptions(phone).query(region(2), Duration.ofSeconds(1)).documents()))
           .containsExactly(2, 5);
-      network.pass(Duration.ofSeconds(5));
+
       assertThat(ids(phone)).containsExactly(1, 4);
     }
   }

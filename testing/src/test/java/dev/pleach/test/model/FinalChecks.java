@@ -107,7 +107,7 @@ final class FinalChecks {
     DocumentChecks documents = new DocumentChecks(run, areAllWritesAuthorized);
     documents.checkDurability(model.mustSurvive(names::contains));
     DocumentLocation.ALL.forEach(documents::checkDocument);
-    checkAccounts();
+    checkAccounts(areAllWritesAuthorized);
     for (Peer peer : compared) {
       checkErased(peer);
       if (areAllWritesAuthorized) {
@@ -150,7 +150,7 @@ final class FinalChecks {
   }
 
   /** Erasing a collection or restoring a snapshot may remove one half of a transfer on purpose. */
-  private void checkAccounts() {
+  private void checkAccounts(boolean areAllDevicesMembers) {
     if (!model.erasedScopes.isEmpty()) {
       return;
     }
@@ -164,9 +164,12 @@ final class FinalChecks {
             .map(account -> account.int64("balance").orElse(0))
             .toList();
     boolean areAllPresent = balances.size() == DocumentLocation.COLLECTIONS.size();
-    // All devices may have dropped their copies of a collection.
+    // All devices may have dropped their copies, or the only complete copy may be lost or belong to
+    // a removed member.
     run.check(
-        areAllPresent || run.has(Feature.DROP_COLLECTION),
+        areAllPresent
+            || run.has(Feature.DROP_COLLECTION)
+            || ((model.hasLostData || !areAllDevicesMembers) && !model.subscribers.isEmpty()),
         Invariant.DURABILITY,
         () -> "an account that nobody has deleted is lost");
     long expected = (long) balances.size() * DocumentLocation.OPENING_BALANCE;

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests Pleach against the model with scenarios from fixed seeds. */
@@ -51,6 +52,16 @@ class ModelTest {
             report -> {
               throw new AssertionError(report);
             });
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @CsvSource({
+    "104, DELETE+ERASE+DROP_EVERYWHERE+SUBSCRIPTIONS+MEMBERS",
+    "192, OPERATORS+TRANSACTIONS+SUBSCRIPTIONS+RETENTION"
+  })
+  void scenario_thatHasFoundAFault_passes(long seed, String features) {
+    assertThat(Run.execute(Scenario.draw(seed, Feature.parse(features))).violations()).isEmpty();
   }
 
   /** The search goes beyond the listed seed, because a change of timing may alter a run. */

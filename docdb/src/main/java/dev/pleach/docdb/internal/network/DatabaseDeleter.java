@@ -13,12 +13,14 @@ import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.store.StoreSchema;
+import dev.pleach.docdb.internal.subscription.SubscriptionRecord;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ScopeMembership;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -194,15 +196,19 @@ public final class DatabaseDeleter {
                           SequentialRunner.run(
                               scopes.entrySet(),
                               scope -> discard(id, scope.getKey(), scope.getValue())))
-                  .thenCompose(
-                      done ->
-                          write(
-                              List.of(
-                                  StateRecord.delete(MetadataRecords.hosts(id)),
-                                  StateRecord.delete(MetadataRecords.archiveSecret(id)))))
+                  .thenCompose(done -> deleteSettings(id))
                   .thenCompose(done -> deleteRecords(id))
                   .thenApply(done -> true);
             });
+  }
+
+  private CompletionStage<Void> deleteSettings(DatabaseId id) {
+    List<StateRecord> records = new ArrayList<>();
+    records.add(StateRecord.delete(MetadataRecords.hosts(id)));
+    records.add(StateRecord.delete(MetadataRecords.archiveSecret(id)));
+    SubscriptionRecord.loadAll(store.states(), id)
+        .forEach(one -> records.add(SubscriptionRecord.none(one.collection()).toState(id)));
+    return write(records);
   }
 
   private CompletionStage<Void> discard(DatabaseId id, ScopeId scope, boolean keepsAttachments) {

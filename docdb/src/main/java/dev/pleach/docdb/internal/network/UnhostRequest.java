@@ -6,6 +6,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
@@ -42,6 +43,7 @@ public record UnhostRequest(String token, DatabaseId database, Value digest) {
     PeerId peer = executor.await(() -> replica.connect(node));
     Value digest = Value.NULL;
     if (unsent == UnsentChanges.KEEP) {
+      requireNoPartialCollection(local);
       executor.await(() -> replica.syncOnce(TIMEOUT));
       Set<ScopeId> scopes = local.scopes();
       digest = executor.await(() -> executor.call(() -> digestOf(replica, scopes)));
@@ -63,6 +65,18 @@ public record UnhostRequest(String token, DatabaseId database, Value digest) {
     if (hosts.remove(node)) {
       executor.await(
           () -> replica.putState(MetadataRecords.hosts(MetadataRecords.hosts(database), hosts)));
+    }
+  }
+
+  /** Even a partial device that has all documents may evict them, relying on the host. */
+  private static void requireNoPartialCollection(Database local) {
+    for (String name : local.localCollections()) {
+      if (local.collectionState(name) == CollectionState.PARTIAL) {
+        throw ApiBridge.newNotHostedException(
+            "collection '"
+                + name
+                + "' has subscriptions, so this device is no copy: call Subscriptions.syncAll first, or use UnsentChanges.DISCARD (--discard-unsent)");
+      }
     }
   }
 

@@ -23,6 +23,7 @@ import dev.pleach.node.internal.text.HostPort;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Topic;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -118,6 +119,10 @@ abstract class AbstractStartCommand implements Callable<Integer> {
 
   /** Opens the node without its HTTP servers, runs a task, and closes the node. */
   final void runOnce(Consumer<NodeRuntime> task) {
+    if (!Files.isDirectory(folder()) && network.peers().isEmpty()) {
+      throw new Failures.BadInputException(
+          folder() + " does not exist: check --data, or join a database first with 'pleach join'");
+    }
     network.check();
     var terms = hosting.terms();
     try (NodeRuntime node =

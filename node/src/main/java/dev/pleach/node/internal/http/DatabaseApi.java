@@ -148,9 +148,20 @@ final class DatabaseApi {
 
   /** Deletes a database. An address also selects a database that was left. */
   private void delete(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    if (!in.has("database")) {
+      throw new Failures.BadInputException(
+          "name the database to delete with 'database' (--database)");
+    }
     DatabaseId database = NamedDatabases.findId(pleach, AdminApi.requiredString(in, "database"));
     boolean isDeleted = pleach.deleteDatabase(database, unsentChanges(in));
-    out.send(Json.node("address", database.address(), "deleted", isDeleted, "pending", !isDeleted));
+    ObjectNode json =
+        Json.node("address", database.address(), "deleted", isDeleted, "pending", !isDeleted);
+    if (!isDeleted) {
+      json.put(
+          "remedy",
+          "some changes exist only on this node: sync with a peer, or repeat the command with --database ADDRESS and --discard-unsent");
+    }
+    out.send(json);
   }
 
   private void unhost(JsonNode in, AdminServer.ResponseWriter out) throws IOException {

@@ -63,7 +63,8 @@ final class SubscriptionApi {
       change.accept(in, all);
       Coverage coverage =
           in.has("wait") && !all.list().isEmpty() ? all.awaitComplete(timeout) : all.coverage();
-      ObjectNode json = toJson(coverage).put("cacheSize", all.cacheSize());
+      ObjectNode json =
+          toJson(coverage).put("cacheSize", all.cacheSize()).put("waited", in.has("wait"));
       ObjectNode filters = json.putObject("subscriptions");
       all.list().forEach((name, filter) -> filters.set(name, DatabaseApi.json(filter)));
       ObjectNode peers = json.putObject("peerFilters");
@@ -118,7 +119,25 @@ final class SubscriptionApi {
   }
 
   private static ObjectNode toJson(Coverage coverage) {
-    return Json.node(
-        "complete", coverage.isComplete(), "coverage", coverage.name().toLowerCase(Locale.ROOT));
+    ObjectNode json =
+        Json.node(
+            "complete",
+            coverage.isComplete(),
+            "coverage",
+            coverage.name().toLowerCase(Locale.ROOT));
+    return coverage.isComplete() ? json : json.put("remedy", remedy(coverage));
+  }
+
+  private static String remedy(Coverage coverage) {
+    return switch (coverage) {
+      case COMPLETE, SYNCING -> "wait longer, or add an index on the peer";
+      case TOO_MANY_DOCUMENTS -> "narrow the filter, or give the peer a larger heap";
+      case PEER_CANNOT_FILTER ->
+          "subscribe to ids, or connect to a peer that may read the collection";
+      case PEER_TOO_OLD -> "upgrade the peer";
+      case PEER_INCOMPLETE, OFFLINE -> "connect to a peer that stores the whole collection";
+      case UNKNOWN_COLLECTION ->
+          "check the name of the collection, or wait until the name has synced";
+    };
   }
 }

@@ -191,7 +191,8 @@ public final class StatusFormatter {
               + " has changes that exist only on this node");
     }
     if (!removals.isEmpty()) {
-      remedy("sync with a peer or a storage, or repeat the command with --discard-unsent");
+      remedy(
+          "sync with a peer or a storage, or repeat the command with --discard-unsent and the address");
     }
   }
 

@@ -75,7 +75,7 @@ class HostingTest {
           .containsExactly("alice");
 
       String address = run(alice, "database", "address").values().get(0).path("address").asText();
-      assertThat(run(host, "--database", address, "database", "delete").messages())
+      assertThat(run(host, "--database", address, "database", "delete", "--yes").messages())
           .contains("--discard-unsent");
       assertThat(run(alice, "database", "unhost", host.address(), token).exitCode()).isZero();
       assertThat(run(host, "database", "list").values()).isEmpty();

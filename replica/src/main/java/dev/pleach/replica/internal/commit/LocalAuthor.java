@@ -98,7 +98,7 @@ public final class LocalAuthor {
       id = AuthorId.of(newKey.publicKey());
       LOG.warn(
           "received blocks that this device wrote but does not have: its data was"
-              + " restored from a backup, a collection was dropped locally, or another device"
+              + " restored from a backup, documents were evicted locally, or another device"
               + " uses a copy of the data; the device continues as author {}, previously {},"
               + " and nothing is lost",
           id.hex(),

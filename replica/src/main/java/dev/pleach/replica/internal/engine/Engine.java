@@ -213,7 +213,8 @@ public final class Engine {
         .forEach(events::addListener);
     purges.listeners().forEach(events::addListener);
     events.addListener(leaves);
-    events.addListener(new TransactionPeerCheck(jobs, local, histories, gate, releaser, links));
+    events.addListener(
+        new TransactionPeerCheck(ports.ticker(), jobs, local, histories, gate, releaser, links));
   }
 
   private MembershipChangeHandler newMembershipChangeHandler() {
@@ -497,7 +498,7 @@ public final class Engine {
 
   public OneTimeSync newOneTimeSync(List<StorageWorker> storages) {
     return new OneTimeSync(
-        ports, local.rows(), scopes, links, replicators, missingData(), storages);
+        ports, local.rows(), scopes, links, replicators, missingData(), partial, storages);
   }
 
   public Replicators replicators() {

@@ -7,6 +7,7 @@ import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.StorageStatus;
 import dev.pleach.replica.SyncResult;
+import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.Replicators;
 import dev.pleach.replica.internal.remote.StorageWorker;
@@ -41,6 +42,7 @@ public final class OneTimeSync {
   private final PeerLinks links;
   private final Replicators replicators;
   private final MissingDataFinder missing;
+  private final PartialSyncService partial;
   private final List<StorageWorker> storages;
   private final Map<PeerId, Set<ScopeId>> syncedScopes = new TreeMap<>();
   private final Map<PeerId, SyncResult.UnfinishedPeer> unfinished = new TreeMap<>();
@@ -65,7 +67,9 @@ public final class OneTimeSync {
       PeerLinks links,
       Replicators replicators,
       MissingDataFinder missing,
+      PartialSyncService partial,
       List<StorageWorker> storages) {
+    this.partial = partial;
     this.ports = ports;
     this.rows = rows;
     this.scopes = scopes;
@@ -134,7 +138,7 @@ public final class OneTimeSync {
       for (ScopeId scope : peer.shared()) {
         if (!synced.contains(scope)
             && inSync
-                .computeIfAbsent(scope, id -> new HashSet<>(links.peersInSync(id)))
+                .computeIfAbsent(scope, id -> new HashSet<>(links.peersWithNothingToSend(id)))
                 .contains(peer.peer())
             && peer.behind() == 0) {
           hasProgress |= synced.add(scope);
@@ -204,6 +208,12 @@ public final class OneTimeSync {
             unreachable.put(status.address(), status.trouble().orElse("the sync has not finished"));
           }
         });
+    partial
+        .incompleteScopes()
+        .forEach(
+            (scope, coverage) ->
+                unreachable.put(
+                    "scope " + scope.hex(), "the coverage of the subscriptions is " + coverage));
     SyncResult.Outcome outcome;
     if (!hasReachedAny()) {
       outcome = SyncResult.Outcome.NO_PEER;

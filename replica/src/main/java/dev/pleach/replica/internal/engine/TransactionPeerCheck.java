@@ -5,6 +5,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.Ticker;
 import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.commit.TransactionReleaser;
 import dev.pleach.replica.internal.peers.PeerLinks;
@@ -17,9 +18,12 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Ends the wait for the rest of a transaction if a peer has the same blocks and shows the document.
@@ -38,6 +42,19 @@ final class TransactionPeerCheck implements ReplicaEvents.Listener {
   /** Combines the events of many scopes, and lets a rest that is on its way arrive first. */
   private static final Duration CHECK_DELAY = Duration.ofMillis(200);
 
+  /**
+   * The time after which an idle peer has sent all subscribed parts, because differing scopes are
+   * compared each minute. A partial scope may never be in sync during the wait: the scope keeps its
+   * superseded purge records until the document is visible.
+   */
+  private static final Duration PARTIAL_SCOPE_WAIT = Duration.ofMinutes(2);
+
+  private record Wait(PeerId peer, DocumentId document) {}
+
+  /** The time since which a document waits while a peer with the whole scope is connected. */
+  private Map<Wait, Long> waitingSinceNanos = new HashMap<>();
+
+  private final Ticker ticker;
   private final LocalStore local;
   private final HistoryReader histories;
   private final TransactionGate gate;
@@ -46,12 +63,14 @@ final class TransactionPeerCheck implements ReplicaEvents.Listener {
   private final JobRunner.Handle check;
 
   TransactionPeerCheck(
+      Ticker ticker,
       JobRunner jobs,
       LocalStore local,
       HistoryReader histories,
       TransactionGate gate,
       TransactionReleaser releaser,
       PeerLinks links) {
+    this.ticker = ticker;
     this.local = local;
     this.histories = histories;
     this.gate = gate;
@@ -63,13 +82,47 @@ final class TransactionPeerCheck implements ReplicaEvents.Listener {
   }
 
   @Override
+  public void peerLinked(PeerId peer) {
+    waitingSinceNanos.keySet().removeIf(wait -> wait.peer().equals(peer));
+  }
+
+  @Override
   public void scopeInSync(ScopeId scope) {
     if (!gate.scopes().isEmpty()) {
       check.startAfter(CHECK_DELAY);
     }
   }
 
+  private void updateWaits() {
+    Map<Wait, Long> current = new HashMap<>();
+    for (DocumentId document : gate.documentsLackingParts()) {
+      for (ScopeId scope : gate.scopesOfMissingParts(document)) {
+        for (PeerId peer : links.peersServingSubscriptions(scope)) {
+          Wait wait = new Wait(peer, document);
+          current.put(wait, waitingSinceNanos.getOrDefault(wait, ticker.nanos()));
+        }
+      }
+    }
+    waitingSinceNanos = current;
+  }
+
+  private boolean isOverdue(PeerId peer, DocumentId document) {
+    Long since = waitingSinceNanos.get(new Wait(peer, document));
+    return since != null
+        && ticker.nanos() - since >= PARTIAL_SCOPE_WAIT.toNanos()
+        && links.isIdleWithSubscriptions(peer);
+  }
+
+  private Set<PeerId> peersWithNothingToSend(ScopeId scope, DocumentId document) {
+    Set<PeerId> peers = new TreeSet<>(links.peersWithNothingToSend(scope));
+    links.peersSharing(scope).stream()
+        .filter(peer -> isOverdue(peer, document))
+        .forEach(peers::add);
+    return peers;
+  }
+
   private boolean askPeers() {
+    updateWaits();
     Map<PeerId, List<DocumentId>> questions = new TreeMap<>();
     for (DocumentId document : gate.documentsLackingParts()) {
       decidingPeers(document)
@@ -87,15 +140,15 @@ final class TransactionPeerCheck implements ReplicaEvents.Listener {
     List<PeerId> peers = new ArrayList<>();
     local
         .name(document)
-        .ifPresent(name -> peers.addAll(links.peersWithNothingToSend(name.scope())));
+        .ifPresent(name -> peers.addAll(peersWithNothingToSend(name.scope(), document)));
     gate.scopesOfMissingParts(document)
-        .forEach(scope -> peers.retainAll(links.peersWithNothingToSend(scope)));
+        .forEach(scope -> peers.retainAll(peersWithNothingToSend(scope, document)));
     return peers;
   }
 
   /** Answers only an idle peer, because the rest may otherwise be on its way to the peer. */
   private void onPeerWaiting(PeerId peer, byte[] payload) {
-    if (links.hasNothingToTransfer(peer)) {
+    if (links.hasNothingToTransfer(peer) || links.isIdleWithSubscriptions(peer)) {
       send(
           peer,
           PeerNotices.Kind.VISIBLE,

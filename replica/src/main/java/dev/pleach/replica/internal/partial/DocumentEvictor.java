@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Removes the documents of one partial scope that this device no longer wants, once a peer that
@@ -49,6 +51,7 @@ final class DocumentEvictor {
   private final DocumentMatcher matcher;
   private final DocumentDiscarder discarder;
   private final Ticker ticker;
+  private final JobRunner jobs;
   private final JobRunner.Handle job;
   private final Set<DocumentId> unchecked = new LinkedHashSet<>();
 
@@ -65,7 +68,7 @@ final class DocumentEvictor {
   private long pulledUpTo = DocumentDiscarder.NEVER;
   private Optional<FilterEvaluator> evaluator = Optional.empty();
   private final Map<Value.ByteString, FilterEvaluator.CompiledFilter> compiled = new HashMap<>();
-  private boolean isOpening;
+  private CompletableFuture<Void> opening = CompletableFuture.completedFuture(null);
   private boolean isClosed;
 
   DocumentEvictor(
@@ -82,6 +85,7 @@ final class DocumentEvictor {
     this.matcher = matcher;
     this.discarder = discarder;
     this.ticker = ticker;
+    this.jobs = jobs;
     this.job = jobs.register(JobRunner.Policy.RETRYING, this::step);
   }
 
@@ -101,6 +105,14 @@ final class DocumentEvictor {
   void checkPostponed() {
     check(postponed);
     postponed.clear();
+  }
+
+  /** Evicts without the delay. The result never fails, because the background job tries again. */
+  CompletionStage<Void> evictNow() {
+    ensureEvaluator();
+    return opening
+        .thenCompose(opened -> jobs.runNow(JobRunner.Policy.CONTINUOUS, this::step))
+        .exceptionally(failure -> null);
   }
 
   void onPulled() {
@@ -177,10 +189,7 @@ final class DocumentEvictor {
   /** Returns false if a filter cannot be evaluated now. Nothing is evicted then. */
   private boolean compileFilters() {
     if (evaluator.isEmpty()) {
-      if (!isOpening) {
-        isOpening = true;
-        matcher.openEvaluator(id, this::onOpened);
-      }
+      ensureEvaluator();
       return false;
     }
     Set<Value.ByteString> filters = scope.wanted().filters();
@@ -195,14 +204,22 @@ final class DocumentEvictor {
     return compiled.size() == filters.size();
   }
 
+  private void ensureEvaluator() {
+    if (evaluator.isEmpty() && opening.isDone()) {
+      opening = new CompletableFuture<>();
+      matcher.openEvaluator(id, this::onOpened);
+    }
+  }
+
   private void onOpened(Optional<FilterEvaluator> opened) {
-    isOpening = false;
+
     evaluator = opened;
     if (isClosed) {
       close();
     } else if (opened.isPresent()) {
       job.start();
     }
+    opening.complete(null);
   }
 
   void close() {

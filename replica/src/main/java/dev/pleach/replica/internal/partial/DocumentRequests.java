@@ -21,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Runs the one-time requests of partial scopes. A request extends the interest of this device until
@@ -39,8 +41,11 @@ public final class DocumentRequests {
       long since,
       boolean hasFilters,
       Optional<DocumentName> fetched,
-      Runnable release,
+      Supplier<CompletionStage<Void>> release,
       CompletableFuture<PartialSync.Answer> result) {}
+
+  private static final Supplier<CompletionStage<Void>> NO_RELEASE =
+      () -> CompletableFuture.completedFuture(null);
 
   private final Scheduler scheduler;
   private final LocalStore local;
@@ -49,6 +54,7 @@ public final class DocumentRequests {
   private final Set<LinkSubscriptions> links;
   private final Consumer<ScopeId> onInterestChanged;
   private final BiConsumer<ScopeId, List<DocumentId>> onNoLongerCached;
+  private final Function<ScopeId, CompletionStage<Void>> evictNow;
   private final Set<Wait> waits = new LinkedHashSet<>();
   private boolean isCheckQueued;
 
@@ -59,7 +65,9 @@ public final class DocumentRequests {
       TransactionGate gate,
       Set<LinkSubscriptions> links,
       Consumer<ScopeId> onInterestChanged,
+      Function<ScopeId, CompletionStage<Void>> evictNow,
       BiConsumer<ScopeId, List<DocumentId>> onNoLongerCached) {
+    this.evictNow = evictNow;
     this.scheduler = scheduler;
     this.local = local;
     this.limits = limits;
@@ -107,7 +115,7 @@ public final class DocumentRequests {
     ScopeId id = name.scope();
     if (limits.limitsOf(id).cacheSize() > 0
         && cacheIfStored(name)) { // Each stored document receives live updates.
-      await(new Wait(id, 0, false, Optional.of(name), () -> {}, result), deadline);
+      await(new Wait(id, 0, false, Optional.of(name), NO_RELEASE, result), deadline);
     } else {
       ask(id, new DocumentSelection(List.of(), List.of(name)), Optional.of(name), deadline, result);
     }
@@ -121,20 +129,25 @@ public final class DocumentRequests {
       CompletableFuture<PartialSync.Answer> result) {
     LimitedScope scope = limits.findPartial(id).orElse(null);
     if (scope == null) { // Another call has just ended the limits.
-      result.complete(new PartialSync.Answer(Coverage.SYNCING, () -> {}));
+      result.complete(new PartialSync.Answer(Coverage.SYNCING, NO_RELEASE));
       return;
     }
     long since = limits.nextVersion();
     scope.addRequest(further, since);
-    Runnable release =
-        () -> {
-          scope.removeRequest(further);
-          onInterestChanged.accept(id);
-        };
+    Supplier<CompletionStage<Void>> release =
+        () ->
+            CompletableFuture.supplyAsync(
+                    () -> {
+                      scope.removeRequest(further);
+                      onInterestChanged.accept(id);
+                      return evictNow.apply(id);
+                    },
+                    scheduler::run)
+                .thenCompose(evicted -> evicted);
     boolean hasFilters =
         !(further.equals(DocumentSelection.NONE) ? scope.stored().filters() : further.filters())
             .isEmpty();
-    await(new Wait(id, since, hasFilters, fetched, () -> scheduler.run(release), result), deadline);
+    await(new Wait(id, since, hasFilters, fetched, release, result), deadline);
     onInterestChanged.accept(id);
   }
 
@@ -175,7 +188,7 @@ public final class DocumentRequests {
                   coverages(wait.scope(), wait.since(), wait.hasFilters()).first(),
                   wait.release()));
     } catch (StoreException e) {
-      wait.release().run();
+      var unused = wait.release().get();
       wait.result().completeExceptionally(e);
     }
   }

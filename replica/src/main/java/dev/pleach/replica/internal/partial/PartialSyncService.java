@@ -10,6 +10,7 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Ticker;
 import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.Coverage;
 import dev.pleach.replica.FilterEvaluator;
 import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.Position;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -88,6 +90,10 @@ public final class PartialSyncService implements ReplicaEvents.Listener {
             gate,
             links,
             this::onInterestChanged,
+            scope ->
+                evictor(scope)
+                    .map(DocumentEvictor::evictNow)
+                    .orElse(CompletableFuture.completedFuture(null)),
             (scope, documents) -> evictor(scope).ifPresent(one -> one.check(documents)));
   }
 
@@ -127,6 +133,14 @@ public final class PartialSyncService implements ReplicaEvents.Listener {
   /** Returns true if this device stores only some documents of a scope. */
   public boolean isPartial(ScopeId scope) {
     return limits.findPartial(scope).isPresent();
+  }
+
+  /** Returns the joined partial scopes whose coverage is not complete. */
+  public Map<ScopeId, Coverage> incompleteScopes() {
+    Map<ScopeId, Coverage> found = new TreeMap<>();
+    evictors.keySet().forEach(scope -> found.put(scope, requests.coverage(scope)));
+    found.values().removeIf(Coverage::isComplete);
+    return found;
   }
 
   /** Sets the limits of a scope durably. Does nothing if the scope already has these limits. */

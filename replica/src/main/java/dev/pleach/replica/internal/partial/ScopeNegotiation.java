@@ -207,6 +207,8 @@ final class ScopeNegotiation {
             channel.peer());
       }
       send(true);
+    } else if (retry.isEmpty()) {
+      scheduleRetry();
     }
     if (flowLimit() != before || hasOtherSubset) {
       channel.refresh(scope);
@@ -339,10 +341,10 @@ final class ScopeNegotiation {
                 && limits.findPartial(scope).isPresent());
     retry.ifPresent(Scheduler.Cancellation::cancel);
     retry = Optional.empty();
-    if (!isClosed
-        && channel.shares(scope)
-        && !isPeerOld()
-        && (appliedByPeer < version || mayImprove)) {
+    // The session reports only a suspended scope when the scope is shared again.
+    boolean isReachable =
+        channel.shares(scope) || (own.isAll() && host.wholeScope(scope).isPresent());
+    if (!isClosed && isReachable && !isPeerOld() && (appliedByPeer < version || mayImprove)) {
       retry = Optional.of(scheduler.runAfter(Duration.ofSeconds(retrySeconds), this::repeat));
     }
   }

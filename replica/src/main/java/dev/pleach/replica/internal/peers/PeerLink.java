@@ -449,6 +449,10 @@ public final class PeerLink {
     return hasNothingToTransfer() && !listener.hidesChanges(session.sharedScopesView());
   }
 
+  boolean isIdleWithSubscriptions() {
+    return session.isIdle() && !subscriptions.isEmpty();
+  }
+
   boolean hasNothingToTransfer() {
     Set<ScopeId> shared = session.sharedScopesView();
     return session.isIdle() && inSync.size() >= shared.size() && inSync.containsAll(shared);

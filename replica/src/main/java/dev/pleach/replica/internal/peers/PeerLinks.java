@@ -148,6 +148,22 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     return link != null && link.shares(scope);
   }
 
+  /** Returns the connected peers that store a whole scope, and send this replica a subset. */
+  public List<PeerId> peersServingSubscriptions(ScopeId scope) {
+    return linksSharing(scope).stream()
+        .filter(
+            link ->
+                link.flow(scope).takes()
+                    && link.subscriptions().isSubscriber(scope)
+                    && !link.subscriptions().isPeerPartial(scope))
+        .map(PeerLink::peer)
+        .toList();
+  }
+
+  public List<PeerId> peersSharing(ScopeId scope) {
+    return linksSharing(scope).stream().map(PeerLink::peer).toList();
+  }
+
   /** Returns the connected peers that have the same blocks in a scope as this replica. */
   public List<PeerId> peersInSync(ScopeId scope) {
     return peersWithNothingToSend(scope).stream()
@@ -170,6 +186,14 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   public boolean hasNothingToTransfer(PeerId peer) {
     PeerLink link = links.get(peer);
     return link != null && link.hasNothingToTransfer();
+  }
+
+  /**
+   * Returns true if a connection has subscriptions and no running exchange. Its scopes may differ.
+   */
+  public boolean isIdleWithSubscriptions(PeerId peer) {
+    PeerLink link = links.get(peer);
+    return link != null && link.isIdleWithSubscriptions();
   }
 
   private void sendOnSideChannel(PeerId peer, byte[] frame) {

@@ -195,6 +195,10 @@ public final class ScopeReconciler {
       } else if (listingOrder(context, scope, scope.documents(), scope.peerClaim().documents())
           <= 0) {
         startListing(scope);
+      } else if (scope.view().filter(ScopeView::isSubset).isPresent()) {
+        // A peer that has just ended its subscriptions may answer with its digest too.
+        sendClaimRateLimited(scope);
+        scope.scheduleClaimResend(context.now(), context::randomize);
       } else {
         scopes.sendClaims(List.of(scope));
         scope.scheduleClaimResend(context.now(), context::randomize);

@@ -335,9 +335,10 @@ final class DatabaseCommands extends CommandGroup {
               description = "Deletes now, although changes may exist only on this node.")
           boolean discardsUnsent,
       @Mixin Confirmation confirmation) {
-    if (discardsUnsent) {
-      confirmation.require("Changes that exist only on this node will be lost.");
-    }
+    confirmation.require(
+        discardsUnsent
+            ? "Changes that exist only on this node will be lost."
+            : "The database will be deleted from this node.");
     call("database/delete", "discardUnsent", discardsUnsent);
   }
 

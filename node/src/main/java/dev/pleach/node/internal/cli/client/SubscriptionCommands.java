@@ -11,6 +11,8 @@ import picocli.CommandLine.Parameters;
     name = "subscription",
     description = "Chooses which documents of a collection this node stores.")
 final class SubscriptionCommands extends CommandGroup {
+  private static final String FILTER_HELP = "A filter as JSON, such as '{\"region\": 1}'.";
+
   @Command(
       name = "add",
       description = {
@@ -20,15 +22,22 @@ final class SubscriptionCommands extends CommandGroup {
   void add(
       @Parameters(paramLabel = "COLLECTION") String collection,
       @Parameters(paramLabel = "NAME") String name,
-      @Parameters(paramLabel = "FILTER", description = JsonArguments.FILTER_HELP) String filter) {
-    call(
+      @Parameters(paramLabel = "FILTER", description = FILTER_HELP) String filter) {
+    client().stream(
         "subscription/add",
-        "collection",
-        collection,
-        "name",
-        name,
-        "filter",
-        JsonArguments.filter(filter));
+        Json.node(
+            "collection",
+            collection,
+            "name",
+            name,
+            "filter",
+            JsonArguments.read("the filter", filter)),
+        result -> {
+          Json.print(result);
+          if (result.path("waited").asBoolean()) {
+            requireComplete(result, "the subscription is stored, but ");
+          }
+        });
   }
 
   @Command(
@@ -71,7 +80,7 @@ final class SubscriptionCommands extends CommandGroup {
   void peer(
       @Parameters(paramLabel = "COLLECTION") String collection,
       @Parameters(paramLabel = "PEER_ID") String peer,
-      @Parameters(paramLabel = "FILTER", description = JsonArguments.FILTER_HELP) String filter) {
+      @Parameters(paramLabel = "FILTER", description = FILTER_HELP) String filter) {
     call(
         "subscription/peer",
         "collection",
@@ -79,7 +88,7 @@ final class SubscriptionCommands extends CommandGroup {
         "peer",
         peer,
         "filter",
-        JsonArguments.filter(filter));
+        JsonArguments.read("the filter", filter));
   }
 
   @Command(
@@ -101,20 +110,26 @@ final class SubscriptionCommands extends CommandGroup {
           "Asks the peers once for the matching documents. Fails if the result is incomplete.")
   void query(
       @Parameters(paramLabel = "COLLECTION") String collection,
-      @Parameters(paramLabel = "FILTER", description = JsonArguments.FILTER_HELP) String filter) {
+      @Parameters(paramLabel = "FILTER", description = FILTER_HELP) String filter) {
     client().stream(
         "subscription/query",
-        Json.node("collection", collection, "filter", JsonArguments.filter(filter)),
+        Json.node("collection", collection, "filter", JsonArguments.read("the filter", filter)),
         SubscriptionCommands::print);
   }
 
   private static void print(JsonNode result) {
     result.path("documents").forEach(Json::print);
+    requireComplete(result, "");
+  }
+
+  private static void requireComplete(JsonNode result, String prefix) {
     if (!result.path("complete").asBoolean()) {
       throw new Failures.FailedException(
-          "documents may be missing or outdated ("
+          prefix
+              + "documents may be missing or outdated ("
               + result.path("coverage").asText()
-              + "): connect to a peer that stores the whole collection, or increase --wait");
+              + "): "
+              + result.path("remedy").asText());
     }
   }
 }

@@ -67,6 +67,8 @@ class CollectionCommandsTest {
                     .asBoolean())
             .isTrue();
         assertThat(states(phone)).containsExactly("jobs partial");
+        assertThat(runUnchecked(phone, "subscription", "add", "jobs", "bad", "crew=1").exitCode())
+            .isEqualTo(2);
         assertThat(runUnchecked(phone, "doc", "find", "jobs").messages()).contains("--partial");
         assertThat(run(phone, "doc", "find", "jobs", "--partial").values()).hasSize(1);
         assertThat(run(phone, "subscription", "fetch", "jobs", "2", "--wait", "60").values())
