@@ -871,7 +871,8 @@ public final class Collection {
 
   /**
    * Imports an {@linkplain #exportDocument exported} document, and merges it durably as if a peer
-   * had sent it. Exports can be imported repeatedly and in any order.
+   * had sent it. Exports can be imported repeatedly and in any order. The bytes of a {@link
+   * dev.pleach.crdt.LocalDocument} are accepted too.
    *
    * @return false if this device already had all commits of the export
    * @throws InvalidArchiveException if the bytes are corrupt, or belong to another collection or

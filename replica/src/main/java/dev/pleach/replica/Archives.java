@@ -3,7 +3,9 @@ package dev.pleach.replica;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.car.CarReader;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
@@ -13,6 +15,7 @@ import dev.pleach.replica.internal.archive.ArchiveImporter;
 import dev.pleach.replica.internal.archive.ArchiveReader;
 import dev.pleach.replica.internal.archive.ArchiveSnapshot;
 import dev.pleach.replica.internal.archive.ArchiveWriter;
+import dev.pleach.replica.internal.archive.BlockRun;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.remote.BlockingEngineCalls;
@@ -234,6 +237,26 @@ public final class Archives {
       return new Decoded.Bad<>(String.valueOf(e.getMessage()));
     } catch (UncheckedIOException e) {
       throw e.getCause();
+    }
+  }
+
+  /**
+   * Imports blocks of one document, with the same validation as blocks from a peer.
+   *
+   * @return the number of new blocks, or the reason why blocks were rejected
+   * @hidden
+   */
+  @InternalApi
+  public Decoded<Long> importBlocks(DocumentName name, List<SignedBlock> blocks)
+      throws IOException {
+    try (ArchiveImporter importer = engine.newArchiveImporter(engineCalls, List.of())) {
+      importer.importRuns(List.of(new BlockRun(name, blocks)));
+      importer.finish();
+      return importer.erasedDocuments() > 0
+          ? new Decoded.Bad<>("the document was erased")
+          : new Decoded.Ok<>(importer.added());
+    } catch (MalformedException e) {
+      return new Decoded.Bad<>(String.valueOf(e.getMessage()));
     }
   }
 

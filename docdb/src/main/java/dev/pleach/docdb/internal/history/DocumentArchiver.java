@@ -2,7 +2,9 @@ package dev.pleach.docdb.internal.history;
 
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.Decoded;
+import dev.pleach.dag.sync.DocumentUpdates;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
@@ -68,6 +70,10 @@ public final class DocumentArchiver {
 
   public boolean importDocument(byte[] archive) {
     byte[] bytes = archive.clone();
+    if (DocumentUpdates.isEncoded(bytes)) {
+      DocumentUpdates updates = requireValid(DocumentUpdates.decode(bytes));
+      return importUpdates(updates.name(), updates.blocks());
+    }
     List<DocumentName> names = new ArrayList<>(requireValid(Archives.documents(bytes)));
     memberLog().ifPresent(names::remove);
     names.remove(erasureList());
@@ -84,6 +90,29 @@ public final class DocumentArchiver {
           requireValid(new Archives(replica).take(new ByteArrayInputStream(bytes), (at, of) -> {}));
       executor.await(replica.erasures()::obeyed);
       return report.added() > 0;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private boolean importUpdates(DocumentName name, List<SignedBlock> blocks) {
+    if (!name.scope().equals(scope.id())) {
+      throw ApiBridge.newInvalidArchiveException(
+          "the bytes are not a document of '"
+              + scope.name()
+              + "' in this database: pass the id of this database and the name of this collection to LocalDocument.create");
+    }
+    try {
+      Decoded<Long> added = new Archives(replica).importBlocks(name, blocks);
+      return added
+              .value()
+              .orElseThrow(
+                  () ->
+                      ApiBridge.newInvalidArchiveException(
+                          "the updates cannot be imported ("
+                              + added.refusal().orElseThrow()
+                              + "); if earlier updates are missing, import the result of LocalDocument.save"))
+          > 0;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
