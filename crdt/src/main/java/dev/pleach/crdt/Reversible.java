@@ -1,13 +1,16 @@
 package dev.pleach.crdt;
 
 import dev.pleach.crdt.internal.graph.Causality;
+import dev.pleach.crdt.internal.graph.DocumentDeletes;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.block.Block;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * An undoable edit: consecutive blocks that one author wrote to a document, with snapshots from
@@ -117,6 +120,57 @@ public final class Reversible {
     return new Start(editor);
   }
 
+  /**
+   * Returns an edit from the history of a document, for {@link #revert}.
+   *
+   * @param before the state without the blocks from {@code first} to {@code last}
+   * @param after a later snapshot of the same {@link DocumentState}, with those blocks
+   */
+  public static Reversible of(
+      DocumentSnapshot before, DocumentSnapshot after, Block first, Block last) {
+    return new Reversible(before, after, first.cid(), last.cid(), first.lamport(), false);
+  }
+
+  /**
+   * Writes the ops that revert this edit like {@link #undo}, but also preserves the later edits of
+   * the same author. Writes nothing if an earlier call has reverted one of the blocks.
+   *
+   * @return the start of the reverting edit
+   */
+  public Start revert(DocumentEditor editor) {
+    Start start = new Start(editor);
+    Events<?> events = editor.events();
+    int from = events.find(first).orElse(-1);
+    int to = events.find(last).orElse(-1);
+    if (from < 0
+        || to < 0
+        || RevertMarker.REVERT.coversAny(events, from, to)
+        || RevertMarker.UNDO.coversAny(events, from, to)) {
+      return start;
+    }
+    // A delete must end with its clear op, so it has no marker. An equal document may be a later
+    // insert.
+    if (!before.exists()
+        && IntStream.range(to + 1, events.size())
+            .anyMatch(
+                event ->
+                    events.op(event) instanceof Payload later
+                        && DocumentDeletes.isDelete(later.ops()))) {
+      return start;
+    }
+    OpWriter out = new OpWriter(editor);
+    new UndoMerge(out, new UndoContext(editor.state(), from, to, new Copies(), false), false)
+        .mergeDocument(after, before, start.before);
+    mark(RevertMarker.REVERT, editor, out);
+    return start;
+  }
+
+  private void mark(RevertMarker marker, DocumentEditor editor, OpWriter out) {
+    if (before.exists() && before.rootType() == ContainerType.MAP && !editor.isEmpty()) {
+      out.root().emitValue(OpKind.REMOVE, marker.of(first, last));
+    }
+  }
+
   /** Returns true if this edit changed the value of the document. Marks are ignored. */
   public boolean changesValue() {
     return before.exists() != after.exists() || !before.root().value().equals(after.root().value());
@@ -157,7 +211,7 @@ public final class Reversible {
    * </ul>
    *
    * <p>Nothing is written if the document does not contain the blocks of this edit, for example
-   * because the document was erased.
+   * because the document was erased, or if one of the blocks is already reverted.
    *
    * @param copies the mapping that is shared by all undo operations on this document
    * @return the start of the reverting edit; the caller must end it, and the result can be reverted
@@ -169,10 +223,14 @@ public final class Reversible {
     start.originalStart = OptionalLong.of(originalStart);
     OptionalInt from = editor.events().find(first);
     OptionalInt to = editor.events().find(last);
-    if (from.isPresent() && to.isPresent()) {
+    if (from.isPresent()
+        && to.isPresent()
+        && !RevertMarker.REVERT.coversAny(editor.events(), from.getAsInt(), to.getAsInt())) {
       OpWriter out = new OpWriter(editor);
-      UndoContext context = new UndoContext(editor.state(), from.getAsInt(), to.getAsInt(), copies);
+      UndoContext context =
+          new UndoContext(editor.state(), from.getAsInt(), to.getAsInt(), copies, true);
       new UndoMerge(out, context, isUndo).mergeDocument(after, before, start.before);
+      mark(RevertMarker.UNDO, editor, out);
       start.onMerged =
           causality -> {
             int event = causality.events().size() - 1;

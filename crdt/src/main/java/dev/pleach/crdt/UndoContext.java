@@ -32,7 +32,18 @@ final class UndoContext {
   /** The paths of all texts, strings and numbers, which are computed on first use. */
   private final Map<Node, Path> paths = new IdentityHashMap<>();
 
-  UndoContext(DocumentState state, int first, int last, Reversible.Copies copies) {
+  /**
+   * True for an undo. Otherwise the author's later edits are preserved like those of other authors.
+   */
+  private final boolean areLaterEditsReverted;
+
+  UndoContext(
+      DocumentState state,
+      int first,
+      int last,
+      Reversible.Copies copies,
+      boolean areLaterEditsReverted) {
+    this.areLaterEditsReverted = areLaterEditsReverted;
     this.copies = copies;
     this.state = state;
     this.root = state.snapshot().root();
@@ -51,9 +62,11 @@ final class UndoContext {
     return Causality.event(op) == last || events.isAncestor(Causality.event(op), last);
   }
 
-  /** Returns true if the op is by another author and is not in the causal past of the step. */
+  /** Returns true if the op is not in the causal past of the step, and must be preserved. */
   boolean isUnseenRemoteOp(long op) {
-    return !isInOrBeforeStep(op) && !events.author(Causality.event(op)).equals(events.author(last));
+    return !isInOrBeforeStep(op)
+        && !(areLaterEditsReverted
+            && events.author(Causality.event(op)).equals(events.author(last)));
   }
 
   /** Returns the fingerprint of the original of a copy, or the argument if it is not a copy. */

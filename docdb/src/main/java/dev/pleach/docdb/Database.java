@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
@@ -21,6 +22,7 @@ import dev.pleach.docdb.internal.network.Announcements;
 import dev.pleach.docdb.internal.network.HostRequest;
 import dev.pleach.docdb.internal.network.InviteAddresses;
 import dev.pleach.docdb.internal.network.UnhostRequest;
+import dev.pleach.docdb.internal.revert.WriteReverter;
 import dev.pleach.docdb.internal.store.CollectionName;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
@@ -604,6 +606,28 @@ public final class Database {
     return new UndoManager(
             replica, executor, transactions, undoManagers, catalogue().scope(), names)
         .open();
+  }
+
+  /** Calls {@link #revert(List)} with the commits of a write. */
+  public RevertResult revert(WriteResult write) {
+    return revert(write.commits());
+  }
+
+  /**
+   * Reverts one write of any device with a new, atomic write, and keeps what was written since,
+   * also by this device. The commits of a transaction are reverted in all their documents or in
+   * none. Repeating the call changes nothing. The call replays the history of each document.
+   *
+   * @param commits the {@linkplain WriteResult#commits commits} of a write, or a {@linkplain
+   *     Revision#commit commit} from a history
+   * @throws IllegalArgumentException if a commit is not in this database on this device, if the
+   *     commits of a document are not consecutive, or if a purge has removed values of that version
+   * @throws InvalidDocumentException if a schema refuses the result
+   * @throws IllegalStateException if called inside a transaction
+   */
+  public RevertResult revert(List<Cid> commits) {
+    transactions.requireNoTransaction();
+    return new WriteReverter(replica, executor, catalogue()).revert(commits);
   }
 
   /**

@@ -1,28 +1,24 @@
 package dev.pleach.docdb;
 
+import dev.pleach.crdt.DocumentEditor;
 import dev.pleach.crdt.Reversible;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.docdb.internal.access.CommitLimit;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
-import dev.pleach.docdb.internal.schema.SchemaValidation;
+import dev.pleach.docdb.internal.revert.StepReverter;
 import dev.pleach.docdb.internal.store.CollectionScope;
-import dev.pleach.docdb.internal.store.EditHooks;
 import dev.pleach.docdb.internal.undo.UndoManagers;
-import dev.pleach.docdb.internal.undo.UndoRecording;
 import dev.pleach.docdb.internal.undo.UndoStep;
-import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.Replica;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -296,11 +292,6 @@ public final class UndoManager implements AutoCloseable {
   private record RevertibleStep(
       List<UndoStep.Part> parts, boolean isAllOrNone, boolean isComplete) {}
 
-  /** Aborts the undo of a transaction when one of its documents cannot be reverted. */
-  private static final class PartialUndoException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-  }
-
   private boolean skip(Deque<UndoStep> steps) {
     Optional<UndoStep> next = newest(steps);
     next.ifPresent(step -> discard(steps, step));
@@ -345,24 +336,22 @@ public final class UndoManager implements AutoCloseable {
         return UndoResult.NO_STEP;
       }
       RevertibleStep next = prepare(step.get());
-      List<UndoStep.Part> written;
+      StepReverter.Result result;
       try {
-        written = next.parts().isEmpty() ? List.of() : executor.runWrite(() -> commit(next));
-      } catch (PartialUndoException e) {
-        written = List.of();
+        result =
+            new StepReverter(replica, executor, this::inverseOf)
+                .revert(next.parts(), next.isAllOrNone());
       } catch (InvalidDocumentException e) {
         throw new InvalidDocumentException(
             e.getMessage()
                 + "; the step is retained: try again later, or discard it with skipUndo() or skipRedo()");
       }
       discard(from, step.get());
-      if (written.isEmpty()) {
+      if (result.written().isEmpty()) {
         return UndoResult.NOTHING_TO_REVERT;
       }
-      pushInverseStep(to, written, next.isAllOrNone());
-      return next.isComplete() && areAllReverted(next.parts(), written)
-          ? UndoResult.REVERTED
-          : UndoResult.PARTLY_REVERTED;
+      pushInverseStep(to, result.written(), next.isAllOrNone());
+      return next.isComplete() ? result.outcome() : UndoResult.PARTLY_REVERTED;
     }
   }
 
@@ -382,54 +371,9 @@ public final class UndoManager implements AutoCloseable {
                 Stream.concat(undoStack.stream(), redoStack.stream()).noneMatch(s -> s.has(name)));
   }
 
-  /**
-   * Commits the edits that revert a step. The commit does not queue behind other transactions,
-   * because it does not wait for application code.
-   */
-  private List<UndoStep.Part> commit(RevertibleStep next) {
-    List<UndoStep.Part> parts = next.parts();
-    CommitLimit.requireWithinLimit(parts.size(), 2); // Each document is in memory twice.
-    for (int attempts = 0; attempts < TransactionRunner.ATTEMPTS_MAX; attempts++) {
-      UndoRecording recording = new UndoRecording();
-      List<DocumentEdit> edits = edits(next, recording);
-      if (parts.size() == 1) { // A transaction would copy the document and double the work.
-        executor.await(() -> replica.editMany(edits));
-        return recording.parts();
-      }
-      dev.pleach.replica.Transaction transaction = replica.transaction();
-      executor.await(() -> transaction.edit(edits));
-      recording.clear();
-      if (executor.await(() -> transaction.commit(() -> true)).isPresent()) {
-        return recording.parts();
-      }
-    }
-    throw new TransactionConflictException();
-  }
-
-  /** Returns the edits that undo a step. The last edit validates the result of the whole step. */
-  private List<DocumentEdit> edits(RevertibleStep next, UndoRecording recording) {
-    List<UndoStep.Part> parts = next.parts();
-    SchemaValidation validation = new SchemaValidation();
-    List<DocumentEdit> edits = new ArrayList<>();
-    for (UndoStep.Part part : parts) {
-      Reversible.Copies documentCopies =
-          copies.computeIfAbsent(part.name(), any -> new Reversible.Copies());
-      edits.add(part.schema().track(validation, recording.undo(part, documentCopies)));
-    }
-    return EditHooks.afterAll(
-        edits,
-        () -> {
-          if (next.isAllOrNone() && parts.size() > 1 && !areAllReverted(parts, recording.parts())) {
-            throw new PartialUndoException();
-          }
-          validation.validate();
-        });
-  }
-
-  private static boolean areAllReverted(List<UndoStep.Part> parts, List<UndoStep.Part> written) {
-    Set<DocumentName> names = new HashSet<>();
-    written.forEach(part -> names.add(part.name()));
-    return parts.stream()
-        .allMatch(part -> names.contains(part.name()) || !part.change().changesValue());
+  private Function<DocumentEditor, Reversible.Start> inverseOf(UndoStep.Part part) {
+    Reversible.Copies documentCopies =
+        copies.computeIfAbsent(part.name(), any -> new Reversible.Copies());
+    return editor -> part.change().undo(editor, documentCopies);
   }
 }

@@ -924,6 +924,18 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
+   * Completes with the documents that contain the commits, or with empty if a commit is not stored.
+   * A commit that is not recent requires a scan of the store.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<Optional<List<DocumentName>>> documentsOf(List<Cid> commits) {
+    List<Cid> all = List.copyOf(commits);
+    return executor.call(() -> engine.links().acks().documentsOf(all)).thenCompose(found -> found);
+  }
+
+  /**
    * Waits like {@link #awaitPeers(List, int, Duration)}, for all blocks of a document that are
    * currently stored.
    */

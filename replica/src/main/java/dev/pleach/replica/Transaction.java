@@ -1,6 +1,9 @@
 package dev.pleach.replica;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.block.Block;
+import dev.pleach.replica.internal.commit.TransactionMarker;
 import dev.pleach.replica.internal.commit.TransactionWorkspace;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.List;
@@ -106,5 +109,16 @@ public final class Transaction {
       throw new IllegalStateException("this transaction has ended");
     }
     return workspace;
+  }
+
+  /**
+   * Returns true if a decrypted block is the first that a transaction of several documents wrote to
+   * its document.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public static boolean isStartedBy(Block block) {
+    return TransactionMarker.isIn(block);
   }
 }

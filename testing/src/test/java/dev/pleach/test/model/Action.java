@@ -22,6 +22,7 @@ enum Action {
   TRANSFER(7, EditActions::transfer, Feature.TRANSACTIONS),
   UPDATE_FILLERS(4, LargeCallActions::updateFillers, Feature.LARGE_CALLS),
   UNDO_OR_REDO(7, EditActions::undoOrRedo, Feature.UNDO),
+  REVERT(6, EditActions::revert, Feature.REVERT),
 
   ERASE(3, RemovalActions::erase, Feature.ERASE),
   ERASE_BLINDLY(4, RemovalActions::eraseBlindly, Feature.BLIND_ERASE),

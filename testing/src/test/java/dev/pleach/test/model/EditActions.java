@@ -1,6 +1,7 @@
 package dev.pleach.test.model;
 
 import dev.pleach.crdt.TreePlace;
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
@@ -9,12 +10,16 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.Update;
+import dev.pleach.docdb.UpdateResult;
+import dev.pleach.docdb.WriteResult;
 import dev.pleach.simulator.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Performs the actions that edit documents. */
 final class EditActions {
@@ -155,7 +160,14 @@ final class EditActions {
     Update update =
         run.mayPurge() ? Update.combine(tracked, PurgeActions.setSecret(run, write)) : tracked;
     Collection collection = peer.find(location.collection()).orElseThrow();
-    commit(run, write, () -> collection.updateOne(location.filter(), update).matchedCount() == 1);
+    commit(
+        run,
+        write,
+        () -> {
+          UpdateResult result = collection.updateOne(location.filter(), update);
+          run.model.revertible.put(write, result.commits());
+          return result.matchedCount() == 1;
+        });
   }
 
   private static Write track(Run run, Peer peer, DocumentLocation location, Document seen) {
@@ -260,17 +272,19 @@ final class EditActions {
         run,
         write,
         () -> {
-          peer.database()
-              .runInTransaction(
-                  tx -> {
-                    tx.collection(DocumentLocation.JOBS)
-                        .updateOne(account, Update.inc("balance", -write.amount()));
-                    tx.collection(DocumentLocation.NOTES).updateOne(account, credit);
-                    Update update = write.with(Update.set("rank", rank));
-                    Collection collection = tx.collection(location.collection());
-                    matched[0] =
-                        collection.updateOne(location.filter(), update).matchedCount() == 1;
-                  });
+          WriteResult result =
+              peer.database()
+                  .runInTransaction(
+                      tx -> {
+                        tx.collection(DocumentLocation.JOBS)
+                            .updateOne(account, Update.inc("balance", -write.amount()));
+                        tx.collection(DocumentLocation.NOTES).updateOne(account, credit);
+                        Update update = write.with(Update.set("rank", rank));
+                        Collection collection = tx.collection(location.collection());
+                        matched[0] =
+                            collection.updateOne(location.filter(), update).matchedCount() == 1;
+                      });
+          run.model.revertible.put(write, result.commits());
           return matched[0];
         });
   }
@@ -283,9 +297,46 @@ final class EditActions {
     }
     UndoManager manager = peer.undo.orElseThrow();
     run.log(peer + (isUndo ? " undoes" : " redoes"));
+    runUndo(run, peer, () -> isUndo ? manager.undo() : manager.redo());
+  }
+
+  /**
+   * Reverts a write twice on one device. Concurrent reverts or undos on two devices would both
+   * count.
+   */
+  static void revert(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    List<Write> writes =
+        run.model.revertible.keySet().stream()
+            .filter(one -> !run.has(Feature.UNDO) || one.author().equals(peer.name()))
+            .toList();
+    if (writes.isEmpty()) {
+      return;
+    }
+    Write write = random.pick(writes);
+    List<Cid> commits = run.model.revertible.remove(write);
+    run.log(peer + " reverts " + write.token());
+    runUndo(
+        run,
+        peer,
+        () -> {
+          try {
+            return peer.database().revert(commits).outcome()
+                + ", "
+                + peer.database().revert(commits).outcome();
+          } catch (IllegalArgumentException e) {
+            if (!e.getMessage().matches(".*(not in this database|were purged).*")) {
+              throw e;
+            }
+            return "refused";
+          }
+        });
+  }
+
+  private static void runUndo(Run run, Peer peer, Supplier<Object> call) {
     List<Optional<Document>> before = DocumentLocation.ALL.stream().map(peer::read).toList();
     try {
-      run.logResult(String.valueOf(isUndo ? manager.undo() : manager.redo()));
+      run.logResult(String.valueOf(call.get()));
       for (int i = 0; i < before.size(); i++) {
         recordUndo(
             run.model,
@@ -309,7 +360,11 @@ final class EditActions {
       return;
     }
     model.undone.add(location);
-    if (before.isPresent() != after.isPresent()) {
+    // A redo leaves the log deleted if another device has removed the log by undoing its first
+    // entry.
+    boolean lacksLog =
+        Stream.concat(before.stream(), after.stream()).allMatch(one -> one.get("log").isEmpty());
+    if (before.isPresent() != after.isPresent() || lacksLog) {
       model.recreatedByUndo.add(location);
     }
     List<Write> retained = after.map(model::writesIn).orElse(List.of());

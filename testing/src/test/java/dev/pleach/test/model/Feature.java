@@ -49,7 +49,9 @@ enum Feature {
   /** Resolves the conflicts of one field with a handler on every device. */
   CONFLICT_HANDLER,
   /** Deletes the database from a device, which then joins again. */
-  DELETE_DATABASE;
+  DELETE_DATABASE,
+  /** Reverts an earlier update of any device. */
+  REVERT;
 
   /** Parses names that are joined by {@code +}. */
   static Set<Feature> parse(String names) {

@@ -1,5 +1,6 @@
 package dev.pleach.test.model;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
@@ -37,6 +38,9 @@ final class Model {
 
   /** Documents that were deleted or inserted again, which may replace their fields. */
   final Set<DocumentLocation> recreated = new HashSet<>();
+
+  /** The commits of each acknowledged write that no device has tried to revert. */
+  final Map<Write, List<Cid>> revertible = new LinkedHashMap<>();
 
   /** Documents in which undo has changed something. */
   final Set<DocumentLocation> undone = new HashSet<>();
@@ -136,6 +140,7 @@ final class Model {
 
   /** Records that a device has lost data, which may be the only copy of evicted writes. */
   void onDataLoss() {
+    revertible.clear();
     unsent.clear();
     forgetEvictedWrites();
     hasLostData = true;

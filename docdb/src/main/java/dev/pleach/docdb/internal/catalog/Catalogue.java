@@ -539,13 +539,18 @@ public final class Catalogue {
         });
   }
 
+  /** Returns the name of the local collection that has a scope. */
+  public Optional<String> localNameOf(ScopeId scope) {
+    return joined.names().stream()
+        .filter(name -> secrets.membership(name).scopeId().equals(scope))
+        .findFirst();
+  }
+
   /** Opens an evaluator if a scope belongs to a local collection. */
   CompletionStage<Optional<FilterEvaluator>> openEvaluator(ScopeId scope, Runnable onClose) {
     return onEngineThread(
         () ->
-            joined.names().stream()
-                .filter(name -> secrets.membership(name).scopeId().equals(scope))
-                .findFirst()
+            localNameOf(scope)
                 .map(
                     name ->
                         joined

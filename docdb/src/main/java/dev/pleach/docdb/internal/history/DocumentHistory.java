@@ -246,7 +246,7 @@ public final class DocumentHistory {
   }
 
   /** Returns the heads and all their ancestors, in the original topological order. */
-  static List<Block> withAncestors(List<Block> blocks, Frontier heads) {
+  public static List<Block> withAncestors(List<Block> blocks, Frontier heads) {
     Set<Cid> pending = new HashSet<>(heads.heads());
     List<Block> ancestors = new ArrayList<>();
     for (int i = blocks.size() - 1; i >= 0; i--) {

@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.undo;
 
+import dev.pleach.crdt.DocumentEditor;
 import dev.pleach.crdt.Reversible;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
@@ -9,6 +10,7 @@ import dev.pleach.replica.DocumentEdit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Records the changes that the edits of one commit make, so that the commit can be undone. The
@@ -32,11 +34,10 @@ public final class UndoRecording {
   }
 
   /** Returns an edit that undoes a part, and adds its own change to this recording. */
-  public DocumentEdit undo(UndoStep.Part part, Reversible.Copies copies) {
+  public DocumentEdit undo(UndoStep.Part part, Function<DocumentEditor, Reversible.Start> inverse) {
     Reversible.Start[] start = new Reversible.Start[1];
     return EditHooks.after(
-        new DocumentEdit(
-            part.originalName(), (editor, before) -> start[0] = part.change().undo(editor, copies)),
+        new DocumentEdit(part.originalName(), (editor, before) -> start[0] = inverse.apply(editor)),
         (editor, after) ->
             add(part.scope(), part.schema(), part.originalName(), start[0].end(editor)));
   }

@@ -21,6 +21,7 @@ import dev.pleach.docdb.NotAMemberException;
 import dev.pleach.docdb.NotHostedException;
 import dev.pleach.docdb.PendingRemoval;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.RevertResult;
 import dev.pleach.docdb.Revision;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.Watch;
@@ -93,6 +94,7 @@ final class DatabaseApi {
         Map.entry("collection/create", this::createCollection),
         Map.entry("doc/history", this::history),
         Map.entry("doc/diff", this::diff),
+        Map.entry("doc/revert", this::revert),
         Map.entry("doc/at", this::at),
         Map.entry("doc/restore", this::restore),
         Map.entry("doc/conflicts", this::conflicts),
@@ -369,6 +371,16 @@ final class DatabaseApi {
    * Sends the differences between two revisions. Without "to", the second revision is the current
    * revision.
    */
+  private void revert(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    RevertResult result = database(in).revert(commits(in, "commits"));
+    out.send(
+        Json.node(
+            "outcome",
+            result.outcome().name().toLowerCase(Locale.ROOT),
+            "commits",
+            toStrings(result.commits())));
+  }
+
   private void diff(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Collection collection = collection(in);
     List<Cid> to = in.has("to") ? commits(in, "to") : collection.heads(id(in));

@@ -32,7 +32,7 @@ import java.util.Set;
  * <p>Layout, with sizes in bytes: {@code pleachtx}, nonce(8), and then for each part scope(32)
  * document(32) seq(8).
  */
-final class TransactionMarker {
+public final class TransactionMarker {
   private static final byte[] MAGIC = "pleachtx".getBytes(StandardCharsets.US_ASCII);
   private static final int HEADER_BYTES = MAGIC.length + 8;
   private static final int ID_BYTES = 32;
@@ -87,6 +87,11 @@ final class TransactionMarker {
    */
   static List<Part> partsIn(Block decrypted) {
     return read(decrypted).map(Marker::parts).orElse(List.of());
+  }
+
+  /** Returns true if a decrypted block has a marker. */
+  public static boolean isIn(Block decrypted) {
+    return read(decrypted).isPresent();
   }
 
   /** Returns the marker in a decrypted block, if the block has one. */

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.peers;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
@@ -29,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
@@ -145,6 +147,25 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
                 .documents()
                 .ifPresentOrElse(
                     all -> collectRequirements(wait, all, timeout), () -> end(wait, false)));
+  }
+
+  /**
+   * Completes with the documents that contain the commits, or with empty if a commit is not stored.
+   */
+  public CompletionStage<Optional<List<DocumentName>>> documentsOf(List<Cid> commits) {
+    CommitSearch search =
+        new CommitSearch(replica.rows().unpacked(), replica.rows().packs(), commits);
+    return jobs.runNow(JobRunner.Policy.CONTINUOUS, jobs.timeSliced(search))
+        .thenApply(
+            done ->
+                search
+                    .documents()
+                    .map(
+                        all ->
+                            all.stream()
+                                .flatMap(id -> replica.rows().entry(id).stream())
+                                .map(entry -> entry.name())
+                                .toList()));
   }
 
   private Wait begin(int peers, CompletableFuture<Boolean> result) {

@@ -300,6 +300,23 @@ final class DocCommands extends CommandGroup {
   }
 
   @Command(
+      name = "revert",
+      description = {
+        "Reverts one write, and keeps what was written since.",
+        "Prints the outcome: reverted, partly_reverted or nothing_to_revert."
+      })
+  void revert(
+      @Parameters(
+              paramLabel = "COMMIT",
+              arity = "1..*",
+              split = ",",
+              description =
+                  "The commits that the write has printed, or a commit from 'doc history'.")
+          List<String> commits) {
+    call("doc/revert", "commits", commits);
+  }
+
+  @Command(
       name = "conflicts",
       description = {
         "Prints the conflicts of a collection or a document. A conflict is a field to"

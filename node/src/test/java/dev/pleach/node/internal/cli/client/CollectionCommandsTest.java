@@ -88,6 +88,26 @@ class CollectionCommandsTest {
   }
 
   @Test
+  void revert_commitOfAnUpdate_keepsTheLaterUpdate() {
+    try (NodeProcess node = start("node")) {
+      run(node, "database", "create");
+      run(node, "collection", "create", "jobs");
+      run(node, "doc", "insert", "jobs", "{\"_id\": 1, \"n\": 0}");
+      String commit =
+          run(node, "doc", "update", "jobs", "1", "{\"$inc\": {\"n\": 5}}")
+              .values()
+              .get(0)
+              .path("commits")
+              .get(0)
+              .asText();
+      run(node, "doc", "update", "jobs", "1", "{\"$inc\": {\"n\": 20}}");
+      assertThat(run(node, "doc", "revert", commit).values().get(0).path("outcome").asText())
+          .isEqualTo("reverted");
+      assertThat(run(node, "doc", "find", "jobs").values().get(0).path("n").asInt()).isEqualTo(20);
+    }
+  }
+
+  @Test
   void partialSync_otherCollections_downloadOnDemandOrFailOffline() {
     try (NodeProcess server = start("server", "--listen", "/ip4/127.0.0.1/tcp/0")) {
       run(server, "database", "create");

@@ -1,0 +1,129 @@
+package dev.pleach.docdb.internal.revert;
+
+import dev.pleach.crdt.DocumentCrdt;
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.crdt.DocumentState;
+import dev.pleach.crdt.EventGraph;
+import dev.pleach.crdt.Payload;
+import dev.pleach.crdt.Reversible;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Frontier;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.RevertResult;
+import dev.pleach.docdb.internal.access.CommitLimit;
+import dev.pleach.docdb.internal.catalog.Catalogue;
+import dev.pleach.docdb.internal.catalog.LocalCollection;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.history.DocumentHistory;
+import dev.pleach.docdb.internal.store.DocumentIdMapper;
+import dev.pleach.docdb.internal.undo.UndoStep;
+import dev.pleach.replica.Replica;
+import dev.pleach.replica.Transaction;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Reconstructs one write from the histories of its documents, and reverts the write. Use an
+ * instance once, and not on the engine thread.
+ */
+public final class WriteReverter {
+  private final Replica replica;
+  private final EngineInvoker executor;
+  private final Catalogue catalogue;
+  private final Map<ScopeId, LocalCollection> collections = new HashMap<>();
+  private boolean isTransaction;
+
+  public WriteReverter(Replica replica, EngineInvoker executor, Catalogue catalogue) {
+    this.replica = replica;
+    this.executor = executor;
+    this.catalogue = catalogue;
+  }
+
+  /** Implements {@link dev.pleach.docdb.Database#revert(List)}. */
+  public RevertResult revert(List<Cid> commits) {
+    Set<Cid> all = new HashSet<>(commits);
+    List<DocumentName> documents =
+        executor
+            .await(() -> replica.documentsOf(commits))
+            .orElseThrow(WriteReverter::unknownCommit);
+    CommitLimit.requireWithinLimit(documents.size(), 2);
+    List<UndoStep.Part> parts = documents.stream().map(name -> partOf(name, all)).toList();
+    StepReverter.Result result =
+        new StepReverter(replica, executor, part -> part.change()::revert)
+            .revert(parts, isTransaction);
+    return new RevertResult(result.outcome(), result.commits());
+  }
+
+  private static IllegalArgumentException unknownCommit() {
+    return new IllegalArgumentException(
+        "a commit is not in this database on this device, so nothing was reverted: its document may be erased or evicted, or may not have arrived yet");
+  }
+
+  private LocalCollection open(ScopeId scope) {
+    String name = catalogue.localNameOf(scope).orElseThrow(WriteReverter::unknownCommit);
+    return executor.await(() -> catalogue.open(name));
+  }
+
+  private UndoStep.Part partOf(DocumentName name, Set<Cid> commits) {
+    LocalCollection collection = collections.computeIfAbsent(name.scope(), this::open);
+    DocumentId document = name.documentId();
+    List<Block> history = executor.await(() -> replica.history(document));
+    List<Block> written = history.stream().filter(block -> commits.contains(block.cid())).toList();
+    DocumentIdMapper ids = collection.scope().idMapper();
+    Value id =
+        ids.findIdInHistory(document, history)
+            .filter(any -> !written.isEmpty())
+            .orElseThrow(WriteReverter::unknownCommit);
+    isTransaction |= written.stream().anyMatch(Transaction::isStartedBy);
+    Reversible change =
+        replay(
+            Document.of(Document.ID, id),
+            history,
+            written,
+            executor.await(() -> replica.hidden(document)));
+    return new UndoStep.Part(
+        collection.scope(), collection.schema(), ids.originalName(id), name, change);
+  }
+
+  private static Reversible replay(
+      Document key, List<Block> history, List<Block> written, Set<Cid> hidden) {
+    Block last = written.get(written.size() - 1);
+    // Empty blocks before an edit only join many heads.
+    List<Block> edits =
+        written.stream().filter(block -> block.opCount() > 0 || block.equals(last)).toList();
+    for (int i = 1; i < edits.size(); i++) {
+      if (!edits.get(i).links().equals(List.of(edits.get(i - 1).cid()))
+          || !edits.get(i).author().equals(edits.get(0).author())) {
+        throw new IllegalArgumentException(
+            "the commits of "
+                + key.toJson()
+                + " are not consecutive commits of one author: revert them one by one, newest first");
+      }
+    }
+    EventGraph<Payload> graph = new EventGraph<>();
+    DocumentState state = DocumentCrdt.MAP.empty();
+    List<DocumentSnapshot> snapshots = new ArrayList<>();
+    for (List<Block> blocks :
+        List.of(DocumentHistory.withAncestors(history, Frontier.of(edits.get(0).links())), edits)) {
+      blocks.forEach(
+          block -> graph.append(block, Payload.of(block), !hidden.contains(block.cid())));
+      snapshots.add(DocumentCrdt.MAP.advance(state, graph, state.eventCount()).snapshot());
+      if (state.lacksPurgedContent()) {
+        throw new IllegalArgumentException(
+            "the write to "
+                + key.toJson()
+                + " cannot be reverted, because values of that version were purged: write the wanted values instead");
+      }
+    }
+    return Reversible.of(snapshots.get(0), snapshots.get(1), edits.get(0), last);
+  }
+}

@@ -1,0 +1,2 @@
+/** Reverts writes, for an undo manager or from the history. */
+package dev.pleach.docdb.internal.revert;
