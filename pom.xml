@@ -114,6 +114,10 @@
     <jimfs.version>1.3.1</jimfs.version>
     <servlet.version>6.1.0</servlet.version>
     <jackson3.version>3.2.1</jackson3.version>
+    <kotlin.version>2.2.21</kotlin.version>
+    <kotlinx-coroutines.version>1.10.2</kotlinx-coroutines.version>
+    <jetbrains-annotations.version>23.0.0</jetbrains-annotations.version>
+    <ktfmt.version>0.58</ktfmt.version>
 
     <!-- The lowest Android that the library's modules run on, and the release of its signatures. -->
     <android.level>33</android.level>
@@ -302,6 +306,21 @@
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
         <version>${guava.version}</version>
+        <!-- These jars contain only annotations, or nothing. -->
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>error_prone_annotations</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.guava</groupId>
+            <artifactId>listenablefuture</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.j2objc</groupId>
+            <artifactId>j2objc-annotations</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>
@@ -920,6 +939,9 @@
     <profile>
       <!-- What Maven Central asks for; CONTRIBUTING.md has the commands. -->
       <id>release</id>
+      <modules>
+        <module>kotlin</module>
+      </modules>
       <properties>
         <pleach.npm>browser</pleach.npm>
       </properties>
@@ -1125,6 +1147,13 @@
       </build>
     </profile>
     <profile>
+      <!-- The Kotlin compiler would slow the default build. -->
+      <id>kotlin</id>
+      <modules>
+        <module>kotlin</module>
+      </modules>
+    </profile>
+    <profile>
       <id>newer-jdk</id>
       <activation>
         <jdk>[21,)</jdk>
@@ -1138,6 +1167,7 @@
       <!-- All tests except "soak" and "fuzz", all tries, all examples, the npm package and the files to install. -->
       <id>all</id>
       <modules>
+        <module>kotlin</module>
         <module>dist</module>
       </modules>
       <properties>

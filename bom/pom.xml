@@ -89,6 +89,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pleach</groupId>
+        <artifactId>pleach-kotlin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pleach</groupId>
         <artifactId>pleach-files</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -25,14 +25,7 @@ final class Licenses {
       Pattern.compile("(?i)META-INF/(.*/)?[^/]*(LICEN[SC]E|NOTICE|COPYING)[^/]*(?<!\\.class)");
 
   /** Libraries under the Apache License 2.0 whose jars do not contain its text. */
-  private static final Set<String> APACHE =
-      Set.of(
-          "error_prone_annotations",
-          "j2objc-annotations",
-          "jspecify",
-          "listenablefuture",
-          "picocli",
-          "webrtc-java");
+  private static final Set<String> APACHE = Set.of("jspecify", "picocli", "webrtc-java");
 
   private Licenses() {}
 

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * A query over a {@link TypedCollection}, which works like a {@link Find} but returns objects.
@@ -91,11 +92,32 @@ public final class TypedFind<T> {
    * {@link Find#watch}.
    */
   public Watch watch(Consumer<List<T>> listener) {
+    return watch(
+        listener,
+        failure ->
+            LoggerFactory.getLogger(ResultListener.class)
+                .error("a watched query has ended", failure));
+  }
+
+  /**
+   * Like {@link #watch(Consumer)}, but passes the failure that ends the watch to a second listener.
+   */
+  public Watch watch(Consumer<List<T>> listener, Consumer<RuntimeException> onFailure) {
     return find.skip(skip)
         .limit(limit)
         .watch(
             document -> reader.apply(document).isPresent(),
-            (documents, changes) -> listener.accept(convert(documents.stream()).toList()));
+            new ResultListener() {
+              @Override
+              public void changed(List<Document> documents, List<ResultChange> changes) {
+                listener.accept(convert(documents.stream()).toList());
+              }
+
+              @Override
+              public void failed(RuntimeException failure) {
+                onFailure.accept(failure);
+              }
+            });
   }
 
   /**

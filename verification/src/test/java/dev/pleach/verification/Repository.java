@@ -30,6 +30,11 @@ public final class Repository {
     }
   }
 
+  /** Returns the published modules that the default build compiles. */
+  public static List<Path> publishedJavaModules() {
+    return publishedModules().stream().filter(module -> !module.endsWith("kotlin")).toList();
+  }
+
   /** Returns the folders of the modules whose jars are published. */
   public static List<Path> publishedModules() {
     return modules().stream()

@@ -27,7 +27,8 @@ class PublishedApiTest {
 
   static Set<String> modules() throws IOException {
     Set<String> modules = new TreeSet<>();
-    Repository.publishedModules().forEach(module -> modules.add(module.getFileName().toString()));
+    Repository.publishedJavaModules()
+        .forEach(module -> modules.add(module.getFileName().toString()));
     try (Stream<Path> files = Files.list(BASELINES)) {
       files.forEach(file -> modules.add(file.getFileName().toString().replace(".txt", "")));
     }

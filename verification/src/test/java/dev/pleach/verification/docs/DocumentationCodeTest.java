@@ -18,21 +18,23 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class DocumentationCodeTest {
   private static final Pattern CODE =
-      Pattern.compile("(?:<!-- (\\S+) -->\n)?```java\n(.*?)```", Pattern.DOTALL);
+      Pattern.compile("(?:<!-- (\\S+) -->\n)?```(?:java|kotlin)\n(.*?)```", Pattern.DOTALL);
 
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "CORE.md",
         "DATA-TYPES.md",
         "DATABASES.md",
         "ERASING.md",
         "HISTORY.md",
+        "KOTLIN.md",
         "MEMBERS.md",
         "MESSAGES.md",
         "OPENING.md",
         "QUERIES.md",
         "STORES.md",
-"SUBSCRIPTIONS.md",
+        "SUBSCRIPTIONS.md",
         "SYNC-FOLDERS.md",
         "TESTING.md",
         "TEXTS.md",

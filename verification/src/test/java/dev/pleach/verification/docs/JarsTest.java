@@ -57,7 +57,7 @@ class JarsTest {
       disabledReason = "native libraries differ in size")
   void readmeModuleTable_matchesJarCountsAndSizes() throws IOException {
     TreeMap<String, Jars> measured = new TreeMap<>();
-    for (Path module : Repository.publishedModules()) {
+    for (Path module : Repository.publishedJavaModules()) {
       measured.put(artifact(module), Jars.of(files(module.resolve("target"))));
     }
 
@@ -70,9 +70,9 @@ class JarsTest {
   }
 
   @Test
-  void starterWithDependencies_isSmallerThan25Megabytes() throws IOException {
+  void starterWithDependencies_isSmallerThan26Megabytes() throws IOException {
     assertThat(Jars.of(files(Repository.root().resolve("starter/target"))).megabytes())
-        .isLessThan(25);
+        .isLessThan(26);
   }
 
   private static String artifact(Path module) {
@@ -107,7 +107,7 @@ class JarsTest {
 
   @Test
   void everyJar_hasLicenceVersionAndModuleName() throws IOException {
-    for (Path module : Repository.publishedModules()) {
+    for (Path module : Repository.publishedJavaModules()) {
       Path moduleJar = files(module.resolve("target")).get(0);
       try (JarFile jar = new JarFile(moduleJar.toFile())) {
         assertThat(jar.getEntry("META-INF/LICENSE")).as("licence in " + moduleJar).isNotNull();

@@ -1,0 +1,95 @@
+package dev.pleach.kotlin
+
+import dev.pleach.docdb.ChangeEvent
+import dev.pleach.docdb.Collection
+import dev.pleach.docdb.Document
+import dev.pleach.docdb.Filter
+import dev.pleach.docdb.FilterLike
+import dev.pleach.docdb.Find
+import dev.pleach.docdb.Pleach
+import dev.pleach.docdb.ResultChange
+import dev.pleach.docdb.ResultListener
+import dev.pleach.docdb.TypedChangeEvent
+import dev.pleach.docdb.TypedCollection
+import dev.pleach.docdb.TypedFind
+import dev.pleach.docdb.WatchStart
+import dev.pleach.replica.Problem
+import dev.pleach.replica.ReplicaStatus
+import kotlin.time.Duration
+import kotlin.time.Duration.Companion.seconds
+import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.channels.Channel
+import kotlinx.coroutines.channels.SendChannel
+import kotlinx.coroutines.channels.awaitClose
+import kotlinx.coroutines.delay
+import kotlinx.coroutines.flow.Flow
+import kotlinx.coroutines.flow.buffer
+import kotlinx.coroutines.flow.callbackFlow
+import kotlinx.coroutines.flow.distinctUntilChanged
+import kotlinx.coroutines.flow.flow
+import kotlinx.coroutines.flow.flowOn
+import kotlinx.coroutines.future.await
+
+/**
+ * Emits the result of a query, and then each changed result. A slow collector gets only the latest
+ * result. The flow fails if the query fails or its collection is removed.
+ */
+public fun Find.asFlow(): Flow<List<Document>> =
+    watchFlow(Channel.CONFLATED) { out ->
+      watch(
+          object : ResultListener {
+            override fun changed(documents: List<Document>, changes: List<ResultChange>) {
+              out.trySend(documents)
+            }
+
+            override fun failed(failure: RuntimeException) {
+              out.close(failure)
+            }
+          }
+      )
+    }
+
+/** Emits the objects of a query, like the flow of a [Find]. */
+public fun <T : Any> TypedFind<T>.asFlow(): Flow<List<T>> =
+    watchFlow(Channel.CONFLATED) { out -> watch({ out.trySend(it) }, { out.close(it) }) }
+
+/** Emits the events of [Collection.watch]. The events wait in memory for a slow collector. */
+public fun Collection.changes(
+    filter: FilterLike = Filter.all(),
+    start: WatchStart = WatchStart.EXISTING,
+): Flow<ChangeEvent> =
+    watchFlow(Channel.UNLIMITED) { out -> watch(filter, start) { out.trySend(it) } }
+
+/** Emits the events of [TypedCollection.watch]. The events wait in memory for a slow collector. */
+public fun <T : Any> TypedCollection<T>.changes(
+    filter: Filter = Filter.all(),
+    start: WatchStart = WatchStart.EXISTING,
+): Flow<TypedChangeEvent<T>> =
+    watchFlow(Channel.UNLIMITED) { out -> watch(filter, start) { out.trySend(it) } }
+
+/** Emits the problems that occur in the background while the flow is collected. */
+public fun Pleach.problems(): Flow<Problem> =
+    watchFlow(Channel.UNLIMITED) { out -> watchProblems { out.trySend(it) } }
+
+/** Polls the status of the device and its peers, and emits each status that has changed. */
+public fun Pleach.syncStatus(interval: Duration = 1.seconds): Flow<ReplicaStatus> {
+  require(interval.isPositive()) { "the interval must be positive, got $interval" }
+  return flow {
+        while (true) {
+          emit(replica().status().await())
+          delay(interval)
+        }
+      }
+      .distinctUntilChanged()
+}
+
+/**
+ * Opening a watch is not interrupted, because the watch could otherwise stay open without an owner.
+ */
+internal fun <T> watchFlow(capacity: Int, open: (SendChannel<T>) -> AutoCloseable): Flow<T> =
+    callbackFlow {
+          val watch = open(channel)
+          awaitClose(watch::close)
+        }
+        .buffer(capacity)
+        .flowOn(Dispatchers.IO)

@@ -1,0 +1,121 @@
+package dev.pleach.kotlin
+
+import dev.pleach.adapter.inmem.InMemKeyStore
+import dev.pleach.adapter.inmem.InMemStore
+import dev.pleach.docdb.Document
+import dev.pleach.docdb.DuplicateIdException
+import dev.pleach.docdb.Filter
+import dev.pleach.docdb.Pleach
+import dev.pleach.docdb.PleachOptions
+import dev.pleach.docdb.UnknownCollectionException
+import kotlin.time.Duration.Companion.milliseconds
+import kotlinx.coroutines.CompletableDeferred
+import kotlinx.coroutines.cancelAndJoin
+import kotlinx.coroutines.channels.Channel
+import kotlinx.coroutines.flow.Flow
+import kotlinx.coroutines.flow.collect
+import kotlinx.coroutines.flow.first
+import kotlinx.coroutines.flow.produceIn
+import kotlinx.coroutines.launch
+import kotlinx.coroutines.runBlocking
+import org.assertj.core.api.Assertions.assertThat
+import org.junit.jupiter.api.AfterEach
+import org.junit.jupiter.api.Test
+import org.junit.jupiter.api.Timeout
+import org.junit.jupiter.api.assertThrows
+
+data class Todo(val id: String, val title: String, val done: Boolean)
+
+/** Tests the suspending calls and the flows. */
+@Timeout(120)
+class CoroutinesTest {
+  private val pleach =
+      Pleach.open(
+          PleachOptions.builder(
+                  InMemStore.create(),
+                  InMemKeyStore.create(java.util.Random(1)::nextBytes),
+              )
+              .offline()
+              .build()
+      )
+  private val database = pleach.createDatabase()
+
+  @AfterEach fun close() = pleach.close()
+
+  @Test
+  fun typedQuery_emitsEachResult(): Unit = runBlocking {
+    val todos = pleachCall { database.createCollection("todos") }.typed<Todo>()
+    val hedge = Todo("hedge", "Cut the hedge", done = false)
+    todos.awaitInsertOne(hedge)
+    val open: Flow<List<Todo>> = todos.find(Filter.eq("done", false)).asFlow()
+
+    val results = open.produceIn(this)
+    assertThat(results.receive()).containsExactly(hedge)
+    todos.awaitUpdateOne(hedge, hedge.copy(done = true))
+    assertThat(results.receive()).isEmpty()
+    assertThat(todos.awaitFindById("hedge")?.done).isTrue()
+    assertThat(todos.awaitFindById("other")).isNull()
+    assertThrows<DuplicateIdException> { todos.awaitInsertOne(hedge) }
+    results.cancel()
+  }
+
+  @Test
+  fun changes_slowCollector_losesNoEvent(): Unit = runBlocking {
+    val notes = database.createCollection("notes")
+    val events = notes.changes().produceIn(this)
+    database.awaitTransaction { tx ->
+      tx.collection("notes").insertMany((1..200).map { Document.of("_id", it) })
+    }
+    assertThat((1..200).map { events.receive().id() }).doesNotHaveDuplicates()
+    assertThat(notes.find().awaitList()).hasSize(200)
+    events.cancel()
+  }
+
+  @Test
+  fun query_collectionIsDropped_failsTheFlow(): Unit = runBlocking {
+    val flows =
+        mapOf(
+            "a" to database.createCollection("a").find().asFlow(),
+            "b" to database.createCollection("b").typed<Todo>().find().asFlow(),
+        )
+    for ((name, results) in flows) {
+      assertThrows<UnknownCollectionException> {
+        results.collect { database.dropCollectionEverywhere(name) }
+      }
+    }
+  }
+
+  @Test
+  fun cancellation_closesTheWatch(): Unit = runBlocking {
+    val closed = CompletableDeferred<Unit>()
+    watchFlow<Int>(Channel.CONFLATED) { out ->
+          out.trySend(1)
+          AutoCloseable { closed.complete(Unit) }
+        }
+        .first()
+    assertThat(closed.isCompleted).isTrue()
+  }
+
+  @Test
+  fun cancellation_endsAWaitWithoutFailingTheParent(): Unit = runBlocking {
+    val started = CompletableDeferred<Unit>()
+    val job = launch {
+      pleachCall {
+        started.complete(Unit)
+        database.awaitCollection("never", java.time.Duration.ofDays(1))
+      }
+    }
+    started.join()
+    job.cancelAndJoin()
+    assertThat(job.isCancelled).isTrue()
+  }
+
+  @Test
+  fun syncStatus_emitsAfterAChange(): Unit = runBlocking {
+    val statuses = pleach.syncStatus(10.milliseconds).produceIn(this)
+    val before = statuses.receive()
+    database.createCollection("notes")
+    assertThat(statuses.receive()).isNotEqualTo(before)
+    statuses.cancel()
+  }
+}
