@@ -19,9 +19,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -70,11 +69,11 @@ public final class NettySockets implements Sockets {
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private final ThreadFactory threadFactory = new DefaultThreadFactory("pleach-libp2p-io", true);
 
+  @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 uses, lacks the replacement.
   private final EventLoopGroup group =
-      new MultiThreadIoEventLoopGroup(
+      new NioEventLoopGroup(
           Math.min(THREADS_MAX, Math.max(2, Runtime.getRuntime().availableProcessors())),
-          this::thread,
-          NioIoHandler.newFactory());
+          (ThreadFactory) this::thread);
 
   /** Runs DNS lookups. The JDK blocks during a lookup, so lookups must not run on an event loop. */
   private final ThreadPoolExecutor lookupExecutor =

@@ -10,11 +10,14 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import java.io.File;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,14 +43,22 @@ final class PipelineConfigurer {
     }
     TcpTarget.WebSocket webSocket = target.webSocket().get();
     if (webSocket.secure()) {
-      pipeline.addLast(
-          clientContext()
-              .newHandler(pipeline.channel().alloc(), webSocket.server(), target.port()));
+      SslHandler tls =
+          clientContext().newHandler(pipeline.channel().alloc(), webSocket.server(), target.port());
+      enableHostnameVerification(tls.engine());
+      pipeline.addLast(tls);
     }
     pipeline.addLast(
         new HttpClientCodec(LINE_BYTES_MAX, WebSocketByteHandler.HEADER_BYTES_MAX, 8_192));
     pipeline.addLast(new HttpObjectAggregator(WebSocketByteHandler.HEADER_BYTES_MAX));
     pipeline.addLast(new ClientWebSocketHandler(target, webSocket));
+  }
+
+  /** Netty 4.2 verifies the host name of a certificate by default, but Netty 4.1 does not. */
+  private static void enableHostnameVerification(SSLEngine engine) {
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    engine.setSSLParameters(parameters);
   }
 
   /**
