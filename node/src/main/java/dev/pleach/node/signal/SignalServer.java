@@ -10,10 +10,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -52,21 +52,20 @@ public final class SignalServer implements AutoCloseable {
   private static final String GUARD = "guard";
 
   private final SignalOptions options;
-  private final MultiThreadIoEventLoopGroup group;
+  private final EventLoopGroup group;
   private final SignalProtocol protocol;
   private final HandshakeLimiter handshakeLimiter;
   private final Optional<SslContext> tls;
   private final Channel listening;
   private final Optional<Channel> metrics;
 
+  @SuppressWarnings("deprecation") // Netty 4.1 lacks the replacement of NioEventLoopGroup.
   private SignalServer(SignalOptions options, Entropy entropy, LongSupplier unixSeconds) {
     this.options = options;
     this.tls = options.tls().map(SignalServer::tls);
     this.protocol = new SignalProtocol(options, System::nanoTime, unixSeconds, entropy);
     this.handshakeLimiter = new HandshakeLimiter(options);
-    this.group =
-        new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("pleach-signal", true), NioIoHandler.newFactory());
+    this.group = new NioEventLoopGroup(1, new DefaultThreadFactory("pleach-signal", true));
     try {
       listening = listen(options.listen(), new ClientChannelInitializer());
       metrics = options.metrics().map(address -> listen(address, new MetricsChannelInitializer()));
