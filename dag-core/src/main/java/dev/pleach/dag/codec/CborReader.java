@@ -31,10 +31,12 @@ import org.jspecify.annotations.Nullable;
 public final class CborReader {
   private static final int LINK_TAG = 42;
 
+  private final byte[] input;
   private final CBORParser parser;
   private @Nullable JsonToken token;
 
   CborReader(byte[] bytes) {
+    input = bytes;
     try {
       parser = Jackson.FACTORY.createParser(bytes);
     } catch (IOException e) {
@@ -426,6 +428,9 @@ public final class CborReader {
       throw unreadable(e);
     }
     checkTags();
+    if (Jackson.isMisreadSimpleValue(parser, input)) {
+      throw new MalformedException("undefined or a simple value found");
+    }
   }
 
   /**

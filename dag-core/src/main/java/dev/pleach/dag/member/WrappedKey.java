@@ -79,10 +79,10 @@ final class WrappedKey {
       byte[] context,
       byte[] plaintext,
       byte[] ephemeralSeed) {
-    HPKEContextWithEncapsulation sender =
-        hpke.setupBaseS(
-            hpke.deserializePublicKey(recipient), info, hpke.deriveKeyPair(ephemeralSeed));
     try {
+      HPKEContextWithEncapsulation sender =
+          hpke.setupBaseS(
+              hpke.deserializePublicKey(recipient), info, hpke.deriveKeyPair(ephemeralSeed));
       byte[] ciphertext = sender.seal(context, plaintext);
       return ByteBuffer.allocate(POINT_BYTES + ciphertext.length)
           .put(sender.getEncapsulation())
@@ -90,12 +90,28 @@ final class WrappedKey {
           .array();
     } catch (InvalidCipherTextException e) {
       throw new IllegalStateException("wrapping a key failed", e);
+    } catch (LinkageError e) {
+      throw outdatedLibrary(e);
     }
   }
 
   static HPKE hpke() {
-    return new HPKE(
-        HPKE.mode_base, HPKE.kem_X25519_SHA256, HPKE.kdf_HKDF_SHA256, HPKE.aead_CHACHA20_POLY1305);
+    try {
+      return new HPKE(
+          HPKE.mode_base,
+          HPKE.kem_X25519_SHA256,
+          HPKE.kdf_HKDF_SHA256,
+          HPKE.aead_CHACHA20_POLY1305);
+    } catch (LinkageError e) {
+      throw outdatedLibrary(e);
+    }
+  }
+
+  private static LinkageError outdatedLibrary(LinkageError cause) {
+    return new LinkageError(
+        "Bouncy Castle is too old for private databases: use org.bouncycastle:bcprov-jdk18on 1.78"
+            + " or later, and exclude other bcprov artifacts",
+        cause);
   }
 
   private static byte[] info(DatabaseId database) {

@@ -35,7 +35,6 @@ public final class JsonReader {
               StreamReadConstraints.builder()
                   .maxNestingDepth(Document.NESTING_MAX + 8)
                   .maxStringLength(Json.CHARS_MAX)
-                  .maxDocumentLength(Json.CHARS_MAX)
                   .build())
           .build();
 

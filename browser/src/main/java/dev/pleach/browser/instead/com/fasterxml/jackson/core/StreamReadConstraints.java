@@ -23,10 +23,6 @@ public final class StreamReadConstraints {
       return this;
     }
 
-    public Builder maxDocumentLength(long chars) {
-      return this;
-    }
-
     public StreamReadConstraints build() {
       return new StreamReadConstraints();
     }
