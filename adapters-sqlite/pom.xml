@@ -84,6 +84,19 @@
               </artifactItems>
             </configuration>
           </execution>
+          <execution>
+            <!-- DriverVersionCheckTest loads this driver. -->
+            <id>outdated-driver</id>
+            <phase>generate-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <artifact>org.xerial:sqlite-jdbc:3.42.0.0</artifact>
+              <outputDirectory>${project.build.directory}/outdated</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -69,6 +69,7 @@ public final class SqliteStore implements Store {
   }
 
   static SqliteStore open(Path file, Checkpointer.Delays delays) {
+    DriverVersionCheck.requireSupported();
     NativeLibraryLoader.load();
     try {
       Path real = FileOperations.prepareRealPath(file);
