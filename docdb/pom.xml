@@ -47,6 +47,17 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
+      <!-- Jackson 2 and 3 read these annotations on Document. The JVM ignores them if the jar is absent. -->
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.pleach</groupId>
       <artifactId>pleach-re2j</artifactId>
     </dependency>
@@ -73,6 +84,11 @@
     <dependency>
       <groupId>dev.pleach</groupId>
       <artifactId>pleach-adapters-libp2p</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

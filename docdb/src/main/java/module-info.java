@@ -12,6 +12,7 @@ module dev.pleach.docdb {
   requires transitive dev.pleach.port;
   requires transitive dev.pleach.replica;
   requires transitive dev.pleach.crdt;
+  requires static com.fasterxml.jackson.annotation;
   requires com.fasterxml.jackson.core;
   requires org.slf4j;
   requires dev.pleach.re2j;

@@ -2,3 +2,6 @@
 
 # Typed collections read the types of fields, and the names of a record's parameters.
 -keepattributes Signature, MethodParameters
+
+# The Jackson annotations on Document are optional.
+-dontwarn com.fasterxml.jackson.annotation.**

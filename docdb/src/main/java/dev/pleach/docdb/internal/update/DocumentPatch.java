@@ -7,6 +7,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.PathValues;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -50,6 +51,34 @@ public record DocumentPatch(
         apply(target, before, after, field(mapped.toValue(), name));
       }
     }
+    if (!hasSameSubtype(original.toValue(), changed.toValue())) {
+      rewriteUnchanged(root, original.toValue(), changed.toValue());
+    }
+  }
+
+  private static boolean hasSameSubtype(Value before, Value after) {
+    return FieldPath.child(before, FieldPath.SUBTYPE)
+        .equals(FieldPath.child(after, FieldPath.SUBTYPE));
+  }
+
+  /**
+   * Writes the unchanged fields of a document whose subtype changes. Otherwise a concurrent change
+   * of the subtype could remove those fields, even if this change wins the conflict. A nested
+   * object is replaced as a whole instead.
+   */
+  private static void rewriteUnchanged(
+      UpdateTarget target, Value.MapValue before, Value.MapValue after) {
+    for (Map.Entry<String, Value> entry : after.entries().entrySet()) {
+      UpdateTarget child = target.child(entry.getKey());
+      Optional<Value> original = field(before, entry.getKey());
+      Optional<Value> changed = Optional.of(entry.getValue());
+      if (areObjects(original, changed, child.current())) {
+        rewriteUnchanged(
+            child, (Value.MapValue) original.orElseThrow(), (Value.MapValue) entry.getValue());
+      } else if (original.equals(changed) && !entry.getKey().equals(FieldPath.ID)) {
+        child.rewrite(entry.getValue());
+      }
+    }
   }
 
   private static Set<String> fieldNames(Value.MapValue original, Value.MapValue changed) {
@@ -75,7 +104,8 @@ public record DocumentPatch(
       TreePatch.apply(target, original, changed, mapped);
     } else if (changed.isEmpty()) {
       target.unset();
-    } else if (areObjects(original, changed, target.current())) {
+    } else if (areObjects(original, changed, target.current())
+        && hasSameSubtype(original.orElseThrow(), changed.get())) {
       Value.MapValue before = (Value.MapValue) original.orElseThrow();
       Value.MapValue after = (Value.MapValue) changed.get();
       for (String name : fieldNames(before, after)) {

@@ -10,6 +10,7 @@ import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.TextChange;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.JsonText;
+import dev.pleach.docdb.internal.value.PathValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +110,21 @@ public final class UpdateTarget {
       return;
     }
     editor.set(path, value);
+  }
+
+  /**
+   * Writes the current scalar again, or writes the given value if the current value is missing.
+   * Lists and editable texts are not written again, so that concurrent edits of them still merge.
+   */
+  void rewrite(Value fallback) {
+    Optional<Value> value = current();
+    if (value.isEmpty()) {
+      editor.set(path, fallback);
+    } else if (!(value.get() instanceof Value.ListValue)
+        && !PathValues.isObject(value.get())
+        && !snapshot.type(path).equals(Optional.of(ContainerType.TEXT))) {
+      editor.set(path, value.get());
+    }
   }
 
   /**

@@ -99,7 +99,7 @@ public final class ExtendedJson {
   }
 
   /** Returns the JSON fields with which a map or a typed value is written. */
-  static Map<String, Value> toJsonForm(Value.MapValue value) {
+  public static Map<String, Value> toJsonForm(Value.MapValue value) {
     return switch (TypedValue.type(value)) {
       case DATE -> Map.of(TypedValue.DATE, toJsonForm(TypedValue.instant(value).orElseThrow()));
       case UUID -> Map.of(TypedValue.UUID, text(TypedValue.uuid(value)));

@@ -18,6 +18,9 @@ public record FieldPath(List<String> parts) {
   /** The name of the field that identifies a document within its collection. */
   public static final String ID = "_id";
 
+  /** The field in which a mapping stores the name of the subtype of a sealed type. */
+  public static final String SUBTYPE = "_subtype";
+
   /** The maximum number of parts in a path, which is the maximum nesting depth of a document. */
   public static final int PARTS_MAX = 60;
 
