@@ -1,8 +1,12 @@
 package dev.pleach.docdb;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.mapping.JavaMaps;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
+import dev.pleach.docdb.internal.value.ExtendedJson;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.TypedValue;
@@ -33,14 +37,19 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link Instant} and {@link java.util.Date}, with millisecond precision; {@link
  *       java.time.LocalDate}, stored as midnight UTC; {@link java.time.LocalDateTime}, interpreted
  *       as UTC; {@link java.time.LocalTime}, stored as the string {@code HH:mm:ss.SSS};
+ *   <li>{@link java.time.OffsetDateTime}, stored as its instant without the offset; {@link
+ *       java.time.Duration}, stored as its exact number of milliseconds;
  *   <li>{@link UUID}, {@code byte[]} and {@link Cid}; enum constants, stored by name;
  *   <li>records, stored by their components; {@code Document} and {@link Value};
  *   <li>collections, arrays, maps and {@link Optional}s of these types; a map may denote a typed
  *       value as in JSON, for example {@code Map.of("$oid", "5f..")}.
  * </ul>
  *
- * <p>Use {@link Value#NULL} to store null. Every method that takes a value rejects a Java {@code
- * null}.
+ * <p>Use {@link Value#NULL} to store null. Every method that takes a value, except {@link
+ * #fromMap}, rejects a Java {@code null}.
+ *
+ * <p>Jackson 2 and Jackson 3 write and read a document in the format of {@link #toJson}, without
+ * configuration.
  *
  * <p>Fields are iterated in canonical key order: shorter names first, then by their UTF-8 bytes.
  * Two documents are equal if their contents are equal. Thread-safe.
@@ -98,6 +107,23 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
     fields.forEach(
         (field, object) ->
             values.put(ValueConverter.requireText(field), ValueConverter.ofNamed(field, object)));
+    return ofMerged((Value.MapValue) Value.of(values));
+  }
+
+  /**
+   * Returns a document with the fields of a map that may contain Java nulls at any depth. This
+   * method reverses both {@link #toMap} and {@link #toJsonMap}.
+   *
+   * @throws InvalidDocumentException if a value cannot be stored because of its type, range or
+   *     nesting depth
+   */
+  // The annotation has no arguments, because javac would warn applications that lack Jackson.
+  @JsonCreator
+  public static Document fromMap(Map<String, ? extends @Nullable Object> map) {
+    Map<String, Value> values = new LinkedHashMap<>();
+    for (String field : map.keySet()) {
+      values.put(ValueConverter.requireText(field), ValueConverter.ofNullable(map.get(field)));
+    }
     return ofMerged((Value.MapValue) Value.of(values));
   }
 
@@ -271,6 +297,25 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
   /** Returns the nested document at a path, or empty if the value is missing or is not a map. */
   public Optional<Document> document(String path) {
     return get(path).filter(PathValues::isObject).map(v -> ofMerged((Value.MapValue) v));
+  }
+
+  /**
+   * Returns a deep copy of the fields as Java objects, with {@code _id} first. A value is null, a
+   * {@link String}, {@link Boolean}, {@link Long}, {@link Double}, {@link BigDecimal}, {@link
+   * Instant}, {@link UUID}, {@code byte[]}, {@link Cid}, {@link Attachment}, {@link List} or {@link
+   * Map}. A type without a Java class, such as an ObjectId, becomes the map of its JSON form.
+   */
+  public Map<String, @Nullable Object> toMap() {
+    return JavaMaps.JAVA_TYPES.toMap(fields());
+  }
+
+  /**
+   * Returns the structure of {@link #toJson} for a JSON library. The result contains only maps,
+   * lists, strings, numbers, booleans and nulls.
+   */
+  @JsonValue
+  public Map<String, @Nullable Object> toJsonMap() {
+    return JavaMaps.JSON_TYPES.toMap(ExtendedJson.toJsonForm(value));
   }
 
   /** Returns this document as a map value. */

@@ -2,12 +2,17 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.mapping.Converter;
+import dev.pleach.docdb.internal.mapping.DeclaredPaths;
+import dev.pleach.docdb.internal.mapping.FilterFieldWarnings;
 import dev.pleach.docdb.internal.mapping.ObjectReader;
 import dev.pleach.docdb.internal.mapping.ObjectType;
+import dev.pleach.docdb.internal.mapping.Subtypes;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
+import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.PathValues;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,14 +39,24 @@ import java.util.stream.Stream;
 public final class Mapping<T> {
   private static final String ID = "id";
 
-  private record Migration(UnaryOperator<Document> up, UnaryOperator<Document> down) {}
+  /**
+   * An upcast and its downcast.
+   *
+   * @param renames the new name of each field that the upcast renames, or empty if the effect of
+   *     the upcast is unknown
+   */
+  private record Migration(
+      UnaryOperator<Document> up,
+      UnaryOperator<Document> down,
+      Optional<Map<String, String>> renames) {}
 
   private final Class<T> type;
   private final List<Converter<?, ?>> converters;
   private final List<String> trees;
   private final List<Migration> migrations;
+  private final Map<Class<?>, String> subtypeNames;
 
-  /** The fields of the mapped class, or empty if the class is {@link Document}. */
+  /** The fields of the mapped class, or empty if the class is sealed or is {@link Document}. */
   private final Optional<ObjectType> fields;
 
   private final ObjectReader reader;
@@ -50,25 +65,30 @@ public final class Mapping<T> {
       Class<T> type,
       List<Converter<?, ?>> converters,
       List<String> trees,
-      List<Migration> migrations) {
+      List<Migration> migrations,
+      Map<Class<?>, String> subtypeNames) {
     this.type = type;
     this.converters = converters;
     this.trees = trees;
     this.migrations = migrations;
-    this.fields = type == Document.class ? Optional.empty() : Optional.of(ObjectType.of(type));
-    this.reader = new ObjectReader(converters);
+    this.subtypeNames = subtypeNames;
+    this.fields =
+        type == Document.class || Subtypes.isSealed(type)
+            ? Optional.empty()
+            : Optional.of(ObjectType.of(type));
+    this.reader = new ObjectReader(type, converters, subtypeNames);
   }
 
   /**
    * Returns a mapping that stores each field of a class under the name of the field.
    *
    * @param type a record; a class with a no-argument constructor; a class with a constructor that
-   *     takes its fields, such as a Kotlin data class; or {@link Document}, to apply upcasts to
-   *     plain documents
+   *     takes its fields, such as a Kotlin data class; a sealed interface or sealed abstract class
+   *     with such subtypes; or {@link Document}, to apply upcasts to plain documents
    * @throws InvalidDocumentException if the class is of none of these kinds
    */
   public static <T> Mapping<T> of(Class<T> type) {
-    return new Mapping<>(type, List.of(), List.of(), List.of());
+    return new Mapping<>(type, List.of(), List.of(), List.of(), Map.of());
   }
 
   /**
@@ -99,7 +119,31 @@ public final class Mapping<T> {
     }
     List<Converter<?, ?>> all = new ArrayList<>(converters);
     all.add(0, new Converter<>(source, stored, write, read));
-    return new Mapping<>(type, List.copyOf(all), trees, migrations);
+    return new Mapping<>(type, List.copyOf(all), trees, migrations, subtypeNames);
+  }
+
+  /**
+   * Returns a copy of this mapping that stores the objects of a class with the given name in the
+   * field {@code _subtype}. The subtypes of a sealed type are found automatically, and have their
+   * simple class names. Use this method to keep the stored name of a renamed class, and to register
+   * the subtypes of a field's abstract type if that type is not sealed or the program runs on
+   * Android.
+   *
+   * @throws InvalidDocumentException if objects of the class cannot be created from fields
+   * @throws IllegalArgumentException if another class is registered with the name
+   */
+  public Mapping<T> withSubtype(Class<?> subtype, String name) {
+    ObjectType unused = ObjectType.of(subtype);
+    if (subtypeNames.containsValue(name) && !name.equals(subtypeNames.get(subtype))) {
+      throw new IllegalArgumentException(
+          "the subtype name '"
+              + name
+              + "' is in use; choose another name for "
+              + subtype.getName());
+    }
+    Map<Class<?>, String> names = new HashMap<>(subtypeNames);
+    names.put(subtype, ValueConverter.requireText(name));
+    return new Mapping<>(type, converters, trees, migrations, Map.copyOf(names));
   }
 
   /**
@@ -112,7 +156,8 @@ public final class Mapping<T> {
    * @throws IllegalArgumentException if the name is a dotted path
    */
   public Mapping<T> withTree(String field) {
-    return new Mapping<>(type, converters, with(trees, requireField(field)), migrations);
+    return new Mapping<>(
+        type, converters, with(trees, requireField(field)), migrations, subtypeNames);
   }
 
   /**
@@ -133,8 +178,11 @@ public final class Mapping<T> {
    *     different values
    */
   public Mapping<T> withLift(UnaryOperator<Document> upcast, UnaryOperator<Document> downcast) {
-    return new Mapping<>(
-        type, converters, trees, with(migrations, new Migration(upcast, downcast)));
+    return withMigration(new Migration(upcast, downcast, Optional.empty()));
+  }
+
+  private Mapping<T> withMigration(Migration migration) {
+    return new Mapping<>(type, converters, trees, with(migrations, migration), subtypeNames);
   }
 
   /**
@@ -148,7 +196,11 @@ public final class Mapping<T> {
   public Mapping<T> withRenamed(String stored, String field) {
     requireField(stored);
     requireField(field);
-    return withLift(one -> renamed(one, stored, field), one -> renamed(one, field, stored));
+    return withMigration(
+        new Migration(
+            one -> renamed(one, stored, field),
+            one -> renamed(one, field, stored),
+            Optional.of(Map.of(stored, field))));
   }
 
   /**
@@ -161,8 +213,11 @@ public final class Mapping<T> {
   public Mapping<T> withDefault(String field, Object value) {
     requireField(field);
     Value stored = toValue(value);
-    return withLift(
-        one -> one.fields().containsKey(field) ? one : one.with(field, stored), one -> one);
+    return withMigration(
+        new Migration(
+            one -> one.fields().containsKey(field) ? one : one.with(field, stored),
+            one -> one,
+            Optional.of(Map.of())));
   }
 
   private static <E> List<E> with(List<E> list, E last) {
@@ -184,8 +239,8 @@ public final class Mapping<T> {
   }
 
   /**
-   * Converts a Java object to its stored value. Filters and updates do not apply converters, so
-   * pass them the result of this method.
+   * Converts a Java object to its stored value. Filters and updates do not apply converters or add
+   * the names of subtypes, so pass them the result of this method.
    *
    * @throws InvalidDocumentException if the object cannot be stored
    */
@@ -196,10 +251,10 @@ public final class Mapping<T> {
   private Object applyConverter(Object object) {
     for (Converter<?, ?> converter : converters) {
       if (converter.type().isInstance(object)) {
-        return converter.write(object);
+        return reader.subtypes().addName(converter.write(object));
       }
     }
-    return object;
+    return reader.subtypes().addName(object);
   }
 
   /**
@@ -220,12 +275,15 @@ public final class Mapping<T> {
   public T toObject(Document document) {
     try {
       Document upcasted = upcast(document);
-      if (fields.isEmpty()) {
+      if (mapsPlainDocuments()) {
         return type.cast(upcasted);
       }
+      ObjectType concrete =
+          fields.orElseGet(
+              () -> ObjectType.of(reader.subtypes().resolve(type, upcasted.toValue(), "")));
       Document withId =
-          isIdRenamed() ? upcasted.with(ID, upcasted.id().orElse(Value.NULL)) : upcasted;
-      return type.cast(fields.get().make(reader, withId.fields(), ""));
+          isIdRenamed(concrete) ? upcasted.with(ID, upcasted.id().orElse(Value.NULL)) : upcasted;
+      return type.cast(concrete.make(reader, withId.fields(), ""));
     } catch (InvalidDocumentException e) {
       throw new InvalidDocumentException(
           "document "
@@ -237,8 +295,12 @@ public final class Mapping<T> {
     }
   }
 
-  private boolean isIdRenamed() {
-    return fields.filter(all -> all.hasField(ID) && !all.hasField(Document.ID)).isPresent();
+  private static boolean isIdRenamed(ObjectType concrete) {
+    return concrete.hasField(ID) && !concrete.hasField(Document.ID);
+  }
+
+  private ObjectType typeOf(T object) {
+    return fields.orElseGet(() -> ObjectType.of(object.getClass()));
   }
 
   private Document fieldsOf(T object) {
@@ -246,8 +308,14 @@ public final class Mapping<T> {
       return document;
     }
     Document document = Document.ofMerged(ValueConverter.ofFields(object, this::applyConverter));
+    Optional<String> subtype = reader.subtypes().nameOf(object);
+    if (subtype.isPresent()) {
+      document = document.with(FieldPath.SUBTYPE, subtype.get());
+    }
     Value id = document.fields().get(ID);
-    return isIdRenamed() && id != null ? document.without(ID).with(Document.ID, id) : document;
+    return isIdRenamed(typeOf(object)) && id != null
+        ? document.without(ID).with(Document.ID, id)
+        : document;
   }
 
   private Document upcast(Document stored) {
@@ -343,11 +411,32 @@ public final class Mapping<T> {
   }
 
   boolean hasField(String name) {
-    return fields.filter(all -> all.hasField(name)).isPresent();
+    return !mapsPlainDocuments() && new DeclaredPaths(reader.subtypes()).hasField(type, name);
+  }
+
+  /** Logs a warning for each path of a filter that the mapped class does not store. */
+  void warnAboutUnknownFields(Filter filter) {
+    if (!mapsPlainDocuments() && migrations.stream().allMatch(one -> one.renames().isPresent())) {
+      FilterFieldWarnings.check(filter.toValue(), type, this::isStoredPath);
+    }
+  }
+
+  private boolean isStoredPath(String path) {
+    List<String> parts = new ArrayList<>(FieldPath.parse(path).parts());
+    for (Migration migration : migrations) {
+      Map<String, String> renames = migration.renames().orElseThrow();
+      String name = parts.get(0);
+      if (renames.containsValue(name) && !renames.containsKey(name)) {
+        return false;
+      }
+      parts.set(0, renames.getOrDefault(name, name));
+    }
+    return (!parts.get(0).equals(ID) || hasField(Document.ID))
+        && new DeclaredPaths(reader.subtypes()).contains(type, parts);
   }
 
   boolean mapsPlainDocuments() {
-    return fields.isEmpty();
+    return type == Document.class;
   }
 
   List<String> trees() {
@@ -363,7 +452,7 @@ public final class Mapping<T> {
    * its value.
    */
   Set<String> setFieldNames(T object) {
-    Set<String> source = fields.map(ObjectType::sets).orElse(Set.of());
+    Set<String> source = mapsPlainDocuments() ? Set.of() : typeOf(object).sets();
     if (source.isEmpty() || migrations.isEmpty()) {
       return source;
     }

@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Queries.</b> Filters, sorts, updates and paths use the stored field names and the stored
  * values. Use {@link Mapping#toValue} to convert a value. Methods that take an id convert the id
- * automatically.
+ * automatically. A filter on a field that the class does not store is applied, and logs one warning
+ * for each class and field.
  *
  * <p><b>Schema violations.</b> A document cannot be converted if, for example, a field has the
  * wrong type or contains an enum constant that only a newer version of the application knows. Such
@@ -124,7 +125,7 @@ public final class TypedCollection<T> {
    * {@code _id}.
    */
   public TypedFind<T> find(Filter filter) {
-    return new TypedFind<>(documents.find(filter), this::tryConvert);
+    return new TypedFind<>(documents.find(checkFields(filter)), this::tryConvert);
   }
 
   /**
@@ -182,6 +183,11 @@ public final class TypedCollection<T> {
     return find(filter).first();
   }
 
+  private Filter checkFields(Filter filter) {
+    mapping.warnAboutUnknownFields(filter);
+    return filter;
+  }
+
   private Value toStoredId(Object id) {
     return mapping.toValue(id);
   }
@@ -213,14 +219,14 @@ public final class TypedCollection<T> {
    * result is not validated against the class.
    */
   public UpdateResult updateOne(Filter filter, Update update) {
-    return documents.updateOne(filter, update);
+    return documents.updateOne(checkFields(filter), update);
   }
 
   /**
    * Updates the first matching document without blocking. See {@link #updateOne(Filter, Update)}.
    */
   public CompletionStage<UpdateResult> updateOneAsync(Filter filter, Update update) {
-    return documents.updateOneAsync(filter, update, UpdateOptions.defaults());
+    return documents.updateOneAsync(checkFields(filter), update, UpdateOptions.defaults());
   }
 
   /**
@@ -228,12 +234,12 @@ public final class TypedCollection<T> {
    * Update)}, the documents are not validated against the class.
    */
   public UpdateResult updateMany(Filter filter, Update update) {
-    return documents.updateMany(filter, update);
+    return documents.updateMany(checkFields(filter), update);
   }
 
   /** Updates all matching documents without blocking. See {@link #updateMany}. */
   public CompletionStage<UpdateResult> updateManyAsync(Filter filter, Update update) {
-    return documents.updateManyAsync(filter, update);
+    return documents.updateManyAsync(checkFields(filter), update);
   }
 
   /**
@@ -267,12 +273,12 @@ public final class TypedCollection<T> {
    * converted to the class.
    */
   public DeleteResult deleteMany(Filter filter) {
-    return documents.deleteMany(filter);
+    return documents.deleteMany(checkFields(filter));
   }
 
   /** Deletes all matching documents without blocking. See {@link #deleteMany}. */
   public CompletionStage<DeleteResult> deleteManyAsync(Filter filter) {
-    return documents.deleteManyAsync(filter);
+    return documents.deleteManyAsync(checkFields(filter));
   }
 
   // ---------------------------------------------------------------- history, watch
@@ -342,7 +348,7 @@ public final class TypedCollection<T> {
    * Returns all conflicts in the matching documents. See {@link Collection#conflicts(FilterLike)}.
    */
   public Stream<Conflict> conflicts(Filter filter) {
-    return documents.conflicts(filter);
+    return documents.conflicts(checkFields(filter));
   }
 
   /**
@@ -356,7 +362,8 @@ public final class TypedCollection<T> {
   /** Starts to watch the matching objects without blocking. See {@link #watch}. */
   public CompletionStage<Watch> watchAsync(
       Filter filter, WatchStart start, Consumer<TypedChangeEvent<T>> listener) {
-    return documents.watchAsync(filter, start, event -> toTypedEvent(event).ifPresent(listener));
+    return documents.watchAsync(
+        checkFields(filter), start, event -> toTypedEvent(event).ifPresent(listener));
   }
 
   private Optional<TypedChangeEvent<T>> toTypedEvent(ChangeEvent event) {

@@ -6,6 +6,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidDocumentException;
+import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.TypedValue;
@@ -16,10 +17,12 @@ import java.lang.reflect.WildcardType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -65,6 +68,9 @@ public final class ObjectReader {
     SCALARS.put(
         LocalDateTime.class,
         v -> TypedValue.instant(v).map(at -> LocalDateTime.ofInstant(at, ZoneOffset.UTC)));
+    SCALARS.put(
+        OffsetDateTime.class, v -> TypedValue.instant(v).map(at -> at.atOffset(ZoneOffset.UTC)));
+    SCALARS.put(Duration.class, Durations::read);
     scalar(LocalTime.class, ObjectReader::time);
     SCALARS.put(UUID.class, TypedValue::uuid);
     SCALARS.put(Attachment.class, Attachment::of);
@@ -78,10 +84,33 @@ public final class ObjectReader {
   }
 
   private final List<Converter<?, ?>> converters;
+  private final Class<?> root;
+  private final Map<Class<?>, String> subtypeNames;
+  private volatile @Nullable Subtypes subtypes;
 
-  /** Creates a reader that uses the first matching converter for each type. */
-  public ObjectReader(List<Converter<?, ?>> converters) {
+  /** Creates a reader for a mapped class that uses the first matching converter for each type. */
+  public ObjectReader(
+      Class<?> root, List<Converter<?, ?>> converters, Map<Class<?>, String> subtypeNames) {
+    this.root = root;
     this.converters = converters;
+    this.subtypeNames = subtypeNames;
+  }
+
+  /**
+   * Returns the subtypes of the mapping. The classes are inspected on first use, because a mapping
+   * that is still being configured lacks the converters that exclude classes from the inspection.
+   */
+  public Subtypes subtypes() {
+    Subtypes found = subtypes;
+    if (found == null) {
+      found = new Subtypes(root, converters, subtypeNames);
+      subtypes = found;
+    }
+    return found;
+  }
+
+  static boolean isScalar(Class<?> type) {
+    return type.isPrimitive() || SCALARS.containsKey(type);
   }
 
   private static @Nullable Object time(Value value) {
@@ -188,11 +217,11 @@ public final class ObjectReader {
             + path
             + "': cannot read values of type "
             + type.getTypeName()
-            + "; register a converter in a Mapping");
+            + "; register a converter in a Mapping, or the subtypes of an abstract type");
   }
 
   /** Returns a type argument of a generic type, or {@code Object} if the type is raw. */
-  private static Type typeArgument(Type type, int index) {
+  static Type typeArgument(Type type, int index) {
     return type instanceof ParameterizedType parameterized
         ? parameterized.getActualTypeArguments()[index]
         : Object.class;
@@ -262,6 +291,9 @@ public final class ObjectReader {
           .findFirst()
           .orElseThrow(() -> typeMismatch(type, value, path));
     }
+    if (Subtypes.isAbstract(type) && !subtypes().concreteTypes(type).isEmpty()) {
+      return readSubtype(type, value, path);
+    }
     if (!ObjectType.isMadeOfFields(type)) {
       throw unsupported(type, path);
     }
@@ -269,6 +301,40 @@ public final class ObjectReader {
       throw typeMismatch(type, value, path);
     }
     return ObjectType.of(type).make(this, withId(((Value.MapValue) value).entries()), path + ".");
+  }
+
+  private Object readSubtype(Class<?> type, Value value, String path) {
+    List<Object> unnamed =
+        FieldPath.child(value, FieldPath.SUBTYPE).isEmpty()
+            ? readUnnamed(type, value, path)
+            : List.of();
+    if (unnamed.size() > 1) {
+      throw new InvalidDocumentException(
+          "at '"
+              + path
+              + "': "
+              + JsonText.abbreviated(value)
+              + " matches several subtypes; register a converter for "
+              + type.getName());
+    }
+    return unnamed.isEmpty()
+        ? Objects.requireNonNull(read(subtypes().resolve(type, value, path + "."), value, path))
+        : unnamed.get(0);
+  }
+
+  /** Reads a value as each subtype that is stored without a name: enums and converted classes. */
+  private List<Object> readUnnamed(Class<?> type, Value value, String path) {
+    List<Object> objects = new ArrayList<>();
+    for (Class<?> subtype : subtypes().concreteTypes(type)) {
+      if (subtype.isEnum() || subtypes().hasConverter(subtype)) {
+        try {
+          objects.add(Objects.requireNonNull(read(subtype, value, path)));
+        } catch (InvalidDocumentException e) {
+          // The value may belong to another subtype. The caller reports a value without a subtype.
+        }
+      }
+    }
+    return objects;
   }
 
   /**

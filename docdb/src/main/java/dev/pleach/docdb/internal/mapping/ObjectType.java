@@ -108,8 +108,7 @@ public final class ObjectType {
     if (isRecord(type) || CACHE.containsKey(type)) {
       return true;
     }
-    boolean isOfJdk = type.getClassLoader() == null || type.getName().startsWith("java.");
-    return !isOfJdk
+    return !isOfJdk(type)
         && !type.isSynthetic()
         && !type.isAnonymousClass()
         && !type.isInterface()
@@ -119,13 +118,18 @@ public final class ObjectType {
         && ObjectConstructor.ofClass(type, fieldsByName(type)).isPresent();
   }
 
+  static boolean isOfJdk(Class<?> type) {
+    return type.getClassLoader() == null || type.getName().startsWith("java.");
+  }
+
   private static Map<String, Field> fieldsByName(Class<?> type) {
     Map<String, Field> declared = new LinkedHashMap<>();
     fields(type).forEach(field -> declared.putIfAbsent(field.getName(), field));
     return declared;
   }
 
-  private static Stream<Field> fields(Class<?> type) {
+  /** Returns the stored fields of a class and its superclasses. */
+  static Stream<Field> fields(Class<?> type) {
     Class<?> parent = type.getSuperclass();
     Stream<Field> ownFields =
         Arrays.stream(type.getDeclaredFields())
@@ -203,6 +207,10 @@ public final class ObjectType {
    * @param path the path of the map, for error messages; empty for a document
    */
   public Object make(ObjectReader reader, Map<String, Value> values, String path) {
+    Object singleton = fields.isEmpty() ? singleton() : null;
+    if (singleton != null) {
+      return singleton;
+    }
     List<@Nullable Object> arguments = new ArrayList<>();
     BitSet missing = new BitSet();
     for (Field field : constructor.parameters()) {
@@ -218,6 +226,19 @@ public final class ObjectType {
         .filter(field -> !values.getOrDefault(field.getName(), Value.NULL).equals(Value.NULL))
         .forEach(field -> set(field, object, value(reader, field, values, path)));
     return object;
+  }
+
+  /** Returns the instance of a Kotlin {@code object}, or null for any other class. */
+  private @Nullable Object singleton() {
+    for (Field field : type.getDeclaredFields()) {
+      if (field.getName().equals("INSTANCE")
+          && field.getType() == type
+          && Modifier.isStatic(field.getModifiers())) {
+        field.setAccessible(true);
+        return get(field, type);
+      }
+    }
+    return null;
   }
 
   /**

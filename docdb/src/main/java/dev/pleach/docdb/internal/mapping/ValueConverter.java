@@ -12,10 +12,12 @@ import dev.pleach.docdb.internal.value.TypedValue;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,6 +31,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Converts Java objects to values that can be stored in a document. */
 public final class ValueConverter {
@@ -40,28 +43,30 @@ public final class ValueConverter {
    * @param isInMappedObject whether the value is inside an object that is mapped by its class.
    *     Plain classes are mapped field by field only in that case, because elsewhere they may be
    *     library types, such as a library's dates
+   * @param allowsNull whether a Java null is stored as null instead of being rejected
    * @param converter returns the object to store in place of an object of an application type
    */
-  private record Context(int depth, boolean isInMappedObject, UnaryOperator<Object> converter) {
-    private static final Context OF_DOCUMENT = new Context(0, false, object -> object);
+  private record Context(
+      int depth, boolean isInMappedObject, boolean allowsNull, UnaryOperator<Object> converter) {
+    private static final Context OF_DOCUMENT = new Context(0, false, false, object -> object);
 
     Context nested() {
       if (depth >= Document.NESTING_MAX) {
         throw new InvalidDocumentException(
             "nested deeper than " + Document.NESTING_MAX + " levels; flatten the document");
       }
-      return new Context(depth + 1, isInMappedObject, converter);
+      return new Context(depth + 1, isInMappedObject, allowsNull, converter);
     }
   }
 
   /** Converts an object to a map of its fields. */
   public static Value.MapValue ofFields(Object object, UnaryOperator<Object> converter) {
-    return (Value.MapValue) ofFields(object, new Context(0, true, converter));
+    return (Value.MapValue) ofFields(object, new Context(0, true, false, converter));
   }
 
   /** Converts the content of one field of a mapped object to a value. */
   public static Value ofObject(Object object, UnaryOperator<Object> converter) {
-    return of(object, new Context(0, true, converter));
+    return of(object, new Context(0, true, false, converter));
   }
 
   /**
@@ -84,8 +89,13 @@ public final class ValueConverter {
     return ofNamed(name, object, Context.OF_DOCUMENT);
   }
 
+  /** Converts a Java object in the same way as {@link #of}, but accepts null at any depth. */
+  public static Value ofNullable(@Nullable Object object) {
+    return of(object, new Context(0, false, true, unchanged -> unchanged));
+  }
+
   private static Value ofNamed(String name, Object object, Context context) {
-    if (object == null) {
+    if (object == null && !context.allowsNull()) {
       throw nullValueError("'" + name + "'");
     }
     return of(object, context);
@@ -96,8 +106,11 @@ public final class ValueConverter {
         subject + " is null; use Value.NULL to store null, or omit the value");
   }
 
-  private static Value of(Object original, Context context) {
+  private static Value of(@Nullable Object original, Context context) {
     if (original == null) {
+      if (context.allowsNull()) {
+        return Value.NULL;
+      }
       throw nullValueError("a value");
     }
     Object object = context.converter().apply(original);
@@ -162,6 +175,12 @@ public final class ValueConverter {
     }
     if (object instanceof LocalDateTime time) {
       return TypedValue.date(time.toInstant(ZoneOffset.UTC));
+    }
+    if (object instanceof OffsetDateTime time) {
+      return TypedValue.date(time.toInstant());
+    }
+    if (object instanceof Duration duration) {
+      return Durations.toValue(duration);
     }
     if (object instanceof LocalTime time) {
       return Value.of(text(time));
