@@ -47,15 +47,9 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
-      <!-- Jackson 2 and 3 read these annotations on Document. The JVM ignores them if the jar is absent. -->
+      <!-- Jackson 2 and 3 read these annotations on Document. -->
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.pleach</groupId>

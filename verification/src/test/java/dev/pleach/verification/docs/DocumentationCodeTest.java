@@ -33,6 +33,7 @@ class DocumentationCodeTest {
         "MESSAGES.md",
         "OPENING.md",
         "QUERIES.md",
+        "SPRING.md",
         "STORES.md",
         "SUBSCRIPTIONS.md",
         "SYNC-FOLDERS.md",
