@@ -15,17 +15,22 @@ public final class SigningKey {
   private final PublicKey publicKey;
   private final UnaryOperator<byte[]> signer;
 
+  /** Equals {@link #publicKey}, except after {@link #withClaimedPublicKey}. */
+  private final PublicKey claimedKey;
+
   private SigningKey(byte[] seed) {
     this.seed = seed;
     byte[] point = new byte[Ed25519.PUBLIC_KEY_SIZE];
     Ed25519.generatePublicKey(seed, 0, point, 0);
     this.publicKey = PublicKey.of(point);
+    this.claimedKey = publicKey;
     this.signer = this::signInJava;
   }
 
-  private SigningKey(SigningKey original, UnaryOperator<byte[]> signer) {
+  private SigningKey(SigningKey original, UnaryOperator<byte[]> signer, PublicKey claimedKey) {
     this.seed = original.seed;
     this.publicKey = original.publicKey;
+    this.claimedKey = claimedKey;
     this.signer = signer;
   }
 
@@ -43,7 +48,18 @@ public final class SigningKey {
     if (!Arrays.equals(signer.apply(message), signInJava(message))) {
       throw new IllegalArgumentException("its signatures differ from those of RFC 8032");
     }
-    return new SigningKey(this, signer);
+    return new SigningKey(this, signer, claimedKey);
+  }
+
+  /**
+   * Returns a key that signs like this key, but reports another public key. The test kit uses the
+   * result to test that a transport authenticates its peers.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public SigningKey withClaimedPublicKey(PublicKey claimed) {
+    return new SigningKey(this, signer, claimed);
   }
 
   /**
@@ -65,7 +81,7 @@ public final class SigningKey {
 
   /** Returns the public key. */
   public PublicKey publicKey() {
-    return publicKey;
+    return claimedKey;
   }
 
   /** Signs a message. The same message always produces the same signature. */
