@@ -43,6 +43,7 @@
     <module>mvds</module>
     <module>replica</module>
     <module>simulator</module>
+    <module>transport</module>
     <module>adapters-webrtc</module>
     <module>adapters-libp2p</module>
     <module>adapters-rocksdb</module>
@@ -260,6 +261,11 @@
       <dependency>
         <groupId>dev.pleach</groupId>
         <artifactId>pleach-mvds</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pleach</groupId>
+        <artifactId>pleach-transport</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

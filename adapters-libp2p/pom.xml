@@ -39,8 +39,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcprov-jdk18on</artifactId>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach-transport</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -94,6 +94,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pleach</groupId>
+        <artifactId>pleach-transport</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pleach</groupId>
         <artifactId>pleach-files</artifactId>
         <version>${project.version}</version>
       </dependency>

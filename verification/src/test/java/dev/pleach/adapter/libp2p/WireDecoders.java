@@ -6,11 +6,12 @@ import dev.pleach.adapter.libp2p.internal.bytes.VarintMessageDecoder;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.identify.Identify;
 import dev.pleach.adapter.libp2p.internal.noise.NoisePayload;
-import dev.pleach.adapter.libp2p.internal.noise.NoiseXx;
-import dev.pleach.adapter.libp2p.internal.noise.X25519;
 import dev.pleach.adapter.libp2p.internal.stream.Negotiation;
 import dev.pleach.adapter.libp2p.internal.yamux.Yamux;
 import dev.pleach.adapter.libp2p.internal.yamux.YamuxEvent;
+import dev.pleach.transport.noise.NoiseException;
+import dev.pleach.transport.noise.NoiseXx;
+import dev.pleach.transport.noise.X25519;
 import dev.pleach.verification.fuzz.ByteSource;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -27,14 +28,14 @@ public final class WireDecoders {
   private WireDecoders() {}
 
   private interface Action {
-    void run() throws WireFault;
+    void run() throws WireFault, NoiseException;
   }
 
   private static void allowRejection(Action action) {
     try {
       action.run();
-    } catch (WireFault e) {
-      if (e.text().isBlank()) {
+    } catch (WireFault | NoiseException e) {
+      if (e.getMessage().isBlank()) {
         throw new AssertionError("a rejection has no reason", e);
       }
     }

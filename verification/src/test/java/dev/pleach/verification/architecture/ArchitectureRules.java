@@ -59,7 +59,8 @@ final class ArchitectureRules {
     mayUse.put("dag", new String[] {});
     mayUse.put("crdt", new String[] {"dag"});
     mayUse.put("port", new String[] {"dag"});
-    mayUse.put("adapter", new String[] {"dag", "port"});
+    mayUse.put("transport", new String[] {"dag", "port"});
+    mayUse.put("adapter", new String[] {"dag", "port", "transport"});
     mayUse.put("testkit", new String[] {"dag", "crdt", "port"});
     mayUse.put("mvds", new String[] {"dag", "port"});
     mayUse.put("replica", new String[] {"dag", "crdt", "port"});
@@ -155,16 +156,17 @@ final class ArchitectureRules {
 
   /**
    * Rule 3, part 4: {@code port.support} owns threads and receives untrusted input, so only
-   * adapters and the signalling server may use the package.
+   * adapters, the transport base and the signalling server may use the package.
    */
   ArchRule onlyAdaptersUsePortSupport() {
     return noClasses()
         .that()
-        .resideOutsideOfPackages(in("adapter"), in("node.signal"), in("port.support"))
+        .resideOutsideOfPackages(
+            in("adapter"), in("transport"), in("node.signal"), in("port.support"))
         .should()
         .dependOnClassesThat()
         .resideInAPackage(in("port.support"))
-        .as("3. only adapters and the signalling server use port.support");
+        .as("3. only adapters, the transport base and the signalling server use port.support");
   }
 
   /** Rule 4: an adapter uses ports and values, but never another adapter. */
@@ -202,6 +204,7 @@ final class ArchitectureRules {
             in("crdt"),
             in("port"),
             in("mvds"),
+            in("transport"),
             in("replica"),
             in("docdb"),
             in("files"),

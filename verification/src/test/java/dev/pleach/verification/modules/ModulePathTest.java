@@ -35,6 +35,7 @@ class ModulePathTest {
           "dev.pleach.crdt",
           "dev.pleach.port",
           "dev.pleach.mvds",
+          "dev.pleach.transport",
           "dev.pleach.replica",
           "dev.pleach.re2j",
           "dev.pleach.docdb",

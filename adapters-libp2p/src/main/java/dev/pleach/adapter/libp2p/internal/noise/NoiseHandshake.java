@@ -5,6 +5,10 @@ import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.Signature;
 import dev.pleach.dag.SigningKey;
+import dev.pleach.transport.noise.CipherState;
+import dev.pleach.transport.noise.NoiseException;
+import dev.pleach.transport.noise.NoiseXx;
+import dev.pleach.transport.noise.X25519;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -61,14 +65,23 @@ public final class NoiseHandshake {
     }
     // The first message contains no identity, because the message is not encrypted.
     boolean first = initiator && remote.isEmpty();
-    return Optional.of(noise.write(first ? EMPTY : ownPayload));
+    try {
+      return Optional.of(noise.write(first ? EMPTY : ownPayload));
+    } catch (NoiseException e) {
+      throw NoiseTransport.toFault(e);
+    }
   }
 
   public void receive(byte[] message) throws WireFault {
     if (isDone() || noise.isReadyToWrite()) {
       throw WireFault.malformed("noise: message out of order");
     }
-    byte[] payload = noise.read(message);
+    byte[] payload;
+    try {
+      payload = noise.read(message);
+    } catch (NoiseException e) {
+      throw NoiseTransport.toFault(e);
+    }
     if (noise.remoteStatic().length > 0) {
       verifyPayload(NoisePayload.decode(payload));
     }

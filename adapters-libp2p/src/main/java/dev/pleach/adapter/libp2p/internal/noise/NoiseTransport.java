@@ -2,6 +2,8 @@ package dev.pleach.adapter.libp2p.internal.noise;
 
 import dev.pleach.adapter.libp2p.internal.bytes.Uint16FrameDecoder;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
+import dev.pleach.transport.noise.CipherState;
+import dev.pleach.transport.noise.NoiseException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -53,7 +55,17 @@ public final class NoiseTransport {
     ByteBuffer body = frame.get();
     int size = body.remaining();
     byte[] plain = new byte[Math.max(0, size - CipherState.TAG_BYTES)];
-    receiving.decrypt(NO_AD, body.array(), body.arrayOffset() + body.position(), size, plain, 0);
+    try {
+      receiving.decrypt(NO_AD, body.array(), body.arrayOffset() + body.position(), size, plain, 0);
+    } catch (NoiseException e) {
+      throw toFault(e);
+    }
     return Optional.of(ByteBuffer.wrap(plain));
+  }
+
+  static WireFault toFault(NoiseException e) {
+    return new WireFault(
+        e.isMalformed() ? WireFault.Kind.MALFORMED : WireFault.Kind.UNAUTHENTICATED,
+        String.valueOf(e.getMessage()));
   }
 }

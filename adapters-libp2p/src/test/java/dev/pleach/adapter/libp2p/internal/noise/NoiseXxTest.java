@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.adapter.libp2p.TestVectors;
-import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
+import dev.pleach.transport.noise.CipherState;
+import dev.pleach.transport.noise.NoiseException;
+import dev.pleach.transport.noise.NoiseXx;
+import dev.pleach.transport.noise.X25519;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the {@link NoiseXx} handshake against a published test vector and with invalid input. */
 class NoiseXxTest {
   @Test
-  void handshake_cacophonyVector_matchesOnBothSides() throws IOException, WireFault {
+  void handshake_cacophonyVector_matchesOnBothSides() throws IOException, NoiseException {
     Map<String, Object> vector =
         TestVectors.list(
                 TestVectors.read("libp2p/noise/cacophony-25519_ChaChaPoly_SHA256.json"), "vectors")
@@ -61,7 +64,7 @@ class NoiseXxTest {
   }
 
   @Test
-  void handshakeMessages_haveTheSpecifiedSizes() throws WireFault {
+  void handshakeMessages_haveTheSpecifiedSizes() throws NoiseException {
     NoiseXx initiator = random(true, 1);
     NoiseXx responder = random(false, 2);
     byte[] one = initiator.write(new byte[0]);
@@ -80,33 +83,34 @@ class NoiseXxTest {
               responder.read(new byte[32]); // With e = 0, every shared secret is all zeros.
               responder.write(new byte[0]);
             })
-        .isInstanceOf(WireFault.class)
+        .isInstanceOf(NoiseException.class)
         .hasMessageContaining("small order");
   }
 
   /** A flipped bit anywhere in message 2 or 3 is detected no later than in that message. */
   @Property(tries = 300)
   void read_flippedBit_throws(
-      @ForAll @IntRange(max = 199) int at, @ForAll @IntRange(max = 6) int bit) throws WireFault {
+      @ForAll @IntRange(max = 199) int at, @ForAll @IntRange(max = 6) int bit)
+      throws NoiseException {
     NoiseXx initiator = random(true, 4);
     NoiseXx responder = random(false, 5);
     responder.read(initiator.write(new byte[0]));
     byte[] two = responder.write(new byte[104]);
     two[at] ^= (byte) (1 << bit);
-    assertThatThrownBy(() -> initiator.read(two)).isInstanceOf(WireFault.class);
+    assertThatThrownBy(() -> initiator.read(two)).isInstanceOf(NoiseException.class);
   }
 
   @Property(tries = 500)
-  void read_truncatedMessage_throws(@ForAll @IntRange(max = 199) int length) throws WireFault {
+  void read_truncatedMessage_throws(@ForAll @IntRange(max = 199) int length) throws NoiseException {
     NoiseXx initiator = random(true, 6);
     NoiseXx responder = random(false, 7);
     responder.read(initiator.write(new byte[0]));
     byte[] two = java.util.Arrays.copyOf(responder.write(new byte[104]), length);
-    assertThatThrownBy(() -> initiator.read(two)).isInstanceOf(WireFault.class);
+    assertThatThrownBy(() -> initiator.read(two)).isInstanceOf(NoiseException.class);
   }
 
   @Test
-  void encrypt_inPlace_matchesSeparateOutput() throws WireFault {
+  void encrypt_inPlace_matchesSeparateOutput() throws NoiseException {
     byte[] key = new byte[32];
     byte[] plain = new byte[60_000];
     new Random(8).nextBytes(plain);

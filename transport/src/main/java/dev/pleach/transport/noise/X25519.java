@@ -1,11 +1,14 @@
-package dev.pleach.adapter.libp2p.internal.noise;
+package dev.pleach.transport.noise;
 
-import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
+import dev.pleach.dag.InternalApi;
 
 /**
  * An X25519 key pair (RFC 7748), represented as raw 32-byte arrays. Uses BouncyCastle, which takes
  * half as long as the JDK.
+ *
+ * @hidden
  */
+@InternalApi
 public final class X25519 {
   public static final int BYTES = org.bouncycastle.math.ec.rfc7748.X25519.POINT_SIZE;
 
@@ -25,20 +28,20 @@ public final class X25519 {
     return new X25519(secret.clone());
   }
 
-  byte[] publicKey() {
+  public byte[] publicKey() {
     return publicKey.clone();
   }
 
   /**
    * Computes the shared secret with a peer's public key.
    *
-   * @throws WireFault if the key has small order, so that the secret would be all zeros
+   * @throws NoiseException if the key has small order, so that the secret would be all zeros
    */
-  byte[] agree(byte[] peerKey) throws WireFault {
+  byte[] agree(byte[] peerKey) throws NoiseException {
     byte[] shared = new byte[BYTES];
     if (!org.bouncycastle.math.ec.rfc7748.X25519.calculateAgreement(
         secret, 0, peerKey, 0, shared, 0)) {
-      throw new WireFault(WireFault.Kind.UNAUTHENTICATED, "noise: key of small order");
+      throw NoiseException.unauthenticated("noise: key of small order");
     }
     return shared;
   }

@@ -1,8 +1,8 @@
-package dev.pleach.adapter.libp2p.internal.noise;
+package dev.pleach.transport.noise;
 
-import dev.pleach.adapter.libp2p.internal.address.PeerIds;
-import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.InternalApi;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
@@ -19,7 +19,10 @@ import java.util.Optional;
  * </pre>
  *
  * <p>The object must not be used again after a fault. Not thread-safe.
+ *
+ * @hidden
  */
+@InternalApi
 public final class NoiseXx {
   private static final String NAME = "Noise_XX_25519_ChaChaPoly_SHA256";
   private static final byte[] EMPTY = {};
@@ -45,6 +48,21 @@ public final class NoiseXx {
     this.hash = sha256(chainingKey, prologue);
   }
 
+  /**
+   * Returns an independent copy, with which the caller can read a message that may be invalid. Only
+   * one of the copies may write the next message.
+   */
+  public NoiseXx copy() {
+    NoiseXx copy = new NoiseXx(initiator, EMPTY, ownStatic, ownEphemeral);
+    copy.remoteEphemeral = remoteEphemeral;
+    copy.remoteStatic = remoteStatic;
+    copy.message = message;
+    copy.chainingKey = chainingKey;
+    copy.hash = hash;
+    copy.cipher = cipher.map(CipherState::copy);
+    return copy;
+  }
+
   /** Returns whether this side writes the next message. */
   public boolean isReadyToWrite() {
     return message < 3 && initiator == (message != 1);
@@ -58,7 +76,7 @@ public final class NoiseXx {
    * Returns the peer's static key, which is known after the message that contains the key has been
    * read.
    */
-  byte[] remoteStatic() {
+  public byte[] remoteStatic() {
     return remoteStatic.clone();
   }
 
@@ -66,11 +84,11 @@ public final class NoiseXx {
    * Returns the hash of the entire handshake, which is equal on both sides when the handshake is
    * complete.
    */
-  byte[] handshakeHash() {
+  public byte[] handshakeHash() {
     return hash.clone();
   }
 
-  public byte[] write(byte[] payload) throws WireFault {
+  public byte[] write(byte[] payload) throws NoiseException {
     if (!isReadyToWrite()) {
       throw new IllegalStateException("this side does not write the next message");
     }
@@ -83,14 +101,14 @@ public final class NoiseXx {
       mixKey(ownEphemeral.agree(remoteEphemeral)); // ee
     }
     if (message > 0) {
-      out = PeerIds.concat(out, encryptAndHash(ownStatic.publicKey()));
+      out = concat(out, encryptAndHash(ownStatic.publicKey()));
       mixKey(ownStatic.agree(remoteEphemeral)); // es, written by the responder, or se
     }
     message++;
-    return PeerIds.concat(out, encryptAndHash(payload));
+    return concat(out, encryptAndHash(payload));
   }
 
-  public byte[] read(byte[] in) throws WireFault {
+  public byte[] read(byte[] in) throws NoiseException {
     if (isReadyToWrite() || isDone()) {
       throw new IllegalStateException("the peer does not write the next message");
     }
@@ -113,7 +131,7 @@ public final class NoiseXx {
   }
 
   /** Returns the two transport keys: first the key for sending, then the key for receiving. */
-  CipherState[] split() {
+  public CipherState[] split() {
     if (!isDone()) {
       throw new IllegalStateException("the handshake is not done");
     }
@@ -125,9 +143,9 @@ public final class NoiseXx {
         : new CipherState[] {fromResponder, fromInitiator};
   }
 
-  private static byte[] slice(byte[] in, int at, int length) throws WireFault {
+  private static byte[] slice(byte[] in, int at, int length) throws NoiseException {
     if (in.length - at < length) {
-      throw WireFault.malformed("noise: handshake message is too short");
+      throw NoiseException.malformed("noise: handshake message is too short");
     }
     return Arrays.copyOfRange(in, at, at + length);
   }
@@ -142,7 +160,7 @@ public final class NoiseXx {
     return out;
   }
 
-  private byte[] decryptAndHash(byte[] ciphertext) throws WireFault {
+  private byte[] decryptAndHash(byte[] ciphertext) throws NoiseException {
     byte[] plain = ciphertext;
     if (cipher.isPresent()) {
       plain = new byte[Math.max(0, ciphertext.length - CipherState.TAG_BYTES)];
@@ -165,8 +183,12 @@ public final class NoiseXx {
   private static byte[][] hkdf(byte[] chainingKey, byte[] secret) {
     byte[] temporary = hmac(chainingKey, secret);
     byte[] first = hmac(temporary, new byte[] {1});
-    byte[] second = hmac(temporary, PeerIds.concat(first, new byte[] {2}));
+    byte[] second = hmac(temporary, concat(first, new byte[] {2}));
     return new byte[][] {first, second};
+  }
+
+  private static byte[] concat(byte[] first, byte[] second) {
+    return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
   }
 
   private static byte[] hmac(byte[] key, byte[] data) {
@@ -174,6 +196,6 @@ public final class NoiseXx {
   }
 
   private static byte[] sha256(byte[] first, byte[] second) {
-    return Digest.sha256(PeerIds.concat(first, second)).bytes();
+    return Digest.sha256(concat(first, second)).bytes();
   }
 }

@@ -1,6 +1,6 @@
-package dev.pleach.adapter.libp2p.internal.noise;
+package dev.pleach.transport.noise;
 
-import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
+import dev.pleach.dag.InternalApi;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.GeneralSecurityException;
@@ -15,21 +15,49 @@ import javax.crypto.spec.SecretKeySpec;
  *
  * <p>The nonce is {@code 00000000 ‖ le64(n++)}. The JDK refuses to encrypt twice with the same
  * nonce, and this class stops long before the counter wraps.
+ *
+ * @hidden
  */
-final class CipherState {
-  static final int TAG_BYTES = 16;
+@InternalApi
+public final class CipherState {
+  public static final int TAG_BYTES = 16;
   private static final long MESSAGES_MAX = Long.MAX_VALUE;
 
   private final SecretKeySpec key;
-  private final Cipher cipher;
+  private Cipher cipher;
   private final byte[] nonce = new byte[12];
   private final ByteBuffer counter = ByteBuffer.wrap(nonce).order(ByteOrder.LITTLE_ENDIAN);
   private long messages;
 
-  CipherState(byte[] key) {
+  public CipherState(byte[] key) {
     this.key = new SecretKeySpec(key, "ChaCha20");
+    this.cipher = newCipher();
+  }
+
+  /** Returns an independent state with the same key and the same next nonce. */
+  CipherState copy() {
+    CipherState copy = new CipherState(key.getEncoded());
+    copy.messages = messages;
+    return copy;
+  }
+
+  /**
+   * Sets the nonce of the next message, to decrypt messages that arrive out of order (Noise
+   * specification, 11.4). The caller must never use this method for encryption.
+   */
+  public void setNonce(long next) throws NoiseException {
+    if (next < 0 || next == MESSAGES_MAX) {
+      throw NoiseException.malformed("noise: nonce is out of range");
+    }
+    if (next == counter.getLong(4)) {
+      cipher = newCipher(); // JDK 17 rejects the previous nonce even for decryption.
+    }
+    messages = next;
+  }
+
+  private static Cipher newCipher() {
     try {
-      this.cipher = Cipher.getInstance("ChaCha20-Poly1305");
+      return Cipher.getInstance("ChaCha20-Poly1305");
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("the JDK has no ChaCha20-Poly1305", e);
     }
@@ -39,7 +67,7 @@ final class CipherState {
    * Encrypts {@code length} bytes and returns the length of the ciphertext, which is {@link
    * #TAG_BYTES} longer.
    */
-  int encrypt(byte[] ad, byte[] plaintext, int from, int length, byte[] out, int at) {
+  public int encrypt(byte[] ad, byte[] plaintext, int from, int length, byte[] out, int at) {
     try {
       init(Cipher.ENCRYPT_MODE, ad);
       return cipher.doFinal(plaintext, from, length, out, at);
@@ -49,16 +77,16 @@ final class CipherState {
   }
 
   /** Decrypts a ciphertext of {@code length} bytes and returns the length of the plaintext. */
-  int decrypt(byte[] ad, byte[] ciphertext, int from, int length, byte[] out, int at)
-      throws WireFault {
+  public int decrypt(byte[] ad, byte[] ciphertext, int from, int length, byte[] out, int at)
+      throws NoiseException {
     if (length < TAG_BYTES) {
-      throw WireFault.malformed("noise: message is shorter than its tag");
+      throw NoiseException.malformed("noise: message is shorter than its tag");
     }
     try {
       init(Cipher.DECRYPT_MODE, ad);
       return cipher.doFinal(ciphertext, from, length, out, at);
     } catch (AEADBadTagException e) {
-      throw new WireFault(WireFault.Kind.UNAUTHENTICATED, "noise: bad tag");
+      throw NoiseException.unauthenticated("noise: bad tag");
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("decryption failed", e);
     }

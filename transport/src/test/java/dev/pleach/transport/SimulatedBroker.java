@@ -1,0 +1,138 @@
+package dev.pleach.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.SigningKey;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.simulator.Timeline;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Connects transports in virtual time, with faults that a seed determines. */
+final class SimulatedBroker implements Scheduler {
+  final Timeline time = new Timeline();
+  final Random random;
+  final List<byte[]> messages = new ArrayList<>();
+  final Map<PeerId, MessageCarrier.Receiver> receivers = new LinkedHashMap<>();
+
+  /** The probability of each of these faults: loss, duplication and corruption. */
+  double faultRate;
+
+  int jitterMillis;
+  int messageBytesMax = 1_024;
+  long nanosPerByte;
+  boolean isAvailable = true;
+  boolean deliversToAll;
+  Predicate<byte[]> filter = message -> true;
+
+  SimulatedBroker(long seed) {
+    random = new Random(seed);
+  }
+
+  static SigningKey key(int number) {
+    return SigningKey.ofSeed(ByteBuffer.allocate(32).putInt(number).array());
+  }
+
+  RecordingPeer start(int number) {
+    return start(key(number));
+  }
+
+  RecordingPeer start(SigningKey key) {
+    var options = MessageTransportOptions.defaults().withPorts(this, time, random::nextBytes);
+    RecordingPeer peer =
+        new RecordingPeer(MessageTransport.over("test", key, new Carrier(), options));
+    time.runFor(Duration.ofMillis(1));
+    return peer;
+  }
+
+  void runSeconds(int seconds) {
+    time.runFor(Duration.ofSeconds(seconds));
+  }
+
+  void deliverToAll(byte[] message) {
+    receivers.values().forEach(receiver -> receiver.receive(message));
+  }
+
+  @Override
+  public void run(Runnable task) {
+    time.after(Duration.ZERO, task);
+  }
+
+  @Override
+  public Cancellation runAfter(Duration delay, Runnable task) {
+    return time.after(delay, task);
+  }
+
+  @Override
+  public Scheduler newWorker(String name, Consumer<Throwable> failures) {
+    return this;
+  }
+
+  @Override
+  public boolean await(CompletableFuture<?> future, Duration timeout) {
+    return time.runUntil(future::isDone, timeout);
+  }
+
+  private final class Carrier implements MessageCarrier {
+    private Optional<PeerId> id = Optional.empty();
+    private long busyUntil;
+
+    @Override
+    public void open(PeerId self, Receiver receiver) throws IOException {
+      if (!isAvailable) {
+        throw new IOException("the broker is down");
+      }
+      id = Optional.of(self);
+      receivers.put(self, receiver);
+    }
+
+    @Override
+    public void send(PeerId to, byte[] message) {
+      assertThat(message.length).isLessThanOrEqualTo(messageBytesMax);
+      messages.add(message);
+      busyUntil = Math.max(busyUntil, time.nanos()) + nanosPerByte * message.length;
+      int copies = !filter.test(message) || hasFault() ? 0 : hasFault() ? 2 : 1;
+      for (int i = 0; i < copies; i++) {
+        byte[] copy = message.clone();
+        if (hasFault()) {
+          copy[random.nextInt(copy.length)] ^= 1;
+        }
+        Duration latency = Duration.ofMillis(5 + random.nextInt(jitterMillis + 1));
+        time.after(latency.plusNanos(busyUntil - time.nanos()), () -> deliver(to, copy));
+      }
+    }
+
+    private void deliver(PeerId to, byte[] message) {
+      if (deliversToAll) {
+        deliverToAll(message);
+      } else {
+        Optional.ofNullable(receivers.get(to)).ifPresent(receiver -> receiver.receive(message));
+      }
+    }
+
+    private boolean hasFault() {
+      return random.nextDouble() < faultRate;
+    }
+
+    @Override
+    public void close() {
+      id.ifPresent(receivers::remove);
+    }
+
+    @Override
+    public int messageBytesMax() {
+      return messageBytesMax;
+    }
+  }
+}
