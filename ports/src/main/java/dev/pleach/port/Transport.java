@@ -23,13 +23,25 @@ import java.util.concurrent.CompletionStage;
  *   <li>Bytes from untrusted peers cost bounded memory and time, and never cause an exception for
  *       the caller.
  *   <li>The network never blocks a thread of the caller.
+ *   <li>Confidentiality: frames that leave the process are encrypted from end to end. No broker,
+ *       relay or network can read a frame. The engine does not encrypt public databases.
+ *   <li>Authentication: every frame comes from the peer that has proven its key. Modified or
+ *       replayed data is never delivered.
+ *   <li>Liveness: a connection closes within a bounded time after the other end has become
+ *       unreachable, even if the connection is idle.
  * </ol>
+ *
+ * <p>The class {@code MessageTransport} of the artifact {@code pleach-transport} implements this
+ * contract over any medium that carries messages or bytes.
  *
  * <p>The transport does not redial after a failure. The engine redials, in the same way for every
  * transport. Thread-safe.
  */
 public interface Transport extends AutoCloseable {
-  /** Returns the id of the local peer on this transport. */
+  /**
+   * Returns the id of the local peer, which must match {@link KeyStore#peerKey}. This method may be
+   * called before {@link #start}.
+   */
   PeerId self();
 
   /**

@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Timeout;
  *
  * <p>A failure message states the number and sentence of the rule, and what happened. Every test
  * also monitors rules T1 (one connection per pair of peers) and T3 (listener calls) throughout. The
- * specification lists what this suite cannot test.
+ * specification lists what this suite cannot test. {@link TransportSecurityTck} tests
+ * confidentiality, authentication and liveness, which this suite does not test.
  */
 @Timeout(300)
 public abstract class TransportTck extends PeerSuite {
