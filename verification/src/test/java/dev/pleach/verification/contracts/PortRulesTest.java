@@ -9,6 +9,7 @@ import dev.pleach.testkit.tck.KeyStoreTck;
 import dev.pleach.testkit.tck.NameSystemTck;
 import dev.pleach.testkit.tck.SchedulerTck;
 import dev.pleach.testkit.tck.StoreTck;
+import dev.pleach.testkit.tck.TransportSecurityTck;
 import dev.pleach.testkit.tck.TransportTck;
 import dev.pleach.verification.Repository;
 import java.io.IOException;
@@ -41,6 +42,7 @@ class PortRulesTest {
             StoreTck.class,
             StoreTck.class.getSuperclass(),
             TransportTck.class,
+            TransportSecurityTck.class,
             DiscoveryTck.class,
             BroadcasterTck.class,
             KeyStoreTck.class,
