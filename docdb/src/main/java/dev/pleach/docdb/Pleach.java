@@ -225,6 +225,7 @@ public final class Pleach implements AutoCloseable {
    *
    * @throws dev.pleach.port.StoreException if the store or the keys cannot be read
    * @throws dev.pleach.port.TransportException if the node cannot listen on one of its addresses
+   * @throws IllegalArgumentException if a transport does not use the peer key of this device
    */
   public static Pleach open(PleachOptions options) {
     return open(options, () -> {});
@@ -287,7 +288,8 @@ public final class Pleach implements AutoCloseable {
   /**
    * Durably joins the public database that is derived from a shared secret. All nodes that use the
    * same secret join the same database, and no node has to create the database first. The nodes
-   * discover each other on a local network, or through a peer to which both are connected.
+   * discover each other on a local network, or through a peer to which both are connected. If no
+   * transport supports discovery, this method logs a warning.
    *
    * <p><b>Anyone who guesses the secret can read and write the database</b>, and guessing is very
    * cheap. Use a random secret.
@@ -296,6 +298,7 @@ public final class Pleach implements AutoCloseable {
    * @throws IllegalArgumentException if the secret is too short
    */
   public Database room(String secret) {
+    replica.warnIfDiscoveryIsUnsupported("a room");
     return getOrJoin(RoomSecret.database(secret));
   }
 

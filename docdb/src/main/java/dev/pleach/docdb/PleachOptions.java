@@ -305,7 +305,7 @@ public record PleachOptions(
     private Optional<List<PeerAddress>> listen = Optional.empty();
     private boolean isOffline;
     private UnaryOperator<Transport> admission = transport -> transport;
-    private final List<Transport> transports = new ArrayList<>();
+    private final List<Function<SigningKey, ? extends Transport>> transports = new ArrayList<>();
     private Optional<Scheduler> scheduler = Optional.empty();
     private Ticker ticker = Ticker.system();
     private WallClock wallClock = WallClock.system();
@@ -378,9 +378,18 @@ public record PleachOptions(
       return this;
     }
 
-    /** Adds a transport that connects to peers. */
+    /** Adds a transport that connects to peers. The transport must use this device's peer key. */
     public Builder transport(Transport transport) {
-      transports.add(transport);
+      return transport(key -> transport);
+    }
+
+    /**
+     * Adds a transport that is created with the peer key of this device.
+     *
+     * @param factory creates the transport; each call of {@link #build} calls the factory once
+     */
+    public Builder transport(Function<SigningKey, ? extends Transport> factory) {
+      transports.add(factory);
       return this;
     }
 
@@ -542,7 +551,8 @@ public record PleachOptions(
     }
 
     private List<Transport> transports(KeyStore keyStore) {
-      List<Transport> all = new ArrayList<>(transports);
+      List<Transport> all = new ArrayList<>();
+      transports.forEach(factory -> all.add(factory.apply(keyStore.peerKey())));
       if (!isOffline && (listen.isPresent() || (starter.isPresent() && all.isEmpty()))) {
         Starter transportFactory = starter.orElseGet(DefaultAdapters::starter);
         SigningKey key = keyStore.peerKey();

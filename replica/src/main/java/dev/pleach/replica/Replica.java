@@ -22,6 +22,7 @@ import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Topic;
+import dev.pleach.port.Transport;
 import dev.pleach.port.TransportException;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.commit.SteppedEdits;
@@ -43,11 +44,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores the documents of the joined scopes durably, merges their changes and syncs them with
@@ -67,6 +70,7 @@ public final class Replica implements AutoCloseable {
   final Engine engine;
   private final ProblemDispatcher problems = new ProblemDispatcher();
 
+  private final Set<String> featuresWithoutDiscovery = ConcurrentHashMap.newKeySet();
   private final List<StorageWorker> storages = new CopyOnWriteArrayList<>();
 
   private Replica(ReplicaPorts providedPorts, ReplicaOptions options) {
@@ -91,8 +95,10 @@ public final class Replica implements AutoCloseable {
    *
    * @throws dev.pleach.port.StoreException if the store or the keys cannot be read
    * @throws TransportException if a listen address cannot be bound
+   * @throws IllegalArgumentException if a transport does not use the peer key of the key store
    */
   public static Replica open(ReplicaPorts ports, ReplicaOptions options) {
+    ports.validateTransportKeys();
     ExcludedBlockMigration.migrate(ports.store());
     Replica replica = new Replica(ports, options);
     replica.executor.initialize(replica.engine::resume);
@@ -797,6 +803,7 @@ public final class Replica implements AutoCloseable {
    * Several pools can run independently, even for the same topic.
    */
   public ReplicationPool replicate(Topic topic, PoolOptions options) {
+    warnIfDiscoveryIsUnsupported("a replication pool");
     return startPool(topic, engine.links().pools().create(topic, options));
   }
 
@@ -822,6 +829,27 @@ public final class Replica implements AutoCloseable {
   @Deprecated
   public ReplicationPool meet(Topic topic) {
     return discoverPeers(topic);
+  }
+
+  /**
+   * Logs a warning if this replica has transports, but no transport can discover peers.
+   *
+   * @param feature the feature that needs discovery, such as {@code "a room"}
+   * @hidden
+   */
+  @InternalApi
+  public void warnIfDiscoveryIsUnsupported(String feature) {
+    List<Transport> transports = ports.transports();
+    boolean isSupported =
+        transports.stream()
+            .anyMatch(each -> each.discovery().isPresent() || each.broadcaster().isPresent());
+    if (!transports.isEmpty() && !isSupported && featuresWithoutDiscovery.add(feature)) {
+      LoggerFactory.getLogger(Replica.class)
+          .warn(
+              "no transport supports peer discovery, so {} finds no peers; connect with an invite"
+                  + " link or addReplicator(address), or add a transport such as libp2p",
+              feature);
+    }
   }
 
   private ReplicationPool startPool(Topic topic, PeerPool pool) {

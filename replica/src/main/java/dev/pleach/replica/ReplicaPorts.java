@@ -2,6 +2,7 @@ package dev.pleach.replica;
 
 import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
+import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
 import dev.pleach.port.Ticker;
@@ -49,6 +50,21 @@ public record ReplicaPorts(
         WallClock.system(),
         Entropy.system(),
         List.of(transports));
+  }
+
+  void validateTransportKeys() {
+    for (Transport transport : transports) {
+      PeerId device = new PeerId(keys.peerKey().publicKey());
+      if (!transport.self().equals(device)) {
+        throw new IllegalArgumentException(
+            "a transport has the peer id "
+                + transport.self()
+                + ", but this device has the peer id "
+                + device
+                + "; create the transport with KeyStore.peerKey(), or with"
+                + " options.transport(key -> ...)");
+      }
+    }
   }
 
   ReplicaPorts with(Store otherStore, Scheduler other) {

@@ -13,10 +13,16 @@ import dev.pleach.replica.SealedBroadcaster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates message topics over the transports of a node. Thread-safe. */
 public final class TopicFactory {
+  private static final Logger LOG = LoggerFactory.getLogger(TopicFactory.class);
+
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
   private final List<Transport> transports;
   private final Scheduler scheduler;
   private final Executor events;
@@ -46,6 +52,11 @@ public final class TopicFactory {
 
   /** Returns a topic that uses the given broadcasters. */
   public MessageTopic withBroadcasters(List<? extends Broadcaster> broadcasters, String name) {
+    if (broadcasters.isEmpty() && !transports.isEmpty() && hasWarned.compareAndSet(false, true)) {
+      LOG.warn(
+          "no transport supports broadcasting, so the messages and shared values of topics reach no"
+              + " peer; use documents instead, or add a transport such as libp2p");
+    }
     return ApiBridge.newMessageTopic(scheduler, events, entropy, List.copyOf(broadcasters), name);
   }
 
