@@ -35,6 +35,15 @@
     </dependency>
     <dependency>
       <groupId>dev.pleach</groupId>
+      <artifactId>pleach-transport</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.paho</groupId>
+      <artifactId>org.eclipse.paho.client.mqttv3</artifactId>
+      <version>1.2.5</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
       <artifactId>pleach-adapters-inmem</artifactId>
     </dependency>
     <dependency>

@@ -11,6 +11,7 @@ import dev.pleach.docdb.WatchStart;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Store;
+import dev.pleach.transport.MessageTransport;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,7 +64,10 @@ public final class Main {
   private static Pleach open(Path folder, String name, Store store) throws Exception {
     Path home = Files.createDirectories(folder.resolve(name));
     KeyStore keys = FileKeyStore.in(home);
-    FolderTransport transport = new FolderTransport(folder.resolve("meeting"), keys.peerKey());
-    return Pleach.open(PleachOptions.builder(store, keys).transport(transport).build());
+    FolderCarrier carrier = new FolderCarrier(folder.resolve("inboxes"));
+    return Pleach.open(
+        PleachOptions.builder(store, keys)
+            .transport(key -> MessageTransport.over("folder", key, carrier))
+            .build());
   }
 }
