@@ -240,9 +240,9 @@ final class ScopeNegotiation {
     if (subset.isEmpty()) {
       subset = Optional.of(server.open(whole.get(), channel, this::onSubsetReady));
     }
-    boolean hasChanged = isForced || !subset.get().interests().equals(interests);
+    boolean hasChanged = isForced || !subset.orElseThrow().interests().equals(interests);
     if (hasChanged) {
-      server.select(subset.get(), interests);
+      server.select(subset.orElseThrow(), interests);
     }
     return hasChanged;
   }
