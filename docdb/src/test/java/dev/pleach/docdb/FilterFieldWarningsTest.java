@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.docdb.internal.mapping.FilterFieldWarnings;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +36,7 @@ class FilterFieldWarningsTest {
   }
 
   private List<String> warnedPaths() {
-    return log.toString()
+    return log.toString(StandardCharsets.UTF_8)
         .lines()
         .filter(line -> line.contains("WARN") && line.contains("a filter uses"))
         .map(line -> line.split("\"")[1])
@@ -58,7 +59,7 @@ class FilterFieldWarningsTest {
 
     assertThat(documents.as(Mapping.of(Item.class)).deleteMany(nested).deletedCount()).isOne();
     assertThat(warnedPaths()).containsExactly("id", "lines.nmae", "extra", "other");
-    assertThat(log.toString()).contains("the id is stored as \"_id\"");
+    assertThat(log.toString(StandardCharsets.UTF_8)).contains("the id is stored as \"_id\"");
   }
 
   @Test
