@@ -1,11 +1,6 @@
 package dev.pleach.dag;
 
-import java.security.GeneralSecurityException;
 import java.util.Optional;
-import javax.crypto.AEADBadTagException;
-import javax.crypto.Cipher;
-import javax.crypto.spec.IvParameterSpec;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * A key for authenticated encryption with ChaCha20-Poly1305 (RFC 8439), which is fast even before
@@ -24,15 +19,15 @@ public final class SealingKey {
    */
   public static final int TAG_BYTES = 16;
 
-  private final SecretKeySpec key;
+  private final byte[] key;
 
-  private SealingKey(SecretKeySpec key) {
+  private SealingKey(byte[] key) {
     this.key = key;
   }
 
   /** Creates a key from a copy of 32 bytes. */
   public static SealingKey of(byte[] key) {
-    return new SealingKey(new SecretKeySpec(key, "ChaCha20"));
+    return new SealingKey(Bytes.copy(key));
   }
 
   /**
@@ -42,11 +37,10 @@ public final class SealingKey {
    * @param context optional associated data; decryption must pass the same data
    */
   public byte[] seal(byte[] nonce, byte[] plaintext, byte[]... context) {
-    try {
-      return cipher(Cipher.ENCRYPT_MODE, nonce, context).doFinal(plaintext);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("encryption failed", e);
-    }
+    byte[] ciphertext = new byte[plaintext.length + TAG_BYTES];
+    new ChaChaPoly(key)
+        .encrypt(nonce, Bytes.concat(context), plaintext, 0, plaintext.length, ciphertext, 0);
+    return ciphertext;
   }
 
   /**
@@ -54,21 +48,10 @@ public final class SealingKey {
    * modified or was encrypted with another key, nonce or context.
    */
   public Optional<byte[]> open(byte[] nonce, byte[] ciphertext, byte[]... context) {
-    try {
-      return Optional.of(cipher(Cipher.DECRYPT_MODE, nonce, context).doFinal(ciphertext));
-    } catch (AEADBadTagException e) {
-      return Optional.empty();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("decryption failed", e);
-    }
-  }
-
-  private Cipher cipher(int mode, byte[] nonce, byte[][] context) throws GeneralSecurityException {
-    Cipher cipher = Cipher.getInstance("ChaCha20-Poly1305");
-    cipher.init(mode, key, new IvParameterSpec(nonce));
-    for (byte[] part : context) {
-      cipher.updateAAD(part);
-    }
-    return cipher;
+    byte[] plaintext = new byte[Math.max(0, ciphertext.length - TAG_BYTES)];
+    int length =
+        new ChaChaPoly(key)
+            .decrypt(nonce, Bytes.concat(context), ciphertext, 0, ciphertext.length, plaintext, 0);
+    return length < 0 ? Optional.empty() : Optional.of(plaintext);
   }
 }
