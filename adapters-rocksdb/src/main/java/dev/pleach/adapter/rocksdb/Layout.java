@@ -7,6 +7,7 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StoredBlock;
 import dev.pleach.port.support.StoreTables;
+import dev.pleach.port.support.ViewKeyCache;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
@@ -43,13 +44,11 @@ final class Layout {
   private static final byte UNSIGNED = 0;
   private static final byte SIGNED = 1;
 
-  private static final byte[] VIEWS = StoreTables.indexKey("view", new byte[0]);
-
   /**
    * The length of the prefix that all keys of one view share: the index name followed by the view
    * name.
    */
-  static final int VIEW_NAME_BYTES = VIEWS.length + 16;
+  static final int VIEW_NAME_BYTES = ViewKeyCache.VIEW_NAME_BYTES;
 
   private Layout() {}
 
@@ -102,19 +101,10 @@ final class Layout {
    * Returns the index name at the start of an index key, or the entire key if the name has no
    * terminator.
    */
-  static String indexName(byte[] indexKey) {
-    int end = 0;
-    while (end < indexKey.length && indexKey[end] != 0) {
-      end++;
-    }
-    return new String(indexKey, 0, end, StandardCharsets.US_ASCII);
-  }
 
   /** Returns true if a key or key prefix identifies a single view (docs/spec/store-format.md). */
   static boolean isWithinSingleView(Family family, byte[] indexKey) {
-    return family == Family.INDEXES
-        && indexKey.length >= VIEW_NAME_BYTES
-        && startsWith(indexKey, VIEWS);
+    return family == Family.INDEXES && ViewKeyCache.isWithinSingleView(indexKey);
   }
 
   static boolean startsWith(byte[] key, byte[] prefix) {

@@ -2,6 +2,7 @@ package dev.pleach.adapter.rocksdb;
 
 import dev.pleach.port.StoreException;
 import dev.pleach.port.support.StoreTables;
+import dev.pleach.port.support.ViewKeyCache;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

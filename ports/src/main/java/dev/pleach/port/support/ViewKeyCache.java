@@ -1,5 +1,6 @@
-package dev.pleach.adapter.rocksdb;
+package dev.pleach.port.support;
 
+import dev.pleach.dag.InternalApi;
 import dev.pleach.port.StoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -22,8 +23,16 @@ import java.util.function.Consumer;
  * and is removed only after it has been deleted and while no scan is running. A scan that iterates
  * over the cached keys therefore finds every row of its store snapshot. Thread-safe, but only one
  * thread may write at a time.
+ *
+ * @hidden
  */
-final class ViewKeyCache {
+@InternalApi
+public final class ViewKeyCache {
+  private static final byte[] VIEWS = StoreTables.indexKey("view", new byte[0]);
+
+  /** The length of the key prefix that all rows of one view share. */
+  public static final int VIEW_NAME_BYTES = VIEWS.length + 16;
+
   private static final class CachedView {
     final NavigableSet<byte[]> keys = new ConcurrentSkipListSet<>(Arrays::compareUnsigned);
     final CompletableFuture<Void> loaded = new CompletableFuture<>();
@@ -35,13 +44,28 @@ final class ViewKeyCache {
   private final NavigableSet<byte[]> keysToRemove = new TreeSet<>(Arrays::compareUnsigned);
   private int scans;
 
+  /** Creates an empty cache. */
+  public ViewKeyCache() {}
+
+  /** Returns true if an index key or a prefix of index keys identifies a single view. */
+  public static boolean isWithinSingleView(byte[] indexKey) {
+    return indexKey.length >= VIEW_NAME_BYTES
+        && Arrays.equals(Arrays.copyOf(indexKey, VIEWS.length), VIEWS);
+  }
+
+  /** Discards the recorded keys of a batch that was not written. */
+  public synchronized void discardPending() {
+    pendingPuts.clear();
+    pendingDeletes.clear();
+  }
+
   /** Records a key that the next batch writes or deletes. */
-  synchronized void add(byte[] key, boolean isPut) {
+  public synchronized void add(byte[] key, boolean isPut) {
     (isPut ? pendingPuts : pendingDeletes).add(key);
   }
 
   /** Adds the keys of the batch to the cache. Called just before the batch is written. */
-  synchronized void beforeWrite() {
+  public synchronized void beforeWrite() {
     pendingPuts.forEach(keysToRemove::remove);
     pendingPuts.forEach(this::addToCachedView);
   }
@@ -50,7 +74,7 @@ final class ViewKeyCache {
    * Updates the cache after the batch has been written. The keys are added again, because a view
    * may have started loading in the meantime and missed them.
    */
-  synchronized void afterWrite() {
+  public synchronized void afterWrite() {
     keysToRemove.addAll(pendingDeletes);
     beforeWrite();
     pendingPuts.clear();
@@ -78,11 +102,11 @@ final class ViewKeyCache {
   }
 
   private static ByteBuffer viewOf(byte[] key) {
-    return ByteBuffer.wrap(Arrays.copyOf(key, Layout.VIEW_NAME_BYTES));
+    return ByteBuffer.wrap(Arrays.copyOf(key, VIEW_NAME_BYTES));
   }
 
   /** Registers a scan. The caller must call {@link #endScan} even if the scan fails. */
-  synchronized void beginScan() {
+  public synchronized void beginScan() {
     scans++;
   }
 
@@ -92,13 +116,17 @@ final class ViewKeyCache {
    * @param name the common prefix of the keys
    * @param reader supplies all stored keys of the view
    */
-  NavigableSet<byte[]> keysOf(byte[] name, Consumer<Consumer<byte[]>> reader) {
+  public NavigableSet<byte[]> keysOf(byte[] name, Consumer<Consumer<byte[]>> reader) {
     ByteBuffer key = viewOf(name);
     CachedView view;
     boolean isFirst;
     synchronized (this) {
       isFirst = !views.containsKey(key);
       view = views.computeIfAbsent(key, any -> new CachedView());
+      if (isFirst) {
+        // A running write may commit after the keys are read, but before the scan's snapshot.
+        pendingPuts.forEach(this::addToCachedView);
+      }
     }
     if (isFirst) {
       try {
@@ -121,7 +149,8 @@ final class ViewKeyCache {
     return view.keys;
   }
 
-  synchronized void endScan() {
+  /** Unregisters a scan. */
+  public synchronized void endScan() {
     scans--;
     removeDeletedKeys();
   }
