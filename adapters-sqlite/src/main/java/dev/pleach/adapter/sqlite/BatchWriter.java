@@ -35,20 +35,13 @@ import org.sqlite.SQLiteErrorCode;
 final class BatchWriter {
   private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
 
-  /**
-   * The upsert for a block. The block's signature is never removed, and corrupt block bytes are
-   * overwritten.
-   */
-  private static final String PUT_BLOCK =
-      "INSERT INTO blocks (key, signature, value) VALUES (?, ?, ?) ON CONFLICT (key) DO UPDATE"
-          + " SET value = excluded.value, signature = coalesce(excluded.signature, signature)";
-
   /** The number of pages that a batch may need besides its data, because B-tree pages split. */
   private static final int SPARE_PAGES = 8;
 
   private final Path file;
   private final SpaceReserve reserve;
   private final SessionPool sessions;
+  private final RowCodec codec;
 
   /**
    * The lock is fair, because a thread that commits continuously would otherwise starve the others.
@@ -58,7 +51,8 @@ final class BatchWriter {
   private @Nullable StoreException failure;
   private @Nullable Object logKey;
 
-  BatchWriter(Path file, SessionPool sessions) {
+  BatchWriter(Path file, SessionPool sessions, RowCodec codec) {
+    this.codec = codec;
     this.file = file;
     this.reserve = new SpaceReserve(file);
     this.sessions = sessions;
@@ -153,7 +147,7 @@ final class BatchWriter {
             addWithoutOverwriting(session, batch);
           }
           session.update(Layout.UPDATE_MARKER);
-          session.update("COMMIT");
+          codec.commit(session, batch.indexRows());
           requireSameLog();
           return new CommitResult.Committed();
         });
@@ -191,7 +185,7 @@ final class BatchWriter {
     }
   }
 
-  private static void addWithoutOverwriting(Session session, Batch batch) throws SQLException {
+  private void addWithoutOverwriting(Session session, Batch batch) throws SQLException {
     session.run("PRAGMA secure_delete = FAST");
     try {
       add(session, batch);
@@ -200,11 +194,12 @@ final class BatchWriter {
     }
   }
 
-  private static void add(Session session, Batch batch) throws SQLException {
+  private void add(Session session, Batch batch) throws SQLException {
     for (SignedBlock block : batch.blocks()) {
-      byte[] signature = block.signature().map(Signature::bytes).orElse(null);
-      session.update(
-          PUT_BLOCK, block.block().cid().digest().bytes(), signature, block.block().bytes());
+      codec.putBlock(
+          session,
+          block.block().cid().digest().bytes(),
+          new RowCodec.BlockRow(block.block().bytes(), block.signature().map(Signature::bytes)));
     }
     SortedRows heads = new SortedRows(Table.HEADS);
     for (HeadMove move : batch.headMoves()) {
@@ -215,11 +210,15 @@ final class BatchWriter {
     heads.write(session);
     SortedRows indexes = new SortedRows(Table.INDEXES);
     for (IndexRow row : batch.indexRows()) {
-      indexes.add(StoreTables.indexKey(row.index(), row.key()), row.value());
+      RowCodec.Change stored =
+          codec.encode(Table.INDEXES, StoreTables.indexKey(row.index(), row.key()), row.value());
+      indexes.add(stored.key(), stored.value());
     }
     indexes.write(session);
     for (StateRecord state : batch.states()) {
-      Table.STATES.put(session, StoreTables.stateKey(state.name()), state.value());
+      RowCodec.Change stored =
+          codec.encode(Table.STATES, StoreTables.stateKey(state.name()), state.value());
+      Table.STATES.put(session, stored.key(), stored.value());
     }
     for (Cid cid : batch.dropped()) {
       session.update("DELETE FROM blocks WHERE key = ?", cid.digest().bytes());

@@ -87,7 +87,7 @@ final class RowReader implements StoreTables.Records<Table> {
   }
 
   /** Returns the smallest key that is greater than every key with the given prefix. */
-  private static byte[] prefixUpperBound(byte[] prefix) {
+  static byte[] prefixUpperBound(byte[] prefix) {
     for (int last = prefix.length - 1; last >= 0; last--) {
       if (prefix[last] != (byte) 0xFF) {
         byte[] end = Arrays.copyOf(prefix, last + 1);

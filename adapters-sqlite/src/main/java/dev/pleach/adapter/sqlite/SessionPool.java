@@ -47,8 +47,11 @@ final class SessionPool {
     this.file = file;
   }
 
-  /** Creates the pool and opens the first session, in which SQLite recovers the write-ahead log. */
-  static SessionPool open(Path file) throws SQLException {
+  /**
+   * Creates the pool and opens the first session, in which SQLite recovers the write-ahead log.
+   * Closes the pool if the validation throws.
+   */
+  static SessionPool open(Path file, Work<Boolean> validation) throws SQLException {
     SessionPool sessions = new SessionPool(file);
     try {
       sessions.execute(
@@ -60,6 +63,7 @@ final class SessionPool {
             session.run("PRAGMA journal_mode = WAL"); // another program may have changed the mode
             return session.queryLong("SELECT count(*) FROM store");
           });
+      sessions.execute(validation);
       return sessions;
     } catch (SQLException | RuntimeException e) {
       sessions.close();

@@ -18,9 +18,13 @@ import java.util.function.Consumer;
  * absent.
  */
 final class SqliteBlocks implements BlockStore {
-  private final SessionPool sessions;
+  static final String SELECT_ALL = "SELECT value, signature, key FROM blocks";
 
-  SqliteBlocks(SessionPool sessions) {
+  private final SessionPool sessions;
+  private final RowCodec codec;
+
+  SqliteBlocks(SessionPool sessions, RowCodec codec) {
+    this.codec = codec;
     this.sessions = sessions;
   }
 
@@ -57,7 +61,7 @@ final class SqliteBlocks implements BlockStore {
     sessions.use(
         () -> "a block cannot be read",
         session -> {
-          try (ResultSet rows = session.query("SELECT value, signature, key FROM blocks")) {
+          try (ResultSet rows = session.query(SELECT_ALL)) {
             while (rows.next()) {
               visitor.accept(stored(toCid(Session.bytes(rows, 3)), rows));
             }
@@ -75,10 +79,15 @@ final class SqliteBlocks implements BlockStore {
     }
   }
 
-  private static StoredBlock stored(Cid cid, ResultSet row) throws SQLException {
+  /** Returns the value and the signature, which must be the first two columns of the row. */
+  static RowCodec.BlockRow columns(ResultSet row) throws SQLException {
+    return new RowCodec.BlockRow(Session.bytes(row, 1), Optional.ofNullable(row.getBytes(2)));
+  }
+
+  private StoredBlock stored(Cid cid, ResultSet row) throws SQLException {
+    RowCodec.BlockRow block = codec.decodeBlock(cid.digest().bytes(), columns(row));
     try {
-      return new StoredBlock(
-          cid, Session.bytes(row, 1), Optional.ofNullable(row.getBytes(2)).map(Signature::of));
+      return new StoredBlock(cid, block.value(), block.signature().map(Signature::of));
     } catch (IllegalArgumentException e) {
       throw new CorruptDataException("the signature of block " + cid + " is corrupt", e);
     }

@@ -10,6 +10,7 @@ import dev.pleach.port.StateStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.StoreInUseException;
+import dev.pleach.port.StoreKey;
 import dev.pleach.port.support.LockFile;
 import dev.pleach.port.support.StoreTables;
 import java.io.IOException;
@@ -31,7 +32,8 @@ import org.slf4j.LoggerFactory;
  * the space that erasing needs on a full disk.
  *
  * <p>A commit that finds the disk full has no effect, and later commits may succeed. After any
- * other failed write, every commit throws until the store is reopened. The data is not encrypted.
+ * other failed write, every commit throws until the store is reopened. The data is encrypted only
+ * if the store is {@linkplain #open(Path, StoreKey) opened with a key}.
  */
 public final class SqliteStore implements Store {
   private static final Logger LOG = LoggerFactory.getLogger(SqliteStore.class);
@@ -44,14 +46,15 @@ public final class SqliteStore implements Store {
   private final StoreTables<Table> tables;
   private final BlockStore blocks;
 
-  private SqliteStore(Path file, LockFile lock, SessionPool sessions, Checkpointer.Delays delays) {
+  private SqliteStore(
+      Path file, LockFile lock, SessionPool sessions, RowCodec codec, Checkpointer.Delays delays) {
     this.file = file;
     this.lock = lock;
     this.sessions = sessions;
-    this.writer = new BatchWriter(file, sessions);
+    this.writer = new BatchWriter(file, sessions, codec);
     this.tables =
-        new StoreTables<>(new RowReader(sessions), Table.HEADS, Table.INDEXES, Table.STATES);
-    this.blocks = new SqliteBlocks(sessions);
+        new StoreTables<>(codec.reader(sessions), Table.HEADS, Table.INDEXES, Table.STATES);
+    this.blocks = new SqliteBlocks(sessions, codec);
     this.checkpointer = Checkpointer.start(sessions, writer, delays);
   }
 
@@ -61,25 +64,73 @@ public final class SqliteStore implements Store {
    * @param file a path on a local disk
    * @throws StoreInUseException if another store, in this process or another, has the file open
    * @throws CorruptDataException if the file is truncated or corrupt
-   * @throws StoreException if the file is not a store, was written by a newer version, or cannot be
-   *     used; the message names the remedy
+   * @throws StoreException if the file is not a store, is encrypted, was written by a newer
+   *     version, or cannot be used; the message names the remedy
    */
   public static SqliteStore open(Path file) {
     return open(file, Checkpointer.Delays.DEFAULT);
   }
 
-  static SqliteStore open(Path file, Checkpointer.Delays delays) {
+  /**
+   * Opens or creates an encrypted store, and otherwise behaves like {@link #open(Path)}. Documents,
+   * names and indexed values are encrypted. Internal ids, hashes, the public keys of authors, sizes
+   * and the order of commits stay visible, as docs/STORES.md describes.
+   *
+   * @throws dev.pleach.port.WrongPasswordException if the store has another key; no data is changed
+   * @throws StoreException if the store exists and is not encrypted; see {@link #encrypt}
+   */
+  public static SqliteStore open(Path file, StoreKey key) {
+    return open(file, new EncryptingRowCodec(key), Checkpointer.Delays.DEFAULT);
+  }
+
+  /**
+   * Replaces a closed, unencrypted store with an encrypted copy, which needs additional disk space.
+   * The replacement is atomic, even if the process crashes. Does nothing if the store already has
+   * this key, and creates an empty store if the file is missing. The file system may retain the
+   * deleted plaintext.
+   *
+   * @throws StoreInUseException if the store is open
+   * @throws dev.pleach.port.WrongPasswordException if the store has another key
+   * @throws StoreException if the store cannot be read, or the copy cannot be written
+   */
+  public static void encrypt(Path file, StoreKey key) {
     DriverVersionCheck.requireSupported();
     NativeLibraryLoader.load();
     try {
       Path real = FileOperations.prepareRealPath(file);
-      LockFile lock =
-          LockFile.tryAcquire(
-                  FileOperations.withSuffix(real, "-lock"), FileOperations.ownerOnly("rw-------"))
-              .orElseThrow(() -> SqliteExceptions.inUse(real));
+      LockFile lock = acquireLock(real);
       try {
-        StoreFile.prepare(real);
-        return new SqliteStore(real, lock, SessionPool.open(real), delays);
+        EncryptionMigration.run(real, new EncryptingRowCodec(key));
+      } finally {
+        release(lock, real);
+      }
+    } catch (IOException e) {
+      throw new StoreException(
+          "the store "
+              + file
+              + " cannot be encrypted ("
+              + e
+              + "): check that the folder is writable, and that the disk has space for a copy",
+          e);
+    } catch (SQLException e) {
+      throw SqliteExceptions.of(file, "it cannot be encrypted", e);
+    }
+  }
+
+  static SqliteStore open(Path file, Checkpointer.Delays delays) {
+    return open(file, new PlainRowCodec(), delays);
+  }
+
+  static SqliteStore open(Path file, RowCodec codec, Checkpointer.Delays delays) {
+    DriverVersionCheck.requireSupported();
+    NativeLibraryLoader.load();
+    try {
+      Path real = FileOperations.prepareRealPath(file);
+      LockFile lock = acquireLock(real);
+      try {
+        StoreFile.prepare(real, codec);
+        SessionPool sessions = SessionPool.open(real, StoreFile.keyCheck(real, codec));
+        return new SqliteStore(real, lock, sessions, codec, delays);
       } catch (IOException | SQLException | RuntimeException | Error e) {
         release(lock, real);
         throw e;
@@ -121,8 +172,9 @@ public final class SqliteStore implements Store {
 
   /**
    * Writes a snapshot of the store into a new file that {@link #open} accepts. Other threads may
-   * read and commit during the copy. The copy contains no deleted data and has owner-only
-   * permissions. The copy appears under its name only after it is complete and on disk.
+   * read and commit during the copy. The copy of an encrypted store has the same key. The copy
+   * contains no deleted data and has owner-only permissions. The copy appears under its name only
+   * after it is complete and on disk.
    *
    * @throws StoreException if the target already exists, or the copy cannot be written
    */
@@ -191,6 +243,12 @@ public final class SqliteStore implements Store {
 
       release(lock, file);
     }
+  }
+
+  private static LockFile acquireLock(Path file) throws IOException {
+    return LockFile.tryAcquire(
+            FileOperations.withSuffix(file, "-lock"), FileOperations.ownerOnly("rw-------"))
+        .orElseThrow(() -> SqliteExceptions.inUse(file));
   }
 
   private static void release(LockFile lock, Path file) {

@@ -2,12 +2,15 @@ package dev.pleach.adapter.sqlite;
 
 import dev.pleach.port.Settings;
 import dev.pleach.port.Store;
+import dev.pleach.port.StoreKey;
 import dev.pleach.port.StoreProvider;
+import java.nio.file.Path;
 import java.nio.file.Paths;
 
 /**
- * Opens SQLite stores under the provider name {@code sqlite}. The only setting, {@code directory},
- * is the folder of the file {@code pleach.db}.
+ * Opens SQLite stores under the provider name {@code sqlite}. The setting {@code directory} is the
+ * folder of the file {@code pleach.db}. The optional setting {@code encryptionKey} is the key of an
+ * encrypted store.
  */
 public final class SqliteStoreProvider implements StoreProvider {
   /** Creates the provider. Called by {@link java.util.ServiceLoader}. */
@@ -20,12 +23,11 @@ public final class SqliteStoreProvider implements StoreProvider {
 
   @Override
   public Store open(Settings settings) {
-    if (settings.find(ENCRYPTION_KEY).isPresent()) {
-      throw new IllegalArgumentException(
-          "the store sqlite does not encrypt, so it does not accept encryptionKey: use"
-              + " the store rocksdb, or omit the password and encrypt the disk");
-    }
-    settings.allowOnly(DIRECTORY);
-    return SqliteStore.open(Paths.get(settings.require(DIRECTORY), "pleach.db"));
+    settings.allowOnly(DIRECTORY, ENCRYPTION_KEY);
+    Path file = Paths.get(settings.require(DIRECTORY), "pleach.db");
+    return settings
+        .find(ENCRYPTION_KEY)
+        .map(key -> SqliteStore.open(file, new StoreKey(key)))
+        .orElseGet(() -> SqliteStore.open(file));
   }
 }

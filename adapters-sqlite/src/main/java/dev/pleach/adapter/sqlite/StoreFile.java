@@ -24,7 +24,7 @@ final class StoreFile {
    * opens it, because SQLite would modify the file. The caller must hold the lock, and no session
    * may be open.
    */
-  static void prepare(Path file) throws IOException, SQLException {
+  static void prepare(Path file, RowCodec codec) throws IOException, SQLException {
     boolean isNew = Files.notExists(file) || Files.size(file) == 0;
     if (!isNew) {
       check(file);
@@ -32,12 +32,25 @@ final class StoreFile {
     WalFile.renameIfForeign(file);
     if (isNew) {
       Path tempFile = FileOperations.withSuffix(file, "-new");
-      Files.deleteIfExists(tempFile);
-      Files.createFile(tempFile, FileOperations.ownerOnly("rw-------"));
-      runScriptAndSync(tempFile, Layout.CREATE);
+      create(tempFile, codec);
       Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
       FileOperations.syncFolderOf(file);
     }
+  }
+
+  /** Creates an empty store in a temporary file, and replaces the file of an earlier attempt. */
+  static void create(Path tempFile, RowCodec codec) throws IOException, SQLException {
+    Files.deleteIfExists(tempFile);
+    Files.createFile(tempFile, FileOperations.ownerOnly("rw-------"));
+    runScriptAndSync(tempFile, codec.createScript());
+  }
+
+  /** Returns an operation that throws unless the codec can read the store. */
+  static SessionPool.Work<Boolean> keyCheck(Path file, RowCodec codec) {
+    return session -> {
+      codec.requireReadable(session, file);
+      return true;
+    };
   }
 
   private static void check(Path file) throws IOException {
@@ -87,8 +100,7 @@ final class StoreFile {
     }
   }
 
-  private static void runScriptAndSync(Path tempFile, String script)
-      throws IOException, SQLException {
+  static void runScriptAndSync(Path tempFile, String script) throws IOException, SQLException {
     try (Session session = Session.open(tempFile)) {
       session.run(script);
     }

@@ -1,5 +1,6 @@
 package dev.pleach.adapter.sqlite;
 
+import dev.pleach.port.support.RecordCipher;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -14,9 +15,9 @@ import java.util.Optional;
  * row contains the id of the value instead.
  */
 enum Table {
-  HEADS("heads"),
-  INDEXES("indexes"),
-  STATES("states");
+  HEADS("heads", RecordCipher.Kind.HEADS),
+  INDEXES("indexes", RecordCipher.Kind.INDEXES),
+  STATES("states", RecordCipher.Kind.STATES);
 
   /**
    * The limit for the key and the value together. SQLite stores a row of up to 1,002 bytes without
@@ -32,6 +33,7 @@ enum Table {
       "CASE typeof(value) WHEN 'integer'"
           + " THEN (SELECT bytes FROM long_values WHERE id = value) ELSE value END AS v";
 
+  final RecordCipher.Kind kind;
   final String create;
   final String scan;
   final String scanDown;
@@ -41,7 +43,8 @@ enum Table {
   private final String putLongValueId;
   private final String delete;
 
-  Table(String name) {
+  Table(String name, RecordCipher.Kind kind) {
+    this.kind = kind;
     String deleteLongValue =
         " ON "
             + name

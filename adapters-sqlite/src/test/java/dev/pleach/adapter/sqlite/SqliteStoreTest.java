@@ -80,8 +80,8 @@ class SqliteStoreTest {
   @Test
   void open_newerFormat_throwsAndLeavesFileUnchanged() throws Exception {
     UpdateSequence.writeUpdates(file(), 1);
-    run("PRAGMA user_version = 2");
-    assertOpenFailsAndFileUnchanged(StoreException.class, "has format 2");
+    run("PRAGMA user_version = 3");
+    assertOpenFailsAndFileUnchanged(StoreException.class, "has format 3");
   }
 
   @Test
@@ -216,7 +216,7 @@ class SqliteStoreTest {
     assertThat(file()).isNotEmptyFile();
     settings.put("encryptionKey", "00".repeat(32));
     assertThatThrownBy(() -> provider.open(new Settings(settings)))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContainingAll("encryptionKey", "rocksdb");
+        .isInstanceOf(StoreException.class)
+        .hasMessageContaining("is not encrypted");
   }
 }
