@@ -208,7 +208,37 @@ public final class Pleach implements AutoCloseable {
    *     options.offline()}
    */
   public static Pleach open(Path folder, Consumer<PleachOptions.Builder> configuration) {
-    DefaultAdapters defaults = new DefaultAdapters(folder);
+    return open(new DefaultAdapters(folder, DefaultAdapters.starter()), configuration);
+  }
+
+  /**
+   * Opens or creates a node like {@link #open(Path)}, in a folder whose store and keys are
+   * encrypted. Deriving the key from the password takes 64 MiB of memory. If the password is lost,
+   * the contents of the folder are lost.
+   *
+   * @param password any bytes, such as a string in UTF-8 or a random key; the caller may overwrite
+   *     the array after the call
+   * @throws IllegalArgumentException if the password is empty
+   * @throws dev.pleach.port.WrongPasswordException if the password is wrong; nothing is changed
+   * @throws dev.pleach.port.StoreException if the folder has an unencrypted store, which {@code
+   *     dev.pleach.starter.FolderEncryption} can encrypt
+   */
+  public static Pleach open(Path folder, byte[] password) {
+    return open(folder, password, options -> {});
+  }
+
+  /**
+   * Opens an encrypted folder like {@link #open(Path, byte[])}, with customized options. The
+   * password does not apply to a store or to keys that are set on the builder.
+   */
+  public static Pleach open(
+      Path folder, byte[] password, Consumer<PleachOptions.Builder> configuration) {
+    Starter starter = DefaultAdapters.starter().withPassword(password);
+    return open(new DefaultAdapters(folder, starter), configuration);
+  }
+
+  private static Pleach open(
+      DefaultAdapters defaults, Consumer<PleachOptions.Builder> configuration) {
     try {
       PleachOptions.Builder options = defaults.builder();
       configuration.accept(options);

@@ -20,6 +20,16 @@ public interface Starter {
   /** Returns the key store in a folder. */
   KeyStore keys(Path folder);
 
+  /**
+   * Returns a starter that encrypts stores and keys with a password.
+   *
+   * @throws UnsupportedOperationException if this starter cannot encrypt, which is the default
+   */
+  default Starter withPassword(byte[] password) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " cannot encrypt a folder: use the artifact dev.pleach:pleach");
+  }
+
   /** Returns the default listen addresses of a device. */
   List<PeerAddress> listen(SigningKey peerKey);
 

@@ -3,23 +3,20 @@ package dev.pleach.starter;
 import dev.pleach.adapter.file.FileKeyStore;
 import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pTransports;
-import dev.pleach.adapter.sqlite.SqliteStoreProvider;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.docdb.Starter;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerAddress;
-import dev.pleach.port.Provider;
-import dev.pleach.port.Settings;
 import dev.pleach.port.Store;
-import dev.pleach.port.StoreException;
-import dev.pleach.port.StoreProvider;
 import dev.pleach.port.Transport;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,8 +36,24 @@ public final class DeviceStarter implements Starter {
 
   private static final int PORT_COUNT = 12_000;
 
+  private final Optional<byte[]> password;
+
+  /** The keys are cached, because deriving a key from the password is slow. */
+  private final Map<Path, FileKeyStore> unlockedKeys = new ConcurrentHashMap<>();
+
   /** Creates a starter. Called by {@link java.util.ServiceLoader}. */
-  public DeviceStarter() {}
+  public DeviceStarter() {
+    this(Optional.empty());
+  }
+
+  private DeviceStarter(Optional<byte[]> password) {
+    this.password = password;
+  }
+
+  @Override
+  public Starter withPassword(byte[] password) {
+    return new DeviceStarter(Optional.of(password));
+  }
 
   /**
    * Opens the store in a folder. Uses SQLite, unless a node has stored its documents in the folder
@@ -48,34 +61,18 @@ public final class DeviceStarter implements Starter {
    */
   @Override
   public Store store(Path folder) {
-    if (Files.isRegularFile(folder)) {
-      throw new StoreException(
-          folder
-              + " is a file: specify a folder; to open a copy of a store, put it into the"
-              + " folder as pleach.db");
-    }
-    boolean isNodeFolder =
-        Files.exists(folder.resolve("store").resolve("CURRENT"))
-            && !Files.exists(folder.resolve("pleach.db"));
-    return (isNodeFolder ? rocksDb(folder) : new SqliteStoreProvider())
-        .open(Settings.NONE.with(StoreProvider.DIRECTORY, folder.toString()));
+    return FolderStores.open(folder, encryptedKeys(folder).map(FileKeyStore::storeKey));
   }
 
-  private static StoreProvider rocksDb(Path folder) {
-    try {
-      return Provider.named(StoreProvider.class, "rocksdb");
-    } catch (IllegalArgumentException e) {
-      throw new StoreException(
-          "the documents in "
-              + folder
-              + " are in RocksDB: add the dependency dev.pleach:pleach-adapters-rocksdb",
-          e);
-    }
+  private Optional<FileKeyStore> encryptedKeys(Path folder) {
+    return password.map(
+        bytes ->
+            unlockedKeys.computeIfAbsent(folder, path -> FolderEncryption.unlock(path, bytes)));
   }
 
   @Override
   public KeyStore keys(Path folder) {
-    return FileKeyStore.in(folder);
+    return encryptedKeys(folder).orElseGet(() -> FileKeyStore.in(folder));
   }
 
   /**

@@ -15,11 +15,12 @@ import java.util.ServiceLoader;
  * them. Not thread-safe.
  */
 public final class DefaultAdapters implements AutoCloseable {
-  private final Starter starter = starter();
+  private final Starter starter;
   private final Path folder;
   private Optional<Store> store = Optional.empty();
 
-  public DefaultAdapters(Path folder) {
+  public DefaultAdapters(Path folder, Starter starter) {
+    this.starter = starter;
     this.folder = folder;
   }
 

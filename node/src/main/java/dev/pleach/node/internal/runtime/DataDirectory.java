@@ -170,7 +170,7 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
    * @throws dev.pleach.port.WrongPasswordException if the password is wrong; nothing is changed
    */
   public DataDirectory withPassword(byte[] password) {
-    if (isInSqlite()) {
+    if (isInSqlite() && !isEncrypted()) {
       throw new Failures.BadInputException(
           "the documents in '"
               + path
@@ -192,7 +192,13 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
   }
 
   public Store openStore() {
-    return isInSqlite() ? SqliteStore.open(path.resolve("pleach.db")) : RocksStores.open(options());
+    if (!isInSqlite()) {
+      return RocksStores.open(options());
+    }
+    Path file = path.resolve("pleach.db");
+    return keyStore
+        .map(keys -> SqliteStore.open(file, keys.storeKey()))
+        .orElseGet(() -> SqliteStore.open(file));
   }
 
   private RocksStoreOptions options() {

@@ -9,11 +9,15 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.node.internal.text.Failures;
+import dev.pleach.port.Batch;
+import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.port.StoreKey;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +56,21 @@ class DataDirectoryTest {
     assertThat(DataDirectory.exceedsReserve(3 * gibibyte, 500 * gibibyte)).isTrue();
     assertThat(DataDirectory.exceedsReserve(gibibyte, 500 * gibibyte)).isFalse();
     assertThat(DataDirectory.exceedsReserve(gibibyte, 8 * gibibyte)).isTrue();
+  }
+
+  @Test
+  @Tag("integration")
+  void encryptedSqliteDirectory_opensWithPassword(@TempDir Path folder) {
+    byte[] password = {1};
+    StoreKey key = FileKeyStore.in(folder, password).storeKey();
+    try (Store store = SqliteStore.open(folder.resolve("pleach.db"), key)) {
+      store.commit(
+          new Batch(List.of(), List.of(), List.of(), List.of(StateRecord.put("a", new byte[3]))));
+    }
+
+    try (Store store = DataDirectory.of(folder).withPassword(password).openExistingStore()) {
+      assertThat(store.states().get("a")).contains(new byte[3]);
+    }
   }
 
   @Test
