@@ -105,10 +105,12 @@ class CompactionTest {
       assertThat(session.queryLong("SELECT dropped_at FROM store")).isPositive();
       session.run("UPDATE store SET dropped_at = dropped_at - 7 * 3600");
     }
-    SessionPool sessions = SessionPool.open(file);
+    SessionPool sessions = SessionPool.open(file, session -> true);
     Checkpointer checkpointer =
         Checkpointer.start(
-            sessions, new BatchWriter(file, sessions), new Checkpointer.Delays(1, 1));
+            sessions,
+            new BatchWriter(file, sessions, new PlainRowCodec()),
+            new Checkpointer.Delays(1, 1));
     try {
       await()
           .until(

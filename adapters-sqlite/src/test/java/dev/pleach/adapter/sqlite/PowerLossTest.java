@@ -112,8 +112,8 @@ class PowerLossTest {
   void open_powerFailureDuringCompaction_losesNoData() throws Exception {
     Path file = UpdateSequence.writeUpdates(folder.resolve("pleach.db"), 10);
     StoreImage before = StoreImage.of(file);
-    SessionPool sessions = SessionPool.open(file);
-    new BatchWriter(file, sessions).vacuum();
+    SessionPool sessions = SessionPool.open(file, session -> true);
+    new BatchWriter(file, sessions, new PlainRowCodec()).vacuum();
     byte[] log = StoreImage.of(file).log();
     sessions.close();
     byte[] after = Files.readAllBytes(file);
@@ -128,7 +128,8 @@ class PowerLossTest {
   @Test
   void session_isConfiguredToForceEveryCommitToDisk() throws Exception {
     SessionPool sessions =
-        SessionPool.open(UpdateSequence.writeUpdates(folder.resolve("pleach.db"), 0));
+        SessionPool.open(
+            UpdateSequence.writeUpdates(folder.resolve("pleach.db"), 0), session -> true);
     long synchronous = sessions.execute(session -> session.queryLong("PRAGMA synchronous"));
     long fullFsync = sessions.execute(session -> session.queryLong("PRAGMA fullfsync"));
     sessions.close();
