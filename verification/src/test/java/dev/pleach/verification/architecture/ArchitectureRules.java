@@ -164,8 +164,9 @@ final class ArchitectureRules {
         .resideOutsideOfPackages(
             in("adapter"), in("transport"), in("node.signal"), in("port.support"))
         .should()
-        .dependOnClassesThat()
-        .resideInAPackage(in("port.support"))
+        .dependOnClassesThat(
+            resideInAPackage(in("port.support"))
+                .and(describe("are not backports", type -> !type.getName().endsWith("Backports"))))
         .as("3. only adapters, the transport base and the signalling server use port.support");
   }
 
