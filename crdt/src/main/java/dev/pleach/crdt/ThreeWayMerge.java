@@ -5,10 +5,10 @@ import dev.pleach.crdt.OpWriter.Target;
 import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.container.Numbers;
 import dev.pleach.crdt.internal.container.TreeItem;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -327,7 +327,7 @@ sealed class ThreeWayMerge permits UndoMerge {
     }
 
     private TreeMap<byte[], String> keys(Value parent) {
-      return usedKeys.computeIfAbsent(parent, any -> new TreeMap<>(Arrays::compareUnsigned));
+      return usedKeys.computeIfAbsent(parent, any -> new TreeMap<>(Backports::compareUnsigned));
     }
 
     void write(Node.OfTree localTree) {

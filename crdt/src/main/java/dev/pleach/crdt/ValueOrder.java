@@ -1,9 +1,9 @@
 package dev.pleach.crdt;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -68,7 +68,7 @@ public final class ValueOrder implements Comparator<Value> {
           compareLists(
               ((Value.ListValue) left).values(), ((Value.ListValue) right).values(), parts);
       case 5 ->
-          Arrays.compareUnsigned(
+          Backports.compareUnsigned(
               ((Value.ByteString) left).bytes(), ((Value.ByteString) right).bytes());
       case 6 -> compareLinks(((Value.Link) left).cid(), ((Value.Link) right).cid());
       default -> Boolean.compare(((Value.Bool) left).value(), ((Value.Bool) right).value());
@@ -137,6 +137,6 @@ public final class ValueOrder implements Comparator<Value> {
   }
 
   private static int compareLinks(Cid left, Cid right) {
-    return Arrays.compareUnsigned(left.bytes(), right.bytes());
+    return Backports.compareUnsigned(left.bytes(), right.bytes());
   }
 }

@@ -1,24 +1,18 @@
 package dev.pleach.dag;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
-
 /** Reads big-endian numbers from byte arrays, and copies and concatenates byte arrays. */
 final class Bytes {
-  private static final VarHandle LONG =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-  private static final VarHandle INT =
-      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-
   private Bytes() {}
 
   static long int64(byte[] bytes, int offset) {
-    return (long) LONG.get(bytes, offset);
+    return (long) int32(bytes, offset) << 32 | (int32(bytes, offset + 4) & 0xFFFFFFFFL);
   }
 
   static int int32(byte[] bytes, int offset) {
-    return (int) INT.get(bytes, offset);
+    return bytes[offset] << 24
+        | (bytes[offset + 1] & 0xFF) << 16
+        | (bytes[offset + 2] & 0xFF) << 8
+        | (bytes[offset + 3] & 0xFF);
   }
 
   /**

@@ -140,7 +140,7 @@ public final class Cid implements Comparable<Cid> {
 
   @Override
   public int compareTo(Cid other) {
-    return Arrays.compareUnsigned(bytes, other.bytes);
+    return Backports.compareUnsigned(bytes, other.bytes);
   }
 
   @Override

@@ -51,7 +51,7 @@ abstract sealed class Id32<T extends Id32<T>> implements Comparable<T>
 
   @Override
   public final int compareTo(T other) {
-    return Arrays.compareUnsigned(bytes, ((Id32<?>) other).bytes);
+    return Backports.compareUnsigned(bytes, ((Id32<?>) other).bytes);
   }
 
   @Override

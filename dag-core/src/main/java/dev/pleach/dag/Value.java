@@ -145,7 +145,7 @@ public sealed interface Value {
      * @throws ArithmeticException if {@link #isInt64()} is false
      */
     public long int64() {
-      return big.longValueExact();
+      return Backports.longValueExact(big);
     }
 
     @Override

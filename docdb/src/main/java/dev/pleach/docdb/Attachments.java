@@ -7,6 +7,7 @@ import dev.pleach.docdb.internal.attachment.AttachmentWriter;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.port.Entropy;
+import dev.pleach.port.support.FutureBackports;
 import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.ChunkHold.Purpose;
 import dev.pleach.replica.ChunkSets;
@@ -17,7 +18,6 @@ import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
@@ -215,7 +215,7 @@ public final class Attachments {
    */
   public CompletionStage<Void> fetchAsync(Attachment attachment) {
     if (isErased(attachment)) {
-      return CompletableFuture.failedFuture(erasedException(attachment));
+      return FutureBackports.failedFuture(erasedException(attachment));
     }
     return new AttachmentFetcher(
             replica.chunks(),

@@ -715,7 +715,7 @@ public final class Database {
    * thread.
    */
   public CompletionStage<Collection> awaitCollectionAsync(String name, Duration timeout) {
-    CompletableFuture<Catalogue> readable = database().catalogue().copy();
+    CompletableFuture<Catalogue> readable = database().catalogue().thenApply(result -> result);
     if (!readable.isDone()) {
       // The timer is on a worker, because the engine drops its timers when it closes.
       Scheduler.Cancellation timer =

@@ -1,7 +1,7 @@
 package dev.pleach.port;
 
+import dev.pleach.dag.Backports;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,8 @@ public interface IndexStore {
         index,
         any,
         any,
-        (key, value) -> Arrays.compareUnsigned(key, before) < 0 && rows.add(Map.entry(key, value)));
+        (key, value) ->
+            Backports.compareUnsigned(key, before) < 0 && rows.add(Map.entry(key, value)));
     Collections.reverse(rows);
     var unused = rows.stream().allMatch(row -> visitor.test(row.getKey(), row.getValue()));
   }
@@ -64,7 +65,7 @@ public interface IndexStore {
         before,
         (key, value) ->
             key.length >= length
-                && Arrays.equals(key, 0, length, prefix, 0, length)
+                && Backports.rangeEquals(key, 0, length, prefix, 0, length)
                 && visitor.test(key, value));
   }
 }

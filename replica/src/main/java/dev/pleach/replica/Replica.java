@@ -24,6 +24,7 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.Topic;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportException;
+import dev.pleach.port.support.FutureBackports;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.commit.SteppedEdits;
 import dev.pleach.replica.internal.engine.DeferredLeaves;
@@ -42,7 +43,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -689,7 +689,7 @@ public final class Replica implements AutoCloseable {
         .map(transport -> transport.dial(address).thenApply(peer -> recordDial(peer, address)))
         .orElseGet(
             () ->
-                CompletableFuture.failedFuture(
+                FutureBackports.failedFuture(
                     new TransportException("no transport can dial '" + address + "'")));
   }
 
@@ -763,7 +763,7 @@ public final class Replica implements AutoCloseable {
       PeerAddress address, Set<ScopeId> scopes, Optional<Direction> direction) {
     Selection selection = Selection.of(scopes);
     if (scopes.isEmpty()) {
-      return CompletableFuture.failedFuture(
+      return FutureBackports.failedFuture(
           new IllegalArgumentException("a replicator for '" + address + "' needs a scope"));
     }
     return run(() -> engine.addReplicator(address, selection, direction));

@@ -1,5 +1,6 @@
 package dev.pleach.adapter.file;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.port.ContentStore;
 import dev.pleach.port.StorageException;
 import java.io.IOException;
@@ -256,7 +257,7 @@ final class Folder {
    */
   Optional<byte[]> read(Path file, int bytesMax) {
     try (InputStream in = Files.newInputStream(file)) {
-      byte[] bytes = in.readNBytes(bytesMax + 1);
+      byte[] bytes = Backports.readNBytes(in, bytesMax + 1);
       return Optional.of(bytes).filter(content -> content.length <= bytesMax);
     } catch (NoSuchFileException e) {
       if (isEvictedToIcloud(file)) {

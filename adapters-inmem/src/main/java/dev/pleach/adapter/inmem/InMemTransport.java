@@ -7,6 +7,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportException;
 import dev.pleach.port.TransportListener;
+import dev.pleach.port.support.FutureBackports;
 import dev.pleach.port.support.Lane;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +110,7 @@ final class InMemTransport implements Transport {
                       remote)); // Runs after the connected callback, which uses the same executor.
       return dialled;
     } catch (TransportException e) {
-      return CompletableFuture.failedFuture(e);
+      return FutureBackports.failedFuture(e);
     }
   }
 
@@ -124,7 +125,7 @@ final class InMemTransport implements Transport {
   }
 
   private static CompletionStage<PeerId> failed(String reason) {
-    return CompletableFuture.failedFuture(new TransportException(reason));
+    return FutureBackports.failedFuture(new TransportException(reason));
   }
 
   @Override

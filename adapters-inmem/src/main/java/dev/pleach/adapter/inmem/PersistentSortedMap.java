@@ -1,6 +1,6 @@
 package dev.pleach.adapter.inmem;
 
-import java.util.Arrays;
+import dev.pleach.dag.Backports;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ final class PersistentSortedMap<V> {
   Optional<V> get(byte[] key) {
     Node<V> node = root;
     while (node != null) {
-      int order = Arrays.compareUnsigned(key, node.key);
+      int order = Backports.compareUnsigned(key, node.key);
       if (order == 0) {
         return Optional.of(node.value);
       }
@@ -63,7 +63,7 @@ final class PersistentSortedMap<V> {
     if (node == null) {
       return true;
     }
-    if (Arrays.compareUnsigned(node.key, from) < 0) {
+    if (Backports.compareUnsigned(node.key, from) < 0) {
       return walk(node.right, from, visitor);
     }
     return walk(node.left, from, visitor)
@@ -84,7 +84,7 @@ final class PersistentSortedMap<V> {
     if (node == null) {
       return true;
     }
-    if (Arrays.compareUnsigned(node.key, before) >= 0) {
+    if (Backports.compareUnsigned(node.key, before) >= 0) {
       return walkDown(node.left, before, visitor);
     }
     return walkDown(node.right, before, visitor)
@@ -96,7 +96,7 @@ final class PersistentSortedMap<V> {
     if (node == null) {
       return new Node<>(key, value, null, null);
     }
-    int order = Arrays.compareUnsigned(key, node.key);
+    int order = Backports.compareUnsigned(key, node.key);
     if (order == 0) {
       return new Node<>(node.key, value, node.left, node.right);
     }
@@ -109,7 +109,7 @@ final class PersistentSortedMap<V> {
     if (node == null) {
       return null;
     }
-    int order = Arrays.compareUnsigned(key, node.key);
+    int order = Backports.compareUnsigned(key, node.key);
     if (order < 0) {
       return balanced(node, remove(node.left, key), node.right);
     }

@@ -1,12 +1,12 @@
 package dev.pleach.adapter.inmem;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.port.HeadStore;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.StateStore;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
@@ -31,7 +31,7 @@ record TableReader(Supplier<Tables> currentTables) {
 
   private static boolean startsWith(byte[] key, byte[] prefix) {
     return key.length >= prefix.length
-        && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+        && Backports.rangeEquals(key, 0, prefix.length, prefix, 0, prefix.length);
   }
 
   private record Heads(Supplier<Tables> currentTables) implements HeadStore {
@@ -66,7 +66,7 @@ record TableReader(Supplier<Tables> currentTables) {
         byte[] prefix,
         byte[] from,
         BiPredicate<? super byte[], ? super byte[]> visitor) {
-      byte[] first = Arrays.compareUnsigned(prefix, from) > 0 ? prefix : from;
+      byte[] first = Backports.compareUnsigned(prefix, from) > 0 ? prefix : from;
       currentTables
           .get()
           .index(index)

@@ -1,5 +1,6 @@
 package dev.pleach.adapter.sqlite;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.port.support.RecordCipher;
 import dev.pleach.port.support.StoreTables;
 import dev.pleach.port.support.ViewKeyCache;
@@ -55,7 +56,7 @@ final class DecryptingRowReader implements StoreTables.Records<Table> {
     if (cipher.hashedKeyOffset(table.kind, prefix).isEmpty()) {
       stored.scan(table, prefix, from, description, decrypting(table, visitor));
     } else {
-      byte[] first = Arrays.compareUnsigned(from, prefix) < 0 ? prefix : from;
+      byte[] first = Backports.compareUnsigned(from, prefix) < 0 ? prefix : from;
       scanHashed(table, prefix, keys -> keys.tailSet(first, true), description, visitor);
     }
   }
@@ -71,7 +72,7 @@ final class DecryptingRowReader implements StoreTables.Records<Table> {
       stored.scanDown(table, prefix, before, description, decrypting(table, visitor));
     } else {
       byte[] end = RowReader.prefixUpperBound(prefix);
-      byte[] limit = Arrays.compareUnsigned(before, end) < 0 ? before : end;
+      byte[] limit = Backports.compareUnsigned(before, end) < 0 ? before : end;
       scanHashed(
           table, prefix, keys -> keys.headSet(limit, false).descendingSet(), description, visitor);
     }
@@ -87,7 +88,7 @@ final class DecryptingRowReader implements StoreTables.Records<Table> {
       scanView(prefix, range, visitor);
       return;
     }
-    NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
+    NavigableMap<byte[], byte[]> rows = new TreeMap<>(Backports::compareUnsigned);
     readUnordered(table, prefix, description, rows::put);
     // The range is copied, because the visitor owns the keys and may modify the keys.
     for (byte[] key : new ArrayList<>(range.apply(rows.navigableKeySet()))) {
@@ -169,6 +170,6 @@ final class DecryptingRowReader implements StoreTables.Records<Table> {
 
   private static boolean startsWith(byte[] key, byte[] prefix) {
     return key.length >= prefix.length
-        && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+        && Backports.rangeEquals(key, 0, prefix.length, prefix, 0, prefix.length);
   }
 }

@@ -54,8 +54,7 @@ final class NativeLibraryLoader {
     } catch (Exception | UnsatisfiedLinkError e) {
       String remedy =
           IS_ANDROID
-              ? "put the libraries of org.xerial:sqlite-jdbc, classifier natives-android,"
-                  + " into the app's jniLibs"
+              ? "add the dependency dev.pleach:pleach-android"
               : "on systems other than Linux and macOS (x86_64, aarch64) and Windows (x86_64),"
                   + " add the dependency org.xerial:sqlite-jdbc with the classifier natives-all; if"
                   + " programs may not run from the temporary folder, specify another folder with"

@@ -1,5 +1,6 @@
 package dev.pleach.adapter.sqlite;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.port.support.StoreTables;
 import java.sql.ResultSet;
 import java.util.Arrays;
@@ -41,7 +42,7 @@ final class RowReader implements StoreTables.Records<Table> {
       BiPredicate<byte[], byte[]> visitor) {
     visit(
         table.scan,
-        Arrays.compareUnsigned(from, prefix) < 0 ? prefix : from,
+        Backports.compareUnsigned(from, prefix) < 0 ? prefix : from,
         prefixUpperBound(prefix),
         description,
         visitor);
@@ -58,7 +59,7 @@ final class RowReader implements StoreTables.Records<Table> {
     visit(
         table.scanDown,
         prefix,
-        Arrays.compareUnsigned(before, end) < 0 ? before : end,
+        Backports.compareUnsigned(before, end) < 0 ? before : end,
         description,
         visitor);
   }

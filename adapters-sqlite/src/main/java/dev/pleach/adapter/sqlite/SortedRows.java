@@ -1,5 +1,6 @@
 package dev.pleach.adapter.sqlite;
 
+import dev.pleach.dag.Backports;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,7 +30,7 @@ final class SortedRows {
 
   /** Writes the changes in the open transaction of a session. */
   void write(Session session) throws SQLException {
-    rows.sort((one, other) -> Arrays.compareUnsigned(one.key, other.key)); // The sort is stable.
+    rows.sort((one, other) -> Backports.compareUnsigned(one.key, other.key)); // The sort is stable.
     List<byte[]> group = new ArrayList<>();
     for (int i = 0; i < rows.size(); i++) {
       Row row = rows.get(i);

@@ -1,5 +1,6 @@
 package dev.pleach.dag.block;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Multibase;
@@ -45,14 +46,14 @@ public final class StateRoot {
    */
   public static Digest ofScope(ScopeId scope, List<Digest> documentRoots) {
     ByteArrayOutputStream roots = new ByteArrayOutputStream();
-    documentRoots.forEach(root -> roots.writeBytes(root.bytes()));
+    documentRoots.forEach(root -> Backports.writeBytes(roots, root.bytes()));
     return hash("sr1", scope.bytes(), roots.toByteArray());
   }
 
   /** Returns the root hash of a replica, given the root hashes of its scopes. */
   public static Digest ofReplica(SortedMap<ScopeId, Digest> scopes) {
     ByteArrayOutputStream roots = new ByteArrayOutputStream();
-    scopes.values().forEach(root -> roots.writeBytes(root.bytes()));
+    scopes.values().forEach(root -> Backports.writeBytes(roots, root.bytes()));
     return hash("st1", roots.toByteArray(), new byte[0]);
   }
 
@@ -63,9 +64,9 @@ public final class StateRoot {
 
   private static Digest hash(String domain, byte[] first, byte[] second) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
-    all.writeBytes(domain.getBytes(StandardCharsets.US_ASCII));
-    all.writeBytes(first);
-    all.writeBytes(second);
+    Backports.writeBytes(all, domain.getBytes(StandardCharsets.US_ASCII));
+    Backports.writeBytes(all, first);
+    Backports.writeBytes(all, second);
     return Digest.sha256(all.toByteArray());
   }
 }

@@ -1,5 +1,6 @@
 package dev.pleach.dag.car;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.codec.CborReader;
@@ -180,7 +181,7 @@ public final class CarReader {
   }
 
   private byte[] readBytes(int length) throws IOException {
-    byte[] bytes = in.readNBytes(length);
+    byte[] bytes = Backports.readNBytes(in, length);
     if (bytes.length < length) {
       throw unexpectedEnd();
     }

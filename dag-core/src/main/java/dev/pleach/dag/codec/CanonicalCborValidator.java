@@ -1,6 +1,7 @@
 package dev.pleach.dag.codec;
 
 import com.google.common.base.Utf8;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import java.util.Arrays;
 
@@ -128,7 +129,7 @@ final class CanonicalCborValidator {
     int byLength = Integer.compare(to - from, otherTo - otherFrom);
     return byLength != 0
         ? byLength
-        : Arrays.compareUnsigned(bytes, from, to, bytes, otherFrom, otherTo);
+        : Backports.compareUnsigned(bytes, from, to, bytes, otherFrom, otherTo);
   }
 
   private void enterContainer(long count, boolean isMapContainer) {

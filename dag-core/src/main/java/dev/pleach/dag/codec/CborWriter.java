@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.dataformat.cbor.CBORGenerator;
 import com.google.common.base.Utf8;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
 import java.io.ByteArrayOutputStream;
@@ -249,7 +250,7 @@ public final class CborWriter {
     }
 
     boolean contentEquals(byte[] expected) {
-      return Arrays.equals(buf, 0, count, expected, 0, expected.length);
+      return Backports.rangeEquals(buf, 0, count, expected, 0, expected.length);
     }
 
     void overwriteLastInteger(int head, long bits) {

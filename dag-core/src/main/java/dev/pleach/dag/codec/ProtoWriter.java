@@ -1,5 +1,6 @@
 package dev.pleach.dag.codec;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.InternalApi;
 import java.io.ByteArrayOutputStream;
 
@@ -39,7 +40,7 @@ public final class ProtoWriter {
   public ProtoWriter bytes(int tag, byte[] value) {
     varint(tag);
     varint(value.length);
-    out.writeBytes(value);
+    Backports.writeBytes(out, value);
     return this;
   }
 

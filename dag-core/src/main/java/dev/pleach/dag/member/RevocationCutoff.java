@@ -1,5 +1,6 @@
 package dev.pleach.dag.member;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.ScopeId;
 import java.nio.ByteBuffer;
@@ -63,7 +64,7 @@ final class RevocationCutoff {
   }
 
   private static int comparePrefixes(byte[] a, int atA, byte[] b, int atB, int length) {
-    return Arrays.compareUnsigned(a, atA, atA + length, b, atB, atB + length);
+    return Backports.compareUnsigned(a, atA, atA + length, b, atB, atB + length);
   }
 
   /**
@@ -75,7 +76,7 @@ final class RevocationCutoff {
     List<byte[]> rows = new ArrayList<>();
     int bytesLeft = bytesMax;
     for (ScopeId scope : tips.keySet().stream().sorted().toList()) {
-      SortedSet<byte[]> sorted = new TreeSet<>(Arrays::compareUnsigned);
+      SortedSet<byte[]> sorted = new TreeSet<>(Backports::compareUnsigned);
       tips.getOrDefault(scope, List.of()).forEach(tip -> sorted.add(Seen.digestPrefix(tip)));
       List<byte[]> prefixes = List.copyOf(sorted);
       int from = 0;

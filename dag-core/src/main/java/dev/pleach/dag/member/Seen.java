@@ -1,5 +1,6 @@
 package dev.pleach.dag.member;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -64,7 +65,7 @@ public final class Seen {
       int middle = (from + to) >>> 1;
       int offset = middle * PREFIX_BYTES;
       int order =
-          Arrays.compareUnsigned(row, offset, offset + PREFIX_BYTES, prefix, 0, PREFIX_BYTES);
+          Backports.compareUnsigned(row, offset, offset + PREFIX_BYTES, prefix, 0, PREFIX_BYTES);
       if (order == 0) {
         return true;
       }

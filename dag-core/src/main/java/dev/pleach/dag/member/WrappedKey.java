@@ -1,5 +1,6 @@
 package dev.pleach.dag.member;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.DatabaseId;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -61,13 +62,13 @@ final class WrappedKey {
       DatabaseId database, ContentKey key, List<byte[]> recipients, Consumer<byte[]> random) {
     HPKE hpke = hpke();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.writeBytes(ByteBuffer.allocate(ContentKey.ID_BYTES).putInt(key.id()).array());
+    Backports.writeBytes(out, ByteBuffer.allocate(ContentKey.ID_BYTES).putInt(key.id()).array());
     for (byte[] recipient : recipients) {
       byte[] ephemeralSeed = new byte[32];
       random.accept(ephemeralSeed);
       out.write(recipient, 0, RECIPIENT_ID_BYTES);
-      out.writeBytes(
-          wrap(hpke, recipient, info(database), new byte[0], key.secret(), ephemeralSeed));
+      Backports.writeBytes(
+          out, wrap(hpke, recipient, info(database), new byte[0], key.secret(), ephemeralSeed));
     }
     return new WrappedKey(out.toByteArray());
   }

@@ -172,7 +172,7 @@ final class SymbolArray {
   boolean sameAs(SymbolArray other) {
     return kind == other.kind
         && from == other.from
-        && Arrays.equals(words, 0, used, other.words, 0, other.used);
+        && Arrays.equals(Arrays.copyOf(words, used), Arrays.copyOf(other.words, other.used));
   }
 
   int contentHash() {

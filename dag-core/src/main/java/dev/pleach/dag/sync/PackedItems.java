@@ -1,5 +1,6 @@
 package dev.pleach.dag.sync;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.InternalApi;
 import java.nio.ByteBuffer;
@@ -176,7 +177,8 @@ public final class PackedItems {
   public boolean isAscending() {
     for (int i = 1; i < size(); i++) {
       int start = offsetOf(i);
-      if (Arrays.compareUnsigned(bytes, start - width, start, bytes, start, start + width) >= 0) {
+      if (Backports.compareUnsigned(bytes, start - width, start, bytes, start, start + width)
+          >= 0) {
         return false;
       }
     }

@@ -1,5 +1,6 @@
 package dev.pleach.dag.sync;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.block.Frontier;
 import java.io.ByteArrayOutputStream;
@@ -57,8 +58,8 @@ public final class StateKey {
       return heads.stateDigest().prefix64() & mask;
     }
     ByteArrayOutputStream hashed = new ByteArrayOutputStream();
-    hashed.writeBytes(key.get().bytes());
-    hashed.writeBytes(heads.digests());
+    Backports.writeBytes(hashed, key.get().bytes());
+    Backports.writeBytes(hashed, heads.digests());
     return Digest.sha256(hashed.toByteArray()).prefix64();
   }
 

@@ -1,5 +1,6 @@
 package dev.pleach.mvds.internal;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.mvds.Order;
@@ -97,7 +98,7 @@ final class GroupLog {
   void setMembership(Set<PeerId> others, Order newOrder) {
     ByteArrayOutputStream state = new ByteArrayOutputStream();
     state.write(newOrder.ordinal());
-    others.forEach(member -> state.writeBytes(member.key().bytes()));
+    others.forEach(member -> Backports.writeBytes(state, member.key().bytes()));
     rows.put(StateRecord.put(STATES + id.hex(), state.toByteArray()));
     members = new TreeSet<>(others);
     order = newOrder;

@@ -1,12 +1,12 @@
 package dev.pleach.mvds.internal;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +89,9 @@ final class RowBuffer {
               found.add(key);
               return false;
             });
-    return found.stream().filter(key -> Arrays.mismatch(prefix, key) == prefix.length).findFirst();
+    return found.stream()
+        .filter(key -> Backports.mismatch(prefix, key) == prefix.length)
+        .findFirst();
   }
 
   /**

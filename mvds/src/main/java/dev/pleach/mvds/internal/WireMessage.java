@@ -1,5 +1,6 @@
 package dev.pleach.mvds.internal;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.Signature;
@@ -86,9 +87,9 @@ public record WireMessage(
 
   private static byte[] concat(String domainTag, byte[]... parts) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.writeBytes(domainTag.getBytes(StandardCharsets.US_ASCII));
+    Backports.writeBytes(out, domainTag.getBytes(StandardCharsets.US_ASCII));
     for (byte[] part : parts) {
-      out.writeBytes(part);
+      Backports.writeBytes(out, part);
     }
     return out.toByteArray();
   }

@@ -1,10 +1,10 @@
 package dev.pleach.port.support;
 
+import dev.pleach.dag.Backports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Reads the response of a server with limits on size and time. The limits prevent a connection that
@@ -22,19 +22,19 @@ public final class LimitedReads {
    * @throws IOException if the stream cannot be read, or does not end within the timeout
    */
   public static byte[] read(InputStream in, int bytesMax, Duration timeout) throws IOException {
-    CompletableFuture<Void> end = new CompletableFuture<>();
+    CompletableFuture<Boolean> end = new CompletableFuture<>();
     CompletableFuture<Boolean> isTimedOut =
-        end.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-            .handle(
-                (done, timeoutError) -> {
+        FutureBackports.completeOnTimeout(end, true, timeout)
+            .thenApply(
+                hasExpired -> {
                   close(in);
-                  return timeoutError != null;
+                  return hasExpired;
                 });
     byte[] bytes;
     try {
-      bytes = in.readNBytes(bytesMax);
+      bytes = Backports.readNBytes(in, bytesMax);
     } finally {
-      end.complete(null);
+      end.complete(false);
     }
     if (isTimedOut.join()) {
       throw new IOException("the response did not end within " + timeout.toSeconds() + " s");

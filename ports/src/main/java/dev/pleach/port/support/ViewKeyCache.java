@@ -1,5 +1,6 @@
 package dev.pleach.port.support;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.port.StoreException;
 import java.nio.ByteBuffer;
@@ -34,14 +35,14 @@ public final class ViewKeyCache {
   public static final int VIEW_NAME_BYTES = VIEWS.length + 16;
 
   private static final class CachedView {
-    final NavigableSet<byte[]> keys = new ConcurrentSkipListSet<>(Arrays::compareUnsigned);
+    final NavigableSet<byte[]> keys = new ConcurrentSkipListSet<>(Backports::compareUnsigned);
     final CompletableFuture<Void> loaded = new CompletableFuture<>();
   }
 
   private final Map<ByteBuffer, CachedView> views = new HashMap<>();
   private final List<byte[]> pendingPuts = new ArrayList<>();
   private final List<byte[]> pendingDeletes = new ArrayList<>();
-  private final NavigableSet<byte[]> keysToRemove = new TreeSet<>(Arrays::compareUnsigned);
+  private final NavigableSet<byte[]> keysToRemove = new TreeSet<>(Backports::compareUnsigned);
   private int scans;
 
   /** Creates an empty cache. */

@@ -1,10 +1,10 @@
 package dev.pleach.crdt.internal.container;
 
 import dev.pleach.crdt.internal.graph.Causality;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.CborWriter;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ final class DuplicateFinder {
    * The sorted map prevents forced hash collisions.
    */
   private final Map<byte[], Map<Long, List<Long>>> elements =
-      new TreeMap<>(Arrays::compareUnsigned);
+      new TreeMap<>(Backports::compareUnsigned);
 
   DuplicateFinder(Causality causality, LongPredicate mayHaveMissed) {
     this.causality = causality;

@@ -6,10 +6,10 @@ import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.NameTokens;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +28,7 @@ final class SetContainer extends Container {
    * peers choose the members and could force hash collisions.
    */
   private final SortedMap<byte[], Antichain<Value>> members =
-      new TreeMap<>(Arrays::compareUnsigned);
+      new TreeMap<>(Backports::compareUnsigned);
 
   /** The content of an add whose member is a token. The instance is compared by identity. */
   private static final Value PURGED = Value.of(new byte[1]);
@@ -144,7 +144,7 @@ final class SetContainer extends Container {
     return new Node.OfSet(
         shown.stream()
             .map(member -> Map.entry(DagCbor.encode(member), member))
-            .sorted(Map.Entry.comparingByKey(Arrays::compareUnsigned))
+            .sorted(Map.Entry.comparingByKey(Backports::compareUnsigned))
             .map(Map.Entry::getValue)
             .toList());
   }

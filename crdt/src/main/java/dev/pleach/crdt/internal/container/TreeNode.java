@@ -1,8 +1,8 @@
 package dev.pleach.crdt.internal.container;
 
 import dev.pleach.crdt.ValueOrder;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Value;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
@@ -17,7 +17,7 @@ final class TreeNode {
   /** Orders siblings by key, and by id if the keys are equal. */
   private static final Comparator<TreeNode> ORDER =
       (left, right) -> {
-        int order = Arrays.compareUnsigned(left.key, right.key);
+        int order = Backports.compareUnsigned(left.key, right.key);
         return order != 0
             ? order
             : ValueOrder.INSTANCE.compare(Value.of(left.id), Value.of(right.id));

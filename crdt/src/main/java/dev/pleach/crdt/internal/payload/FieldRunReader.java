@@ -3,9 +3,9 @@ package dev.pleach.crdt.internal.payload;
 import dev.pleach.crdt.ContainerRef;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.bytes.Column;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +74,7 @@ public final class FieldRunReader {
     int end = bytes.length - (sample.length - tablesAt);
     if (cached == null
         || end <= KIND_AT
-        || !Arrays.equals(bytes, end, bytes.length, sample, tablesAt, sample.length)) {
+        || !Backports.rangeEquals(bytes, end, bytes.length, sample, tablesAt, sample.length)) {
       return Optional.empty();
     }
     try {

@@ -4,6 +4,7 @@ import dev.pleach.crdt.ContainerRef;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.OpRef;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
@@ -12,7 +13,6 @@ import dev.pleach.dag.history.internal.bytes.OpKindFlags;
 import dev.pleach.dag.history.internal.bytes.RunLengthCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -169,7 +169,7 @@ public final class PayloadEncoder {
     public int compareTo(TableKey other) {
       int byParent = Integer.compare(parent, other.parent);
       int byType = byParent != 0 ? byParent : Integer.compare(type, other.type);
-      return byType != 0 ? byType : Arrays.compareUnsigned(key, other.key);
+      return byType != 0 ? byType : Backports.compareUnsigned(key, other.key);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.attachment;
 
 import dev.pleach.crdt.Op;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.docdb.ApiBridge;
@@ -31,7 +32,7 @@ public final class AttachmentFinder implements ChunkSet.Finder {
     List<ChunkSet> found = new ArrayList<>();
     for (int offset = 0; offset + ENCODED_KEY.length < bytes.length; offset++) {
       if (bytes[offset] == SINGLE_ENTRY_MAP_HEADER
-          && Arrays.equals(
+          && Backports.rangeEquals(
               bytes,
               offset + 1,
               offset + 1 + ENCODED_KEY.length,

@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.attachment;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.replica.ChunkHold;
@@ -45,10 +46,10 @@ public final class AttachmentWriter {
    */
   public AttachmentReference write(InputStream in, long lengthMax) throws IOException {
     try (lease) {
-      byte[] piece = in.readNBytes(AttachmentLayout.PIECE_BYTES);
+      byte[] piece = Backports.readNBytes(in, AttachmentLayout.PIECE_BYTES);
       do {
         add(piece, lengthMax);
-        piece = in.readNBytes(AttachmentLayout.PIECE_BYTES);
+        piece = Backports.readNBytes(in, AttachmentLayout.PIECE_BYTES);
       } while (piece.length > 0);
       return finish();
     }

@@ -28,6 +28,7 @@ import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.docdb.internal.write.CollectionWriter;
 import dev.pleach.port.PeerAddress;
+import dev.pleach.port.support.FutureBackports;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.DocumentChange;
@@ -48,7 +49,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -510,10 +510,12 @@ public final class Catalogue {
         .thenCompose(
             open ->
                 selection.isAwaitingInitialSync(name) && !selection.isPartial(name)
-                    ? onEngineThread(() -> joined.initialSync(name))
-                        .handle((arrived, left) -> left == null)
-                        .toCompletableFuture()
-                        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                    ? FutureBackports.completeOnTimeout(
+                        onEngineThread(() -> joined.initialSync(name))
+                            .handle((arrived, left) -> left == null)
+                            .toCompletableFuture(),
+                        false,
+                        timeout)
                     : CompletableFuture.completedFuture(!selection.isPartial(name)));
   }
 
@@ -635,8 +637,7 @@ public final class Catalogue {
     CompletableFuture<Boolean> listed = new CompletableFuture<>();
     listingWaiters.put(listed, name);
     var unused = executor.call(() -> isListed(name) && listed.complete(true));
-    return listed
-        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+    return FutureBackports.completeOnTimeout(listed, false, timeout)
         .thenAccept(
             isListed -> {
               listingWaiters.remove(listed);

@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.executor;
 
 import dev.pleach.port.Scheduler;
-import java.util.concurrent.CompletableFuture;
+import dev.pleach.port.support.FutureBackports;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -41,7 +41,7 @@ public final class Tasks {
     try {
       return work.get();
     } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
+      return FutureBackports.failedFuture(e);
     }
   }
 

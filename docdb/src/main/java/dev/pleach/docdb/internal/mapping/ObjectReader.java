@@ -216,7 +216,7 @@ public final class ObjectReader {
         "at '"
             + path
             + "': cannot read values of type "
-            + type.getTypeName()
+            + (type instanceof Class<?> named ? named.getTypeName() : type.toString())
             + "; register a converter in a Mapping, or the subtypes of an abstract type");
   }
 

@@ -64,7 +64,7 @@ public final class ObjectType {
       throw new InvalidDocumentException(
           type.getName()
               + " is not open to reflection; write \"opens "
-              + type.getPackageName()
+              + type.getName().replaceFirst("[.]?[^.]*$", "")
               + " to dev.pleach.docdb;\" in the module-info of its module");
     }
   }

@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.network;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Multibase;
 import dev.pleach.dag.PublicKey;
@@ -127,7 +128,7 @@ public final class InviteCodec {
     Matcher next = COMPRESSIBLE.matcher(text);
     int position = 0;
     while (next.find()) {
-      out.writeBytes(utf8(text.substring(position, next.start())));
+      Backports.writeBytes(out, utf8(text.substring(position, next.start())));
       position = next.end();
       String id = next.group(1);
       if (id == null) {
@@ -139,12 +140,13 @@ public final class InviteCodec {
         Optional<PeerId> peer = parsePeerId(id);
         ids.addAll(peer.stream().map(PeerId::toString).toList());
         out.write(peer.isPresent() ? NEW_ID : PEER_ID_PREFIX.charAt(0));
-        out.writeBytes(
+        Backports.writeBytes(
+            out,
             peer.map(peerId -> peerId.key().bytes())
                 .orElseGet(() -> utf8(next.group().substring(1))));
       }
     }
-    out.writeBytes(utf8(text.substring(position)));
+    Backports.writeBytes(out, utf8(text.substring(position)));
     return out.toByteArray();
   }
 
@@ -252,17 +254,17 @@ public final class InviteCodec {
         byte[] key = new byte[32];
         in.get(key);
         ids.add(PEER_ID_PREFIX + new PeerId(PublicKey.of(key)));
-        out.writeBytes(utf8(ids.get(ids.size() - 1)));
+        Backports.writeBytes(out, utf8(ids.get(ids.size() - 1)));
       } else if (next == KNOWN_ID && in.hasRemaining()) {
         int number = in.get() & 0xff;
-        out.writeBytes(utf8(number < ids.size() ? ids.get(number) : ""));
+        Backports.writeBytes(out, utf8(number < ids.size() ? ids.get(number) : ""));
       } else if (next >= FIRST_DICTIONARY_CODE
           && next < FIRST_DICTIONARY_CODE + DICTIONARY.size()) {
-        out.writeBytes(utf8(DICTIONARY.get(next - FIRST_DICTIONARY_CODE)));
+        Backports.writeBytes(out, utf8(DICTIONARY.get(next - FIRST_DICTIONARY_CODE)));
       } else {
         out.write(next);
       }
     }
-    return out.toString(StandardCharsets.UTF_8);
+    return new String(out.toByteArray(), StandardCharsets.UTF_8);
   }
 }

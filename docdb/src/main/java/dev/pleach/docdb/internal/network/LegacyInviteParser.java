@@ -4,8 +4,9 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.Invite;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Topic;
+import java.io.UncheckedIOException;
+import java.io.UnsupportedEncodingException;
 import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,7 +39,7 @@ public final class LegacyInviteParser {
       if (equals > 0) {
         fields
             .computeIfAbsent(pair.substring(0, equals), name -> new ArrayList<>())
-            .add(URLDecoder.decode(pair.substring(equals + 1), StandardCharsets.UTF_8));
+            .add(urlDecode(pair.substring(equals + 1)));
       }
     }
     return new Invite(
@@ -57,5 +58,13 @@ public final class LegacyInviteParser {
               + "; check that the link is complete, and put it in quotes in a shell");
     }
     return values.get(0);
+  }
+
+  private static String urlDecode(String text) {
+    try {
+      return URLDecoder.decode(text, "UTF-8");
+    } catch (UnsupportedEncodingException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.network;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
 import dev.pleach.port.Topic;
@@ -44,8 +45,8 @@ public final class PeerDiscovery {
   /** Returns a topic that only peers who know the database can compute. */
   private static Topic topic(DatabaseId database) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    bytes.writeBytes("pleach peers 1".getBytes(StandardCharsets.US_ASCII));
-    bytes.writeBytes(database.bytes());
+    Backports.writeBytes(bytes, "pleach peers 1".getBytes(StandardCharsets.US_ASCII));
+    Backports.writeBytes(bytes, database.bytes());
     return new Topic(Digest.sha256(bytes.toByteArray()).hex());
   }
 }

@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.query;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
@@ -85,7 +86,7 @@ record AccessPath(
       Map<FieldPath, List<List<KeyRange>>> requested,
       List<KeyRange> listRanges) {
     ByteArrayOutputStream prefix = new ByteArrayOutputStream();
-    prefix.writeBytes(kind);
+    Backports.writeBytes(prefix, kind);
     int fixedPathCount = 0;
     List<KeyRange> next = List.of();
     while (fixedPathCount < paths.size() && OrderedKey.canAppendPart(prefix.size())) {
@@ -93,7 +94,7 @@ record AccessPath(
       if (next.size() != 1 || !next.get(0).isPoint()) {
         break;
       }
-      prefix.writeBytes(next.get(0).from());
+      Backports.writeBytes(prefix, next.get(0).from());
       next = List.of();
       fixedPathCount++;
       if (OrderedKey.isTruncated(prefix.toByteArray())) {

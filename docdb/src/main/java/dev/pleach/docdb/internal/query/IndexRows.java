@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.query;
 
 import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
@@ -168,10 +169,10 @@ final class IndexRows implements ViewOfView {
     key.write(kind);
     for (byte[] part : parts) {
       if (!OrderedKey.canAppendPart(key.size())) {
-        key.writeBytes(OrderedKey.truncate(part));
+        Backports.writeBytes(key, OrderedKey.truncate(part));
         break;
       }
-      key.writeBytes(part);
+      Backports.writeBytes(key, part);
       if (OrderedKey.isTruncated(part)) {
         break;
       }

@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.store;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
@@ -149,7 +150,7 @@ public final class RowCursor implements Iterator<Document> {
    */
   private void readDescending(KeyRange range, byte[] before) {
     Optional<ViewRow> last = rows.view().last(before);
-    if (last.isEmpty() || Arrays.compareUnsigned(last.get().key(), range.from()) < 0) {
+    if (last.isEmpty() || Backports.compareUnsigned(last.get().key(), range.from()) < 0) {
       return;
     }
     byte[] key = last.get().key();

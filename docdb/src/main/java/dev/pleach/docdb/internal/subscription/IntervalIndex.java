@@ -1,9 +1,9 @@
 package dev.pleach.docdb.internal.subscription;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
@@ -47,7 +47,7 @@ final class IntervalIndex<T> {
   /** Adds the items whose ranges contain a key. */
   void search(byte[] key, Set<T> found) {
     if (!isSorted) {
-      nodes.sort((one, other) -> Arrays.compareUnsigned(one.range.from(), other.range.from()));
+      nodes.sort((one, other) -> Backports.compareUnsigned(one.range.from(), other.range.from()));
       byte[] unused = computeEnds(0, nodes.size());
       isSorted = true;
     }
@@ -68,17 +68,17 @@ final class IntervalIndex<T> {
   }
 
   private static byte[] max(byte[] one, byte[] other) {
-    return Arrays.compareUnsigned(one, other) >= 0 ? one : other;
+    return Backports.compareUnsigned(one, other) >= 0 ? one : other;
   }
 
   private void search(byte[] key, int from, int to, Set<T> found) {
     int middle = (from + to) >>> 1;
-    if (from == to || Arrays.compareUnsigned(key, nodes.get(middle).greatestEnd) >= 0) {
+    if (from == to || Backports.compareUnsigned(key, nodes.get(middle).greatestEnd) >= 0) {
       return;
     }
     search(key, from, middle, found);
     Node<T> node = nodes.get(middle);
-    if (Arrays.compareUnsigned(key, node.range.from()) >= 0) {
+    if (Backports.compareUnsigned(key, node.range.from()) >= 0) {
       if (!node.range.endsBefore(key)) {
         found.add(node.item);
       }

@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.value;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidDocumentException;
 import java.math.BigDecimal;
@@ -71,8 +72,8 @@ public final class DecimalCodec {
         List.of(
             Value.of(sign),
             Value.of(sign * (decimal.precision() - decimal.scale())),
-            Value.of(halves[0].longValueExact()),
-            Value.of(halves[1].longValueExact()),
+            Value.of(Backports.longValueExact(halves[0])),
+            Value.of(Backports.longValueExact(halves[1])),
             Value.of((long) decimal.scale())));
   }
 

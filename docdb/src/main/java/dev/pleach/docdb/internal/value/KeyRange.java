@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.value;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Value;
 import java.util.Arrays;
 
@@ -40,9 +41,9 @@ public record KeyRange(byte[] from, byte[] to) {
    * end.
    */
   public KeyRange intersect(KeyRange other) {
-    byte[] first = Arrays.compareUnsigned(from, other.from) >= 0 ? from : other.from;
+    byte[] first = Backports.compareUnsigned(from, other.from) >= 0 ? from : other.from;
     // An end that is a prefix of another end covers more keys.
-    boolean endsLater = isAfter(to, other.to) || Arrays.mismatch(to, other.to) == to.length;
+    boolean endsLater = isAfter(to, other.to) || Backports.mismatch(to, other.to) == to.length;
     return new KeyRange(first, endsLater ? other.to : to);
   }
 
@@ -56,7 +57,7 @@ public record KeyRange(byte[] from, byte[] to) {
   }
 
   private static boolean isAfter(byte[] key, byte[] end) {
-    int shared = Arrays.mismatch(key, end);
-    return shared >= 0 && shared < end.length && Arrays.compareUnsigned(key, end) > 0;
+    int shared = Backports.mismatch(key, end);
+    return shared >= 0 && shared < end.length && Backports.compareUnsigned(key, end) > 0;
   }
 }

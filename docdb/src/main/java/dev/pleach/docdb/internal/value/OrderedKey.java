@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.value;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Value;
 import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
@@ -217,7 +218,7 @@ public final class OrderedKey {
   public static byte[] join(byte[]... parts) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     for (byte[] part : parts) {
-      all.writeBytes(part);
+      Backports.writeBytes(all, part);
     }
     return all.toByteArray();
   }

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.archive;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
@@ -147,8 +148,9 @@ public final class ArchiveFormat {
       if (id.isPrivate()) {
         out.write(PRIVATE_DATABASE);
       }
-      out.writeBytes(id.bytes());
-      Optional.ofNullable(invites.get(id)).ifPresent(secret -> out.writeBytes(secret.bytes()));
+      Backports.writeBytes(out, id.bytes());
+      Optional.ofNullable(invites.get(id))
+          .ifPresent(secret -> Backports.writeBytes(out, secret.bytes()));
       return out.toByteArray();
     }
 

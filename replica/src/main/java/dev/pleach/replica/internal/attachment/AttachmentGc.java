@@ -8,6 +8,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Ticker;
+import dev.pleach.port.support.FutureBackports;
 import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.ReplicaClosedException;
@@ -291,7 +292,7 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
 
   private CompletableFuture<Void> submit(BackgroundJob work) {
     if (isClosed) {
-      return CompletableFuture.failedFuture(new ReplicaClosedException());
+      return FutureBackports.failedFuture(new ReplicaClosedException());
     }
     Job job = new Job(work, new CompletableFuture<>());
     jobs.add(job);

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.commit;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.Payload;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
@@ -127,7 +128,7 @@ public final class TransactionMarker {
   }
 
   private static boolean isMagic(byte[] bytes, int at) {
-    return Arrays.equals(bytes, at, at + MAGIC.length, MAGIC, 0, MAGIC.length);
+    return Backports.rangeEquals(bytes, at, at + MAGIC.length, MAGIC, 0, MAGIC.length);
   }
 
   private static void decode(byte[] marker, List<Part> parts) {

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
@@ -299,7 +300,7 @@ final class AuthorizationReevaluator {
 
   private void recordCompletion(Run run) {
     ByteArrayOutputStream heads = new ByteArrayOutputStream();
-    run.heads().forEach(head -> heads.writeBytes(head.digest().bytes()));
+    run.heads().forEach(head -> Backports.writeBytes(heads, head.digest().bytes()));
     List<StateRecord> records = new ArrayList<>();
     records.add(StateRecord.put(recordName(run.log()), heads.toByteArray()));
     run.missingKeys().record().ifPresent(records::add);

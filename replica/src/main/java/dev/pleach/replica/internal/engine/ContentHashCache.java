@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.engine;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Frontier;
@@ -45,18 +46,19 @@ final class ContentHashCache {
    */
   Optional<Digest> find(DocumentId document, Frontier heads) {
     while (offset < previousRows.length
-        && Arrays.compareUnsigned(previousRows, offset, offset + 8, document.bytes(), 0, 8) < 0) {
+        && Backports.compareUnsigned(previousRows, offset, offset + 8, document.bytes(), 0, 8)
+            < 0) {
       offset += ROW_BYTES;
     }
     return offset < previousRows.length
-            && Arrays.equals(previousRows, offset, offset + 16, key(document, heads), 0, 16)
+            && Backports.rangeEquals(previousRows, offset, offset + 16, key(document, heads), 0, 16)
         ? Optional.of(Digest.of(Arrays.copyOfRange(previousRows, offset + 16, offset + ROW_BYTES)))
         : Optional.empty();
   }
 
   void add(DocumentId document, Frontier heads, Digest content) {
-    newRows.writeBytes(key(document, heads));
-    newRows.writeBytes(content.bytes());
+    Backports.writeBytes(newRows, key(document, heads));
+    Backports.writeBytes(newRows, content.bytes());
   }
 
   private static byte[] key(DocumentId document, Frontier heads) {

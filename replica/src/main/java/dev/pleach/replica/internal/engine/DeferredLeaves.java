@@ -166,7 +166,9 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
   /** Completes when a scope is not leaving any more, because it was left or joined again. */
   public CompletionStage<Void> whenEnded(ScopeId scope) {
     Request request = requests.get(scope);
-    return request == null ? CompletableFuture.completedFuture(null) : request.ended.copy();
+    return request == null
+        ? CompletableFuture.completedFuture(null)
+        : request.ended.thenApply(result -> result);
   }
 
   /** Leaves a scope now or later. Completes with true if the scope was left now. */

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
@@ -156,7 +157,7 @@ final class RootHashCalculator implements ReplicaEvents.Listener {
     private void step(ScopeId scope) {
       if (from.length == 0) {
         hashCache = new ContentHashCache(previousHashes.getOrDefault(scope, new byte[0]));
-        contents.writeBytes(scope.bytes());
+        Backports.writeBytes(contents, scope.bytes());
       }
       if (page.isEmpty()) {
         readPage(scope);
@@ -192,8 +193,8 @@ final class RootHashCalculator implements ReplicaEvents.Listener {
       if (!currentHeads.isEmpty()) {
         roots.add(StateRoot.ofDocument(id, currentHeads));
       }
-      contents.writeBytes(id.bytes());
-      contents.writeBytes(content.bytes());
+      Backports.writeBytes(contents, id.bytes());
+      Backports.writeBytes(contents, content.bytes());
     }
 
     ReplicaRoots finish() {

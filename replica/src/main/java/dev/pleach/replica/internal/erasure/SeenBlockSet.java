@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.erasure;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
@@ -56,7 +57,7 @@ public record SeenBlockSet(byte[] bytes) {
           .putInt((int) tip.seq())
           .put((byte) chain.size());
       chain.forEach(cid -> encoded.putInt(first4(cid.digest().prefix64())));
-      out.writeBytes(encoded.array());
+      Backports.writeBytes(out, encoded.array());
     }
     return new SeenBlockSet(out.toByteArray());
   }

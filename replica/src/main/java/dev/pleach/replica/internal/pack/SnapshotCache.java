@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.pack;
 
 import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.port.Batch;
@@ -50,7 +51,7 @@ public final class SnapshotCache {
         document.bytes(),
         document.bytes(),
         (key, value) -> {
-          parts.writeBytes(value);
+          Backports.writeBytes(parts, value);
           return parts.size() > value.length || isCurrent(document, value);
         });
     byte[] all = parts.toByteArray();
@@ -80,8 +81,8 @@ public final class SnapshotCache {
       return;
     }
     ByteArrayOutputStream all = new ByteArrayOutputStream();
-    all.writeBytes(header(document));
-    all.writeBytes(Compression.deflate(canonical));
+    Backports.writeBytes(all, header(document));
+    Backports.writeBytes(all, Compression.deflate(canonical));
     store.commit(new Batch(List.of(), List.of(), rows(document, all.toByteArray()), List.of()));
   }
 

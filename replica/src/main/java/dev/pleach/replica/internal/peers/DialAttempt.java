@@ -5,6 +5,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportException;
+import dev.pleach.port.support.FutureBackports;
 import dev.pleach.replica.ReplicaPorts;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -70,7 +71,7 @@ final class DialAttempt {
         .map(transport -> transport.dial(address))
         .orElseGet(
             () ->
-                CompletableFuture.failedFuture(
+                FutureBackports.failedFuture(
                     new TransportException("no transport dials " + address)))
         .whenComplete(
             (peer, failure) -> ports.scheduler().run(() -> onDialEnded(address, peer, failure)));

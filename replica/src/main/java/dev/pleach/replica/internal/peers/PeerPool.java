@@ -4,6 +4,7 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerDiscovery;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Topic;
+import dev.pleach.port.support.FutureBackports;
 import dev.pleach.replica.PoolCancelledException;
 import dev.pleach.replica.PoolListener;
 import dev.pleach.replica.PoolOptions;
@@ -346,7 +347,7 @@ public final class PeerPool {
 
   public CompletableFuture<Void> inSync() {
     if (cancelled) {
-      return CompletableFuture.failedFuture(new PoolCancelledException(topic));
+      return FutureBackports.failedFuture(new PoolCancelledException(topic));
     }
     CompletableFuture<Void> result = awaitSync.add(ports.ticker().nanos());
     links.markWatched(this);

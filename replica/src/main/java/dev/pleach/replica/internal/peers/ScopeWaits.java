@@ -26,7 +26,7 @@ final class ScopeWaits {
     return waits
         .computeIfAbsent(scope, any -> new Wait(new CompletableFuture<>(), nowNanos))
         .result()
-        .copy();
+        .thenApply(result -> result);
   }
 
   boolean isAwaited(ScopeId scope) {

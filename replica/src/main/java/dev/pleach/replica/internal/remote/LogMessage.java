@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.remote;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
@@ -35,8 +36,8 @@ record LogMessage(ScopeId scope, byte[] body) {
   static LogMessage of(ScopeId scope, Collection<byte[]> packs) {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     for (byte[] pack : packs) {
-      body.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(pack.length).array());
-      body.writeBytes(pack);
+      Backports.writeBytes(body, ByteBuffer.allocate(Integer.BYTES).putInt(pack.length).array());
+      Backports.writeBytes(body, pack);
     }
     return new LogMessage(scope, body.toByteArray());
   }

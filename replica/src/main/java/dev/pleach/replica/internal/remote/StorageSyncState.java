@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.remote;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
@@ -385,6 +386,6 @@ final class StorageSyncState {
   }
 
   private static long number(Value value) {
-    return ((Value.Int) value).big().longValueExact();
+    return Backports.longValueExact(((Value.Int) value).big());
   }
 }

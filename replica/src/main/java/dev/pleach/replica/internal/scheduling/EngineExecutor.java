@@ -183,7 +183,7 @@ public final class EngineExecutor implements ForwardingScheduler {
 
   /** Completes, inside the failed task, with the first error that escapes from a task. */
   public CompletionStage<Throwable> failure() {
-    return failure.minimalCompletionStage();
+    return failure.thenApply(error -> error);
   }
 
   public boolean isOpen() {

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.scheduling;
 
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Ticker;
+import dev.pleach.port.support.FutureBackports;
 import dev.pleach.replica.ReplicaClosedException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -118,7 +119,7 @@ public final class JobRunner {
      */
     public CompletableFuture<Void> whenIdle() {
       if (isClosed) {
-        return CompletableFuture.failedFuture(new ReplicaClosedException());
+        return FutureBackports.failedFuture(new ReplicaClosedException());
       }
       CompletableFuture<Void> result = new CompletableFuture<>();
       if (isActive) {

@@ -1,7 +1,7 @@
 package dev.pleach.replica.internal.scope;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.DocumentId;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -28,10 +28,10 @@ final class ReadAhead implements PagingIterator.Reader {
     if (size >= AHEAD_MAX) {
       return reader.read(from, size);
     }
-    boolean isForward = Arrays.compareUnsigned(from, lastFrom) >= 0;
+    boolean isForward = Backports.compareUnsigned(from, lastFrom) >= 0;
     while (isForward
         && index < page.size()
-        && Arrays.compareUnsigned(page.get(index).bytes(), from) < 0) {
+        && Backports.compareUnsigned(page.get(index).bytes(), from) < 0) {
       index++;
     }
     if (!isForward || index + size > page.size()) {

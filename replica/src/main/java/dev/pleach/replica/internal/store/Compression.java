@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.store;
 
+import dev.pleach.dag.Backports;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -17,7 +18,7 @@ public final class Compression {
       deflater.setInput(bytes);
       deflater.finish();
       ByteArrayOutputStream out = new ByteArrayOutputStream();
-      out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).array());
+      Backports.writeBytes(out, ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).array());
       byte[] buffer = new byte[8_192];
       while (!deflater.finished()) {
         out.write(buffer, 0, deflater.deflate(buffer));

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.store;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Frontier;
@@ -92,7 +93,7 @@ final class ExpandedDocument {
   }
 
   private NavigableMap<byte[], IndexRow> rowsToChange(DocumentTable table) {
-    return tables.computeIfAbsent(table, any -> new TreeMap<>(Arrays::compareUnsigned));
+    return tables.computeIfAbsent(table, any -> new TreeMap<>(Backports::compareUnsigned));
   }
 
   /** Returns the rows in a table, in ascending order. */

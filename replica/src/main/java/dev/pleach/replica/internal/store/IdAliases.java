@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.store;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
@@ -116,7 +117,7 @@ final class IdAliases {
    * @throws CorruptDataException if a row of either table is unreadable
    */
   List<byte[]> allIds() {
-    Set<byte[]> ids = new TreeSet<>(Arrays::compareUnsigned);
+    Set<byte[]> ids = new TreeSet<>(Backports::compareUnsigned);
     for (String table : List.of(TABLE, COPY)) {
       index.scan(
           table,

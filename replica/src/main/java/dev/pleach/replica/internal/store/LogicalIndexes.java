@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.store;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
@@ -61,7 +62,7 @@ final class LogicalIndexes implements IndexStore {
       stored.scan(index, prefix, from, visitor);
       return;
     }
-    byte[] start = Arrays.compareUnsigned(from, prefix) < 0 ? prefix : from;
+    byte[] start = Backports.compareUnsigned(from, prefix) < 0 ? prefix : from;
     Optional<DocumentId> id = table.documentOf(prefix);
     Optional<SmallDocument> only = id.flatMap(small::find);
     Iterator<SmallDocument> documents =
@@ -159,13 +160,13 @@ final class LogicalIndexes implements IndexStore {
       while (!isStopped && (next != null || computed.hasNext())) {
         IndexRow row = next != null ? next : computed.next();
         byte[] key = row.key();
-        int order = storedKey.isPresent() ? Arrays.compareUnsigned(key, storedKey.get()) : -1;
+        int order = storedKey.isPresent() ? Backports.compareUnsigned(key, storedKey.get()) : -1;
         if (order > 0) {
           next = row;
           return;
         }
         next = null;
-        if (order < 0 && Arrays.compareUnsigned(key, start) >= 0 && hasPrefix(key)) {
+        if (order < 0 && Backports.compareUnsigned(key, start) >= 0 && hasPrefix(key)) {
           isStopped = !visitor.test(key.clone(), row.value().orElseThrow());
         }
       }
@@ -173,7 +174,7 @@ final class LogicalIndexes implements IndexStore {
 
     private boolean hasPrefix(byte[] key) {
       return key.length >= prefix.length
-          && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+          && Backports.rangeEquals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
   }
 

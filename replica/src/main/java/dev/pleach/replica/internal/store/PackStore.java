@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.store;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.MalformedException;
@@ -196,7 +197,7 @@ public final class PackStore {
       }
       firstOrdinal = packOrdinal;
       count = part + 1;
-      columns.writeBytes(bytes);
+      Backports.writeBytes(columns, bytes);
     }
 
     void end() {

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.store;
 
 import dev.pleach.crdt.PurgeMask;
 import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
@@ -138,7 +139,7 @@ public final class PurgeRecord {
         && block.payloadType() == Block.TYPE_PURGE
         && block.opCount() == 1
         && block.links().isEmpty()
-        && Arrays.equals(
+        && Backports.rangeEquals(
             name.idHash().bytes(), 0, BOUND_NAME_BYTES, hash(block), 0, BOUND_NAME_BYTES);
   }
 
@@ -168,8 +169,11 @@ public final class PurgeRecord {
    */
   private static byte[] hash(Block block) {
     ByteArrayOutputStream message = new ByteArrayOutputStream();
-    message.writeBytes(block.payload());
-    block.fields().authority().forEach(entry -> message.writeBytes(entry.digest().bytes()));
+    Backports.writeBytes(message, block.payload());
+    block
+        .fields()
+        .authority()
+        .forEach(entry -> Backports.writeBytes(message, entry.digest().bytes()));
     return Digest.hmacSha256(block.author().bytes(), message.toByteArray()).bytes();
   }
 
@@ -217,9 +221,9 @@ public final class PurgeRecord {
         throw new IllegalArgumentException(TOO_LARGE);
       }
       keys.putLong(row.key.high).putLong(row.key.low);
-      masks.writeBytes(row.mask.toBytes());
-      ops.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(row.ops.length).array());
-      ops.writeBytes(row.ops);
+      Backports.writeBytes(masks, row.mask.toBytes());
+      Backports.writeBytes(ops, ByteBuffer.allocate(Integer.BYTES).putInt(row.ops.length).array());
+      Backports.writeBytes(ops, row.ops);
     }
     byte[] compressed = Compression.deflate(ops.toByteArray());
     if (compressed.length > Block.PAYLOAD_BYTES_MAX) {

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.store;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
@@ -7,7 +8,6 @@ import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.IndexRow;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -58,7 +58,7 @@ record SmallDocument(
               .forEach(key -> rows.add(IndexRow.put(table.index, key, EMPTY)));
       case BLOCK_ORDER -> {
         body.get().forEach(one -> rows.add(DocumentRows.putSeq(one.block(), rows.size() + 1L)));
-        rows.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
+        rows.sort((one, other) -> Backports.compareUnsigned(one.key(), other.key()));
       }
       case PACKS -> {
         // An unreadable body appears as an unreadable pack, so that both are repaired the same way.

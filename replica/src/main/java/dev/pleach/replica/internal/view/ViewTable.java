@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.view;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.port.IndexRow;
@@ -142,7 +143,7 @@ public final class ViewTable {
 
   /** The new rows of one document in the view. */
   static final class Rows {
-    private final Map<byte[], byte[]> values = new TreeMap<>(Arrays::compareUnsigned);
+    private final Map<byte[], byte[]> values = new TreeMap<>(Backports::compareUnsigned);
 
     void put(byte[] key, byte[] value) {
       byte[] terminated = terminated(key);
@@ -175,7 +176,7 @@ public final class ViewTable {
 
   /** Returns the changes that replace the rows of a document. */
   List<IndexRow> replace(DocumentId document, Rows rows) {
-    SortedSet<byte[]> obsolete = new TreeSet<>(Arrays::compareUnsigned);
+    SortedSet<byte[]> obsolete = new TreeSet<>(Backports::compareUnsigned);
     byte[] documentPrefix = concat(name, document.bytes());
     index.scan(
         BY_DOCUMENT_TABLE,

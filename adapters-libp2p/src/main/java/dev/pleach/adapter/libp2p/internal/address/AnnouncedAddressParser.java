@@ -3,8 +3,6 @@ package dev.pleach.adapter.libp2p.internal.address;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.port.PeerId;
 import java.net.InetAddress;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Objects;
@@ -101,7 +99,7 @@ public final class AnnouncedAddressParser {
   }
 
   private static String escapePath(String path) {
-    return URLEncoder.encode(path, StandardCharsets.UTF_8).replace("+", "%20");
+    return UrlCoding.encode(path).replace("+", "%20");
   }
 
   private static IllegalArgumentException invalidAddress(String text, String remedy) {

@@ -3,8 +3,6 @@ package dev.pleach.adapter.libp2p.internal.address;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
-import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -58,8 +56,7 @@ final class MultiaddrValueCodec {
       case PEER -> PeerIds.printMultihash(value);
       case TEXT -> new String(value, StandardCharsets.UTF_8);
       case PERCENT ->
-          URLEncoder.encode(new String(value, StandardCharsets.UTF_8), StandardCharsets.UTF_8)
-              .replace("+", "%20");
+          UrlCoding.encode(new String(value, StandardCharsets.UTF_8)).replace("+", "%20");
       case BASE64URL -> "u" + Base64.getUrlEncoder().withoutPadding().encodeToString(value);
     };
   }
@@ -122,8 +119,7 @@ final class MultiaddrValueCodec {
 
   private static byte[] parsePercent(String text) throws WireFault {
     try {
-      return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8)
-          .getBytes(StandardCharsets.UTF_8);
+      return UrlCoding.decode(text.replace("+", "%2B")).getBytes(StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
       throw WireFault.malformed("'" + text + "' is not percent-encoded");
     }

@@ -1,6 +1,7 @@
 package dev.pleach.adapter.libp2p.internal.address;
 
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Multibase;
 import dev.pleach.dag.PublicKey;
 import java.util.Arrays;
@@ -108,7 +109,7 @@ public final class PeerIds {
 
   private static boolean startsWith(byte[] bytes, byte[] prefix) {
     return bytes.length >= prefix.length
-        && Arrays.equals(bytes, 0, prefix.length, prefix, 0, prefix.length);
+        && Backports.rangeEquals(bytes, 0, prefix.length, prefix, 0, prefix.length);
   }
 
   public static byte[] concat(byte[] first, byte[] second) {

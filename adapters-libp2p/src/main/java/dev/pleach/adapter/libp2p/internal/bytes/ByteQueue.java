@@ -118,7 +118,7 @@ public final class ByteQueue {
       rest -= buffer.remaining();
     }
     if (rest >= tailTo - tailFrom) {
-      throw new IndexOutOfBoundsException(index);
+      throw new IndexOutOfBoundsException("index " + index);
     }
     return tail[tailFrom + rest];
   }

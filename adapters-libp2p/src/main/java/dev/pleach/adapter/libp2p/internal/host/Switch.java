@@ -35,6 +35,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.TransportException;
 import dev.pleach.port.support.FaultLog;
+import dev.pleach.port.support.FutureBackports;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -429,7 +430,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   }
 
   private static <T> CompletableFuture<T> failed(String reason) {
-    return CompletableFuture.failedFuture(new TransportException(reason));
+    return FutureBackports.failedFuture(new TransportException(reason));
   }
 
   // ---- Link.Host methods

@@ -2,6 +2,7 @@ package dev.pleach.adapter.libp2p.internal.mdns;
 
 import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
+import dev.pleach.adapter.libp2p.internal.address.ReusePort;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -144,8 +145,9 @@ final class MulticastLan implements Lan {
     DatagramChannel open = DatagramChannel.open(StandardProtocolFamily.INET);
     try {
       open.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-      if (open.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT)) {
-        open.setOption(StandardSocketOptions.SO_REUSEPORT, true); // Required on macOS.
+      var reusePort = ReusePort.option().filter(open.supportedOptions()::contains);
+      if (reusePort.isPresent()) {
+        open.setOption(reusePort.get(), true); // Required on macOS.
       }
       open.setOption(StandardSocketOptions.IP_MULTICAST_TTL, TTL);
       open.bind(new InetSocketAddress(PORT));

@@ -12,6 +12,7 @@ import dev.pleach.adapter.libp2p.internal.stream.SingleMessageHandler;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.TransportException;
+import dev.pleach.port.support.FutureBackports;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -329,7 +330,7 @@ public final class RelayClient {
             .sorted(Comparator.comparing(relay -> host.link(relay).isEmpty()))
             .limit(RELAYS_PER_DIAL_MAX)
             .toList();
-    CompletableFuture<Link> result = CompletableFuture.failedFuture(notConnectedTo("any relay"));
+    CompletableFuture<Link> result = FutureBackports.failedFuture(notConnectedTo("any relay"));
     for (PeerId relay : candidates) {
       result = Futures.orElse(result, failure -> dialThroughKnownRelay(relay, target));
     }
@@ -380,7 +381,7 @@ public final class RelayClient {
    * other.
    */
   public CompletableFuture<Link> dialThroughOwnRelays(PeerId target, Throwable direct) {
-    CompletableFuture<Link> result = CompletableFuture.failedFuture(direct);
+    CompletableFuture<Link> result = FutureBackports.failedFuture(direct);
     for (ReservationState state : reservations.values()) {
       if (isReserved(state) && !state.id.equals(target)) {
         result =
@@ -388,7 +389,7 @@ public final class RelayClient {
                 result,
                 before ->
                     Futures.orElse(
-                        dial(state.relay, target), e -> CompletableFuture.failedFuture(direct)));
+                        dial(state.relay, target), e -> FutureBackports.failedFuture(direct)));
       }
     }
     return result;

@@ -4,6 +4,7 @@ import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
 import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
+import dev.pleach.adapter.libp2p.internal.address.ReusePort;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.stream.Carrier;
@@ -30,7 +31,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.net.StandardSocketOptions;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -306,9 +306,9 @@ public final class NettySockets implements Sockets {
    */
   private static boolean sharePort(Channel channel) {
     return channel.config().setOption(ChannelOption.SO_REUSEADDR, true)
-        && channel
-            .config()
-            .setOption(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
+        && ReusePort.option()
+            .map(option -> channel.config().setOption(NioChannelOption.of(option), true))
+            .orElse(false);
   }
 
   private void connect(

@@ -2,6 +2,7 @@ package dev.pleach.adapter.libp2p.internal.stream;
 
 import dev.pleach.adapter.libp2p.internal.bytes.Varint;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
+import dev.pleach.dag.Backports;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -142,7 +143,7 @@ public final class Negotiation {
   }
 
   private void send(String message) {
-    out.writeBytes(line(message));
+    Backports.writeBytes(out, line(message));
   }
 
   private static byte[] line(String message) {

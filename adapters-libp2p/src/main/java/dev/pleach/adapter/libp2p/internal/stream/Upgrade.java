@@ -4,6 +4,7 @@ import dev.pleach.adapter.libp2p.internal.bytes.Uint16FrameDecoder;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.noise.NoiseHandshake;
 import dev.pleach.adapter.libp2p.internal.noise.NoiseTransport;
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.PeerId;
@@ -69,7 +70,7 @@ public final class Upgrade {
     this.handshake = new NoiseHandshake(dialer, identity, secrets, muxers);
     this.bytesMax = bytesMax;
     this.negotiation = negotiate(NOISE);
-    out.writeBytes(negotiation.poll());
+    Backports.writeBytes(out, negotiation.poll());
   }
 
   private Negotiation negotiate(String protocol) {
@@ -121,7 +122,7 @@ public final class Upgrade {
 
   private boolean negotiateSecurity(ByteBuffer in) throws WireFault {
     negotiation.receive(in);
-    out.writeBytes(negotiation.poll());
+    Backports.writeBytes(out, negotiation.poll());
     if (negotiation.agreed().isEmpty()) {
       return false;
     }
@@ -188,7 +189,7 @@ public final class Upgrade {
       int length = message.get().length;
       out.write(length >> 8);
       out.write(length);
-      out.writeBytes(message.get());
+      Backports.writeBytes(out, message.get());
     }
   }
 
@@ -196,7 +197,7 @@ public final class Upgrade {
     if (plain.length > 0) {
       byte[] ciphertext = new byte[plain.length + NoiseTransport.OVERHEAD_BYTES];
       transport().encrypt(plain, 0, plain.length, ciphertext, 0);
-      out.writeBytes(ciphertext);
+      Backports.writeBytes(out, ciphertext);
     }
   }
 }

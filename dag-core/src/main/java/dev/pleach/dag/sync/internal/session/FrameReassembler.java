@@ -1,5 +1,6 @@
 package dev.pleach.dag.sync.internal.session;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.sync.FrameCodec;
 import dev.pleach.dag.sync.Message;
@@ -98,7 +99,7 @@ public final class FrameReassembler {
 
     byte[] join() {
       ByteArrayOutputStream out = new ByteArrayOutputStream(length);
-      fragments.values().forEach(out::writeBytes);
+      fragments.values().forEach(bytes -> Backports.writeBytes(out, bytes));
       return out.toByteArray();
     }
   }
