@@ -57,6 +57,7 @@
     <module>files</module>
     <module>testing</module>
     <module>starter</module>
+    <module>android</module>
     <module>browser</module>
     <module>node</module>
     <module>verification</module>
@@ -121,8 +122,12 @@
     <ktfmt.version>0.58</ktfmt.version>
 
     <!-- The lowest Android that the library's modules run on, and the release of its signatures. -->
-    <android.level>33</android.level>
-    <gummy-bears.version>0.10.0</gummy-bears.version>
+    <android.level>26</android.level>
+    <gummy-bears.version>0.12.0</gummy-bears.version>
+    <r8.version>8.5.35</r8.version>
+    <desugar.version>2.1.5</desugar.version>
+    <!-- Later versions need Maven 3.9. -->
+    <animal-sniffer.version>1.28</animal-sniffer.version>
     <!-- "false" in the modules that are for Android too. -->
     <pleach.android.skip>true</pleach.android.skip>
 
@@ -296,6 +301,11 @@
       <dependency>
         <groupId>dev.pleach</groupId>
         <artifactId>pleach-simulator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pleach</groupId>
+        <artifactId>pleach-android</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -1117,8 +1127,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>animal-sniffer-maven-plugin</artifactId>
-            <!-- Later ones need Maven 3.9. -->
-            <version>1.28</version>
+            <version>${animal-sniffer.version}</version>
             <executions>
               <execution>
                 <id>android</id>
@@ -1136,8 +1145,38 @@
                   <ignores>
                     <!-- Android's build rewrites records. -->
                     <ignore>java.lang.Record</ignore>
-                    <!-- Its methods take any signature, which the check does not know. -->
-                    <ignore>java.lang.invoke.VarHandle</ignore>
+                    <!-- D8 rewrites the newer methods of these classes. AndroidBuildTest checks the output of D8. -->
+                    <ignore>java.lang.String</ignore>
+                    <ignore>java.time.Duration</ignore>
+                    <ignore>java.util.List</ignore>
+                    <ignore>java.util.Optional*</ignore>
+                    <ignore>java.util.concurrent.TimeUnit</ignore>
+                    <ignore>java.util.stream.Collectors</ignore>
+                    <ignore>java.util.stream.Stream</ignore>
+                    <ignore>java.nio.ByteBuffer</ignore>
+                  </ignores>
+                  <annotations>
+                    <annotation>dev.pleach.docdb.internal.mapping.RecordFields$NotOnAndroid</annotation>
+                  </annotations>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Finds most unsupported methods of the classes that the check above ignores, such as String.formatted. -->
+                <id>android-33</id>
+                <phase>process-classes</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <skip>${pleach.android.skip}</skip>
+                  <signature>
+                    <groupId>com.toasttab.android</groupId>
+                    <artifactId>gummy-bears-api-33</artifactId>
+                    <version>${gummy-bears.version}</version>
+                  </signature>
+                  <ignores>
+                    <!-- Android's build rewrites records. -->
+                    <ignore>java.lang.Record</ignore>
                     <!-- The signatures lack toList, and flip and the like that return a ByteBuffer; AndroidTest checks these two. -->
                     <ignore>java.util.stream.Stream</ignore>
                     <ignore>java.nio.ByteBuffer</ignore>

@@ -29,6 +29,11 @@
   <dependencies>
     <dependency>
       <groupId>dev.pleach</groupId>
+      <artifactId>pleach-android</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
       <artifactId>pleach-dag-core</artifactId>
       <scope>test</scope>
     </dependency>
