@@ -1,0 +1,68 @@
+package dev.pleach.android;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Prepares the inputs of D8 and R8, and runs Java programs in child processes. */
+final class AndroidTools {
+  static final Path TOOLS = Path.of("target/tools");
+
+  private final Path folder;
+
+  AndroidTools(Path folder) throws IOException {
+    this.folder = folder;
+    try (FileSystem jar = FileSystems.newFileSystem(TOOLS.resolve("desugar.jar"))) {
+      Files.copy(jar.getPath("META-INF/desugar/d8/desugar.json"), folder.resolve("desugar.json"));
+    }
+    PlatformJar.write(TOOLS.resolve("compile-sdk.signature"), folder.resolve("platform.jar"));
+  }
+
+  /** Returns the options for API level 26 with core library desugaring. */
+  List<Object> level26() {
+    return List.of("--min-api", 26, "--desugared-lib", folder.resolve("desugar.json"));
+  }
+
+  /** Runs D8 or R8, and returns the jar that the tool has written. */
+  Path compile(String tool, List<?>... arguments) throws Exception {
+    Path output = Files.createTempDirectory(folder, tool).resolve("output.jar");
+    List<Object> all =
+        new ArrayList<>(List.of("--lib", folder.resolve("platform.jar"), "--output", output));
+    Stream.of(arguments).forEach(all::addAll);
+    runJava(TOOLS.resolve("r8.jar"), "com.android.tools.r8." + tool, all);
+    return output;
+  }
+
+  /** Runs a program, asserts that the program succeeds, and returns its output. */
+  String runJava(Path jar, String mainClass, List<?> arguments) throws Exception {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseParallelGC",
+                "-cp",
+                jar.toString(),
+                mainClass));
+    arguments.forEach(argument -> command.add(argument.toString()));
+    Path log = Files.createTempFile(folder, "output", ".log");
+    Process process =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      int status = process.waitFor();
+      String output = Files.readString(log);
+      assertThat(status).as("exit status of %s, with the output:%n%s", mainClass, output).isZero();
+      return output;
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+}
