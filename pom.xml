@@ -1172,7 +1172,7 @@
                   <signature>
                     <groupId>com.toasttab.android</groupId>
                     <artifactId>gummy-bears-api-33</artifactId>
-                    <version>${gummy-bears.version}</version>
+                    <version>0.10.0</version>
                   </signature>
                   <ignores>
                     <!-- Android's build rewrites records. -->
