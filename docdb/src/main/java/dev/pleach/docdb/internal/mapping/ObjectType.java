@@ -119,7 +119,8 @@ public final class ObjectType {
   }
 
   static boolean isOfJdk(Class<?> type) {
-    return type.getClassLoader() == null || type.getName().startsWith("java.");
+    // Desugaring for Android moves classes of the JDK to the package j$.
+    return type.getClassLoader() == null || type.getName().matches("(java|j[$])[.].*");
   }
 
   private static Map<String, Field> fieldsByName(Class<?> type) {
