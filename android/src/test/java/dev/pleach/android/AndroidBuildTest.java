@@ -65,10 +65,12 @@ class AndroidBuildTest {
     Path desugared =
         tools.compile("D8", tools.level26(), List.of("--classfile"), inputs("pleach.*"));
 
-    // RecordFields has a fallback. Its findings prove that the check detects missing methods.
+    // RecordFields and Subtypes have fallbacks. Their findings prove that the check detects missing
+    // methods.
     assertThat(missingReferences(desugared))
         .isNotEmpty()
         .filteredOn(line -> !line.matches(".*/RecordFields.*RecordComponent.*"))
+        .filteredOn(line -> !line.matches(".*/Subtypes.*getPermittedSubclasses.*"))
         .isEmpty();
   }
 

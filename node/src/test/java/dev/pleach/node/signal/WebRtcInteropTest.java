@@ -63,6 +63,7 @@ class WebRtcInteropTest implements ConnectionListener {
 
   private final BlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
   private final BlockingQueue<Connection> connections = new LinkedBlockingQueue<>();
+  private volatile String closeReason = "none";
   private final List<Process> processes = new ArrayList<>();
 
   /**
@@ -160,6 +161,7 @@ class WebRtcInteropTest implements ConnectionListener {
 
   @Override
   public void closed(String reason) {
+    closeReason = reason;
     frames.add(new byte[0]);
   }
 
@@ -241,7 +243,7 @@ class WebRtcInteropTest implements ConnectionListener {
       random.nextBytes(frame);
       connection.send(frame.clone());
       assertThat(frames.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
-          .as(length + " bytes")
+          .as("%d bytes; close reason: %s; reports: %s", length, closeReason, reports)
           .isEqualTo(frame);
     }
   }
