@@ -10,7 +10,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.DagCbor;
-import dev.pleach.dag.sync.DocumentUpdates;
+import dev.pleach.dag.history.DocumentUpdates;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -99,7 +99,7 @@ public final class LocalDocument {
       DatabaseId database, String collection, String id, Consumer<byte[]> random) {
     if (database.isPrivate()) {
       throw new IllegalArgumentException(
-          "only the devices of members can write to a private database: use a public database, or Pleach.open");
+          "a LocalDocument cannot encrypt its edits for a private database: use a public database, or write through a Collection");
     }
     if (id.isEmpty() || id.length() > ID_CHARS_MAX) {
       throw new IllegalArgumentException(

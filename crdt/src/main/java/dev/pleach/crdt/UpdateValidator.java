@@ -6,7 +6,7 @@ import dev.pleach.dag.block.BlockStructure;
 import dev.pleach.dag.block.Rejection;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.Decoded;
-import dev.pleach.dag.sync.DocumentUpdates;
+import dev.pleach.dag.history.DocumentUpdates;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

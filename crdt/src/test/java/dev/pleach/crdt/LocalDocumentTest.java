@@ -9,7 +9,7 @@ import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.sync.DocumentUpdates;
+import dev.pleach.dag.history.DocumentUpdates;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

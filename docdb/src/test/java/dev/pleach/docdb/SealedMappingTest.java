@@ -81,6 +81,7 @@ class SealedMappingTest {
     record Wallet(Card card) {}
     String stored = "{'card':{'number':'42','cents':5}}";
     assertStored(Mapping.of(Wallet.class), new Wallet(CARD), stored);
+    assertThat(ORDERS.toObject(Document.of("_id", "a", "payment", CARD))).isEqualTo(ORDER);
     assertThat(Document.of("card", CARD)).isEqualTo(json(stored));
   }
 
@@ -113,7 +114,7 @@ class SealedMappingTest {
   @Test
   void toObject_unknownOrMissingSubtype_namesPathAndChoices() {
     for (String payment :
-        List.of("{'_subtype':'java.io.File'}", "{'_subtype':1}", "{}", "[]", "7")) {
+        List.of("{'_subtype':'java.io.File'}", "{'_subtype':1}", "{}", "{'cents':5}", "[]", "7")) {
       assertThatThrownBy(() -> ORDERS.toObject(json("{'payment':" + payment + "}")))
           .isInstanceOf(InvalidDocumentException.class)
           .hasMessageContainingAll("payment._subtype", "Card", "Transfer");

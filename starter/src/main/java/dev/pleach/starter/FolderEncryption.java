@@ -16,11 +16,17 @@ public final class FolderEncryption {
    * until this method has succeeded with the same password.
    *
    * @throws IllegalArgumentException if the password is empty
+   * @throws StoreException if the folder has no store
    * @throws dev.pleach.port.StoreInUseException if the folder is open; nothing is changed
    * @throws dev.pleach.port.WrongPasswordException if the folder has another password
    */
   public static void encrypt(Path folder, byte[] password) {
     requireNotEmpty(password);
+    if (!FolderStores.hasStore(folder)) {
+      throw new StoreException(
+          folder
+              + " has no store: check the path, or create an encrypted folder with Pleach.open(folder, password)");
+    }
     boolean unused = validateUnencryptedStore(folder);
     FileKeyStore keys = FileKeyStore.in(folder, password);
     if (FolderStores.hasRocksDb(folder)) { // RocksDB encrypts a store that is opened with a key.

@@ -58,6 +58,13 @@ class FolderEncryptionTest {
   }
 
   @Test
+  void encrypt_mistypedPath_isRefused() {
+    assertThatThrownBy(() -> FolderEncryption.encrypt(folder.resolve("typo"), PASSWORD))
+        .hasMessageContaining("check the path");
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
   void open_newFolderWithPassword_isReadableOnlyWithPasswordAndKeyFile() throws IOException {
     try (Pleach pleach = Pleach.open(folder, PASSWORD)) {
       write(pleach);

@@ -4,7 +4,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.Decoded;
-import dev.pleach.dag.sync.DocumentUpdates;
+import dev.pleach.dag.history.DocumentUpdates;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.internal.executor.EngineInvoker;

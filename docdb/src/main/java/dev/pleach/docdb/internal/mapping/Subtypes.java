@@ -152,15 +152,29 @@ public final class Subtypes {
         .toList();
   }
 
+  /** An update that did not use the mapping has stored the fields without the name. */
+  private List<Class<?>> withFieldsOf(Class<?> type, Value value) {
+    Set<String> fields = value instanceof Value.MapValue map ? map.entries().keySet() : Set.of();
+    return concreteTypes(type).stream()
+        .filter(
+            one ->
+                !fields.isEmpty()
+                    && !hasConverter(one)
+                    && ObjectType.isMadeOfFields(one)
+                    && fields.stream().allMatch(ObjectType.of(one)::hasField))
+        .toList();
+  }
+
   /**
-   * Returns the subtype that a stored value names.
+   * Returns the subtype that a stored value names, or else the only subtype with all its fields.
    *
    * @param prefix the path of the value with a trailing dot, or an empty string for a document
    * @throws InvalidDocumentException unless the value names exactly one subtype
    */
   public Class<?> resolve(Class<?> type, Value value, String prefix) {
     Value name = FieldPath.child(value, FieldPath.SUBTYPE).orElse(Value.NULL);
-    List<Class<?>> matching = named(type, name);
+    List<Class<?>> matching =
+        name.equals(Value.NULL) ? withFieldsOf(type, value) : named(type, name);
     if (matching.size() != 1) {
       throw new InvalidDocumentException(
           "at '"

@@ -1,4 +1,4 @@
-package dev.pleach.dag.sync;
+package dev.pleach.dag.history;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
@@ -12,7 +12,6 @@ import dev.pleach.dag.codec.CborWriter;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
-import dev.pleach.dag.history.BlockColumns;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
