@@ -1,6 +1,7 @@
 package dev.pleach.replica;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.block.Block;
 import dev.pleach.replica.internal.commit.TransactionMarker;
@@ -112,13 +113,13 @@ public final class Transaction {
   }
 
   /**
-   * Returns true if a decrypted block is the first that a transaction of several documents wrote to
-   * its document.
+   * Returns the other documents of a transaction that a decrypted block refers to. These links
+   * connect all documents of the transaction. Only the first block in each document has links.
    *
    * @hidden
    */
   @InternalApi
-  public static boolean isStartedBy(Block block) {
-    return TransactionMarker.isIn(block);
+  public static List<DocumentId> linkedDocuments(Block block) {
+    return TransactionMarker.documentsIn(block);
   }
 }

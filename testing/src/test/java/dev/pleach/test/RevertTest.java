@@ -119,6 +119,8 @@ class RevertTest {
                         }))
             .toList();
     database.collection("bank").updateOne(Filter.eq("_id", 2), Update.set("shipped", true));
+    assertThatThrownBy(() -> database.revert(sales.get(0).commits().subList(0, 1)))
+        .hasMessageContaining("part of a transaction");
     TestDevice bob = team.join("bob");
     bob.restart();
     assertThat(sales.stream().map(sale -> team.database(bob).revert(sale.commits()).outcome()))

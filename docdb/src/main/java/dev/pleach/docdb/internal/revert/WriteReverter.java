@@ -30,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Reconstructs one write from the histories of its documents, and reverts the write. Use an
@@ -40,7 +41,7 @@ public final class WriteReverter {
   private final EngineInvoker executor;
   private final Catalogue catalogue;
   private final Map<ScopeId, LocalCollection> collections = new HashMap<>();
-  private boolean isTransaction;
+  private final Set<DocumentId> transactionDocuments = new HashSet<>();
 
   public WriteReverter(Replica replica, EngineInvoker executor, Catalogue catalogue) {
     this.replica = replica;
@@ -57,9 +58,16 @@ public final class WriteReverter {
             .orElseThrow(WriteReverter::unknownCommit);
     CommitLimit.requireWithinLimit(documents.size(), 2);
     List<UndoStep.Part> parts = documents.stream().map(name -> partOf(name, all)).toList();
+    if (!documents.stream()
+        .map(DocumentName::documentId)
+        .collect(Collectors.toSet())
+        .containsAll(transactionDocuments)) {
+      throw new IllegalArgumentException(
+          "the commits are only a part of a transaction, so nothing was reverted: pass all commits of the transaction's result");
+    }
     StepReverter.Result result =
         new StepReverter(replica, executor, part -> part.change()::revert)
-            .revert(parts, isTransaction);
+            .revert(parts, !transactionDocuments.isEmpty());
     return new RevertResult(result.outcome(), result.commits());
   }
 
@@ -83,7 +91,7 @@ public final class WriteReverter {
         ids.findIdInHistory(document, history)
             .filter(any -> !written.isEmpty())
             .orElseThrow(WriteReverter::unknownCommit);
-    isTransaction |= written.stream().anyMatch(Transaction::isStartedBy);
+    written.forEach(block -> transactionDocuments.addAll(Transaction.linkedDocuments(block)));
     Reversible change =
         replay(
             Document.of(Document.ID, id),

@@ -90,9 +90,9 @@ public final class TransactionMarker {
     return read(decrypted).map(Marker::parts).orElse(List.of());
   }
 
-  /** Returns true if a decrypted block has a marker. */
-  public static boolean isIn(Block decrypted) {
-    return read(decrypted).isPresent();
+  /** Returns the documents that the marker in a decrypted block refers to. */
+  public static List<DocumentId> documentsIn(Block decrypted) {
+    return partsIn(decrypted).stream().map(Part::document).toList();
   }
 
   /** Returns the marker in a decrypted block, if the block has one. */
