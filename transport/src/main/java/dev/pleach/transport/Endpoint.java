@@ -54,7 +54,7 @@ final class Endpoint implements CarrierDriver.Listener {
         new SecureConnection.Context(
             loop, options.ticker(), carrier, segmentBytes, options.idleTimeout());
     this.inbound = new InboundHandshakes(key, options);
-    this.faults = new FaultLog(options.ticker(), LOG::debug);
+    this.faults = new FaultLog(options.ticker(), LOG::warn);
   }
 
   void start() {
@@ -113,7 +113,10 @@ final class Endpoint implements CarrierDriver.Listener {
         connection.receive(packet);
       }
     } catch (NoiseException e) {
-      faults.say("dropped an invalid packet: " + e.getMessage());
+      faults.say(
+          "dropped an invalid packet ("
+              + e.getMessage()
+              + "); if this repeats, check that the carrier neither truncates nor pads messages");
     }
   }
 
