@@ -94,7 +94,7 @@ final class BlockGraph {
       throw new IllegalArgumentException(
           "these "
               + version.length
-              + " bytes are no version: pass the result of the peer's version()");
+              + " bytes are not a version: pass the result of the peer's version()");
     }
     List<Block> known = new ArrayList<>();
     for (ByteBuffer in = ByteBuffer.wrap(version, 1, version.length - 1); in.hasRemaining(); ) {

@@ -138,7 +138,7 @@ public final class LocalDocument {
   }
 
   /**
-   * Signs the following edits with a lasting key, and returns this document. Each author adds 68
+   * Signs the following edits with the given key, and returns this document. Each author adds 68
    * bytes to a version, so set a key if a document is loaded and edited many times.
    */
   public LocalDocument signWith(SigningKey authorKey) {
@@ -230,7 +230,7 @@ public final class LocalDocument {
   /**
    * Returns the updates that a replica with a version lacks. If two replicas have written
    * concurrently with the same {@linkplain #signWith key}, repeat the exchange in both directions
-   * until the versions are equal.
+   * until neither version changes.
    *
    * @throws IllegalArgumentException if the bytes are not a result of {@link #version}
    */

@@ -133,7 +133,7 @@ class LocalDocumentTest {
     assertThatThrownBy(() -> ann.apply(LocalDocument.create("other", random::nextBytes).save()))
         .hasMessageContaining("another document");
     assertThatThrownBy(() -> ann.apply(ann.version())).hasMessageContaining("updatesSince");
-    assertThatThrownBy(() -> ann.updatesSince(ann.save())).hasMessageContaining("no version");
+    assertThatThrownBy(() -> ann.updatesSince(ann.save())).hasMessageContaining("not a version");
     assertThatThrownBy(() -> LocalDocument.load(increment(ann), random::nextBytes))
         .hasMessageContaining("not a whole document");
   }

@@ -129,7 +129,8 @@ public record DocumentUpdates(DocumentName name, List<SignedBlock> blocks) {
       if (block.isStub()
           || block.payloadType() != Block.TYPE_OPS
           || !block.document().equals(name.documentId())) {
-        throw new MalformedException("block " + block.cid() + " is no plain edit of the document");
+        throw new MalformedException(
+            "block " + block.cid() + " is not a plain edit of the document");
       }
     }
     in.endList();

@@ -64,7 +64,7 @@ public interface ReplicaView {
 
   /**
    * Returns the directions that this side allows in one scope, in addition to {@link #flow}. The
-   * peer is not told of this limit. After a change, the driver must call {@link
+   * peer is not notified of this limit. After a change, the driver must call {@link
    * PeerSession#refresh}.
    */
   default Flow flowLimit(ScopeId scope) {
