@@ -31,6 +31,7 @@ class CollationTest {
           pl | 1 | false | Lyon<Łódź<Marek
           cs | 2 | false | Cyril<Čapek<Hora<Chalupa
           tr | 2 | false | ışık=IŞIK<ipek=İPEK
+          ko | 3 | false | 가<가나<각<김<박<이
           ru | 1 | false | елка=Ёлка<Ирина<Йорк<Anna
           """)
   void strings_orderedExamples_compareAsListed(

@@ -28,26 +28,36 @@ final class Collators {
    */
   private static final List<String> EXPANSIONS =
       List.of(
-          "æa\u0361e", "ÆA\u0361E", "œo\u0361e", "ŒO\u0361E", "ßs\u0361s", "ẞS\u0361S",
-          "đd\u0335", "ĐD\u0335", "ðd\u0361", "ÐD\u0361", "ħh\u0335", "ĦH\u0335", "łl\u0335", "ŁL\u0335",
-          "øo\u0338", "ØO\u0338", "ґг\u0361", "ҐГ\u0361");
+          "æa\u0361e",
+          "ÆA\u0361E",
+          "œo\u0361e",
+          "ŒO\u0361E",
+          "ßs\u0361s",
+          "ẞS\u0361S",
+          "đd\u0335",
+          "ĐD\u0335",
+          "ðd\u0361",
+          "ÐD\u0361",
+          "ħh\u0335",
+          "ĦH\u0335",
+          "łl\u0335",
+          "ŁL\u0335",
+          "øo\u0338",
+          "ØO\u0338",
+          "ґг\u0361",
+          "ҐГ\u0361");
 
   private static final String ACCENTS = "& \u0307 ; \u0338 ; \u0327 ; \u0328 ; \u0304";
-  private static final String LATIN =
-      after("eəɛ nŋ oɔ zþ") + "& I < ı";
+  private static final String LATIN = after("eəɛ nŋ oɔ zþ") + "& I < ı";
   private static final String GREEK = letters("αβγδεζηθικλμνξοπρστυφχψω") + "& Σ, ς";
   private static final String CYRILLIC =
       letters("аәбвгғдђеєжзѕиійјкқлљмнңњоөпрстћуүұфхһцчџшщъыьэюя");
   private static final String ARMENIAN = letters("աբգդեզէըթժիլխծկհձղճմյնշոչպջռսվտրցւփքօֆ");
 
+  private static final String OTHER_SCRIPTS = "& Þ" + GREEK + "& Ω" + CYRILLIC + ARMENIAN;
+
   private static final String CORRECTIONS =
-      "& '_'"
-          + signs("\t\n\u000b\f\r _" + SIGNS)
-+ ACCENTS + LATIN + "& Þ"          + GREEK
-          + "& Ω"
-          + CYRILLIC
-          + "& Я"
-          + ARMENIAN;
+      "& '_'" + signs("\t\n\u000b\f\r _" + SIGNS) + ACCENTS + LATIN + OTHER_SCRIPTS;
 
   /** Caches a collator for each set of language rules, because compiling rules is slow. */
   private static final Map<String, Collator> COMPILED = new ConcurrentHashMap<>();
@@ -66,7 +76,8 @@ final class Collators {
     String tailoring = tailoring(locale, language.getRules().replace(rootRules, ""));
     return (Collator)
         COMPILED
-            .computeIfAbsent(tailoring, rules -> compile(rootRules + CORRECTIONS + rules + expansions(rules)))
+            .computeIfAbsent(
+                tailoring, rules -> compile(rootRules + CORRECTIONS + rules + expansions(rules)))
             .clone();
   }
 
@@ -88,6 +99,12 @@ final class Collators {
       case "sl" -> after("cčć dđ sš zž");
       case "ro" -> after("aăâ iî") + "& S < ş = ș, Ş = Ș & T < ţ = ț, Ţ = Ț";
       case "tr" -> after("cç gğ oö sş uü") + "& H < ı, I < i, İ";
+      case "hu" -> jdkRules + "& Ö; ő, Ő & Ü; ű, Ű";
+      case "et" -> after("sšzž wõäöü");
+      case "lv" -> after("cč gģ kķ lļ nņ rŗ sš zž") + "& I; y, Y";
+      case "lt" -> jdkRules.replace("@", ""); // The sign @ compares accents from the end.
+      case "ca", "ko" -> ""; // Decomposed Hangul is already in code point order.
+      case "zh", "ja" -> jdkRules + "& '_'" + signs(SIGNS) + OTHER_SCRIPTS;
       default -> jdkRules;
     };
   }
