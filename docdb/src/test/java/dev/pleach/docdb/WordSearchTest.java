@@ -2,16 +2,20 @@ package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.filter.WordSearch;
 import dev.pleach.docdb.internal.query.TextIndex;
 import dev.pleach.docdb.internal.store.MetadataRecords;
+import java.text.Normalizer;
 import java.util.List;
 import java.util.Random;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +25,10 @@ import org.junit.jupiter.params.provider.CsvSource;
  * documents as a full scan.
  */
 class WordSearchTest {
+  /** Matches the characters that may be inside a word. Roman numerals and ℹ are signs. */
+  private static final Pattern WORD_PART =
+      Pattern.compile("[\\p{L}\\p{Nd}\\p{Nl}\\p{Mn}\\p{Mc}₀-₉\\xAD\\x{200C}\\x{200D}&&[^ℹⅠ-ⅿ]]");
+
   private static final List<String> WORDS =
       List.of(
           "wall", "walls", "wa", "roof", "東", "京", "都", "x".repeat(70) + "a", "x".repeat(70) + "b");
@@ -48,11 +56,73 @@ class WordSearchTest {
           東京都 | 東都 | false
           ｶﾞﾗｽ | ガラス | true
           ガラス | カラス | false
+          Hedgex™ shears | "hedgex shears" | true
+          Hedgex™ shears | Hedgex™ | true
+          as the survey¹ shows | "survey shows" | true
+          as the surveyᵃ shows | survey | true
+          invoice №4471 | 4471 | true
+          ①prune ②water | prune 2 | true
+          ①② | 12 | false
+          ℹ️Note | note | true
+          a 1½ inch pipe | 11 | false
+          a 1½ inch pipe | "1 1/2 inch" | true
+          10² | 102 | false
+          50 m² | m2 | true
+          50 m2 | m² | true
+          50㎡ | 50 m² | true
+          50 m³ | m² | false
+          H₂O C₆H₁₂O₆ | h2o c6h12o6 | true
+          CO₂ | co | false
+          oﬃce ⓒⓐⓕⓔ 1ª ⅩⅢ | office cafe 1a xiii | true
+          ｶﾞﾗｽ | カラス | false
           학교에서 | 학교 | true
           """)
   void text_example_matchesOrNot(String text, String search, boolean isFound) {
     assertThat(Filter.text(search).matches(Document.of("a", List.of(Document.of("b", text)))))
         .isEqualTo(isFound);
+  }
+
+  @Test
+  @Tag("long")
+  void text_everyCodePoint_separatesWordsOrMatchesItsPlainForm() {
+    WordSearch neighbours = WordSearch.parse("left right 47 11");
+    for (int codePoint = 0; codePoint <= Character.MAX_CODE_POINT; codePoint++) {
+      if (Character.getType(codePoint) == Character.SURROGATE) {
+        continue;
+      }
+      String character = Character.toString(codePoint);
+      String word = "left" + character + "right";
+      Value document = Document.of("a", word + " 47" + character + "11").toValue();
+      boolean isWordPart = WORD_PART.matcher(character).matches();
+      WordSearch search =
+          isWordPart
+              ? WordSearch.parse(Normalizer.normalize(word, Normalizer.Form.NFKC))
+              : neighbours;
+      assertThat(search.matches(document) && WordSearch.parse(word).matches(document))
+          .as("U+%04X", codePoint)
+          .isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          Wall | wall | 1.1
+          wall. | wall | 1.0
+          damp wall | wall wall -roof | 0.75
+          wall to wall carpet | wall | 1.125
+          wall;damp wall;roof | wall | 1.85
+          damp wall | "damp wall" | 1.5
+          wall to walls carpet | wal* | 1.125
+          Hedgex™ shears | hedgex | 0.75
+          北京 | 北京 | 1.1
+          北京南京 | 北京 | 0.75
+          """)
+  void score_example_followsTheFormula(String strings, String search, double expected) {
+    Value document = Document.of("_id", "wall", "a", List.of(strings.split(";", -1))).toValue();
+    assertThat(WordSearch.parse(search).score(document)).isCloseTo(expected, within(1e-12));
   }
 
   private static List<String> randomWords(Random random, int max) {

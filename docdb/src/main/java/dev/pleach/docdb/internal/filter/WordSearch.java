@@ -38,7 +38,7 @@ public record WordSearch(List<Term> required, List<Term> excluded, List<FieldPat
       return false;
     }
 
-    private boolean occursAt(List<String> text, int at) {
+    boolean occursAt(List<String> text, int at) {
       for (int i = 0; i < words.size(); i++) {
         String word = text.get(at + i);
         boolean matchesPrefix = isPrefix && i == words.size() - 1;
@@ -100,39 +100,58 @@ public record WordSearch(List<Term> required, List<Term> excluded, List<FieldPat
         && excluded.stream().noneMatch(term -> term.occursIn(texts));
   }
 
+  /**
+   * Returns the relevance of a matching document, by the formula of MongoDB's {@code textScore}.
+   *
+   * <p>The score is a sum over the searched strings and the distinct required words, including the
+   * words of phrases. A word that occurs n times among the m words of a string adds (2 -
+   * 2<sup>1-n</sup>) × (0.5 + 0.5 × n / m), and 10% more if the word is the whole string. A prefix
+   * counts all words that start with the prefix. In a script without spaces, a searched run of
+   * characters counts as one word, and n / m is the share of the string that the matches cover.
+   */
+  public double score(Value document) {
+    return TextScore.compute(required, findStrings(document, paths));
+  }
+
   @Override
   public List<WordSearch> wordSearches() {
     return List.of(this);
   }
 
   /**
-   * Returns the words of each string at the given paths, including the strings in nested lists and
-   * maps.
+   * Returns the {@linkplain Words#variants word sequences} of each string at the given paths,
+   * including the strings in nested lists and maps.
    */
   public static List<List<String>> tokenizeStrings(Value document, List<FieldPath> paths) {
     List<List<String>> texts = new ArrayList<>();
+    findStrings(document, paths).forEach(string -> texts.addAll(Words.variants(string)));
+    return texts;
+  }
+
+  private static List<String> findStrings(Value document, List<FieldPath> paths) {
+    List<String> texts = new ArrayList<>();
     if (paths.isEmpty() && document instanceof Value.MapValue map) {
       map.entries()
           .forEach(
               (field, value) -> {
                 if (!field.equals(Document.ID)) {
-                  collectWords(value, texts);
+                  collectStrings(value, texts);
                 }
               });
     }
     for (FieldPath path : paths) {
-      PathValues.of(path, document).values().forEach(value -> collectWords(value, texts));
+      PathValues.of(path, document).values().forEach(value -> collectStrings(value, texts));
     }
     return texts;
   }
 
-  private static void collectWords(Value value, List<List<String>> texts) {
+  private static void collectStrings(Value value, List<String> texts) {
     if (value instanceof Value.Text text) {
-      texts.add(Words.of(text.value()));
+      texts.add(text.value());
     } else if (value instanceof Value.ListValue list) {
-      list.values().forEach(item -> collectWords(item, texts));
+      list.values().forEach(item -> collectStrings(item, texts));
     } else if (PathValues.isObject(value)) {
-      ((Value.MapValue) value).entries().values().forEach(item -> collectWords(item, texts));
+      ((Value.MapValue) value).entries().values().forEach(item -> collectStrings(item, texts));
     }
   }
 }

@@ -101,7 +101,8 @@ public final class CollectionIndexes {
           IndexRows rows = new IndexRows(scope.materializer(), index);
           CompletableFuture<CollectionView> view =
               scope
-                  .openView(viewName(index), IndexRows.VERSION, rows)
+                  .openView(
+                      viewName(index), index.isText() ? TextIndex.VERSION : IndexRows.VERSION, rows)
                   .thenApply(
                       opened -> {
                         rows.detectListRows(opened);

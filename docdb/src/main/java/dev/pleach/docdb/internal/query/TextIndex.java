@@ -31,6 +31,9 @@ import java.util.Set;
  * @param view the rows of the index
  */
 public record TextIndex(Index index, CollectionView view) {
+  /** The version of the rows. An index with another version is rebuilt when the index is opened. */
+  static final int VERSION = 2;
+
   public static final int WORDS_MAX = 10_000;
   private static final int WORD_BYTES_MAX = 64;
   private static final byte TERMINATOR = 1;

@@ -9,7 +9,8 @@ import java.util.List;
  *
  * <p>A word is a run of alphabetic characters, digits and marks of any script. Case, accents and
  * compatibility forms are normalized away. In scripts that are written without spaces between
- * words, each character is a separate word.
+ * words, each character is a separate word. A sign that stands for letters or digits, such as ™, is
+ * also a separate word.
  *
  * <p>Stored text indexes depend on this behaviour, so any change to this class requires a new index
  * version.
@@ -51,7 +52,20 @@ public final class Words {
 
   /** Returns the normalized words of a string, in order. */
   public static List<String> of(String text) {
-    String folded = folded(text);
+    return split(folded(CompatibilitySigns.separate(text)));
+  }
+
+  /**
+   * Returns the word sequences that a search may match in a string. The first sequence is the
+   * result of {@link #of}. A string with signs or superscripts has a second sequence without those
+   * characters, because a superscript may be part of a word (m²) or a footnote marker (survey²).
+   */
+  public static List<List<String>> variants(String text) {
+    String withoutSigns = CompatibilitySigns.remove(text);
+    return withoutSigns.equals(text) ? List.of(of(text)) : List.of(of(text), of(withoutSigns));
+  }
+
+  private static List<String> split(String folded) {
     List<String> words = new ArrayList<>();
     int start = 0;
     int at = 0;
@@ -81,7 +95,7 @@ public final class Words {
     return isInRanges(UNSPACED_SCRIPTS, word.codePointAt(0));
   }
 
-  private static boolean isPartOfWord(int codePoint) {
+  static boolean isPartOfWord(int codePoint) {
     int type = Character.getType(codePoint);
     return Character.isLetterOrDigit(codePoint)
         || type == Character.LETTER_NUMBER

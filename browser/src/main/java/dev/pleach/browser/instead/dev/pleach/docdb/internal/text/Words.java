@@ -15,6 +15,10 @@ public final class Words {
         "$text is not supported in a web page; use $regex to search strings");
   }
 
+  public static List<List<String>> variants(String text) {
+    return List.of(of(text));
+  }
+
   public static boolean isCharacter(String word) {
     return false;
   }
