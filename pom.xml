@@ -102,6 +102,7 @@
     <assertj.version>3.27.7</assertj.version>
     <mockito.version>5.24.0</mockito.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <mongodb-driver.version>5.6.1</mongodb-driver.version>
     <archunit.version>1.5.0</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
@@ -443,6 +444,11 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mongodb</groupId>
+        <artifactId>mongodb-driver-sync</artifactId>
+        <version>${mongodb-driver.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
