@@ -5,6 +5,7 @@ import dev.pleach.docdb.InvalidJsonException;
 import dev.pleach.docdb.Json;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Converts between values and CSV cells, which contain only strings. Numbers, true, false and null
@@ -24,7 +25,17 @@ final class CellCodec {
    */
   private static final String FORMULA_PREFIXES = "=+-@\t\r\uff1d\uff0b\uff0d\uff20";
 
+  private static final Set<String> PLACEHOLDERS =
+      Set.of(
+          "-", "--", "\u2013", "\u2014", "?", "NA", "N/A", "n/a", "#N/A", "NaN", "nan", "null",
+          "NULL", "None");
+
   private CellCodec() {}
+
+  /** Returns true if a cell is blank, or has a usual mark for a missing value. */
+  static boolean isPlaceholder(String cell) {
+    return cell.isBlank() || PLACEHOLDERS.contains(cell);
+  }
 
   /**
    * Parses a cell. Returns empty if the cell is blank.
@@ -41,6 +52,13 @@ final class CellCodec {
     String unescaped = unescape(cell);
     if (column.kind() == CsvColumn.Kind.TEXT || unescaped.length() < cell.length()) {
       return Optional.of(Value.of(unescaped));
+    }
+    Optional<Value> amount =
+        column
+            .amountStyle()
+            .flatMap(own -> Amount.parse(cell).map(Amount::number).flatMap(own::parse));
+    if (amount.isPresent()) {
+      return amount;
     }
     boolean isMixed = column.kind() == CsvColumn.Kind.MIXED;
     String number = isMixed ? cell : NumberStyle.normalize(cell);

@@ -3,6 +3,7 @@ package dev.pleach.files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Infers the type of each CSV column from all of its cells. For example, one postcode with a
@@ -10,9 +11,18 @@ import java.util.Optional;
  * column a name.
  */
 final class ColumnTypeDetector {
+  /** Matches the names of columns in which 1.10 differs from 1.1. */
+  private static final Pattern VERSION_NAME =
+      Pattern.compile(
+          "(?iu)(?<!con|in|di)versi[oóãe]|(?<!\\p{L})(?:v|ver|rev|revision|release|build|firmware|section"
+              + "|chapter|kapitel|clause|wbs|pos|code|sku|id|no|nr)\\.?$");
+
   private static final class ColumnStats {
     private Optional<String> textReason = Optional.empty();
     private boolean hasTexts;
+
+    /** Whether the column has a cell such as 1.2.3. */
+    private boolean hasDottedTexts;
 
     /**
      * The smallest number of decimal places among the numbers that have decimals. The next field is
@@ -30,6 +40,18 @@ final class ColumnTypeDetector {
     private int maxTrailingZeroDecimals;
 
     private String trailingZeroLocation = "";
+
+    /** Whether a trailing zero is unusual for a version. Most version lists reach only x.10. */
+    private boolean hasPaddedDecimals;
+
+    private boolean hasUnevenDecimals() {
+      return maxTrailingZeroDecimals > minDecimals;
+    }
+
+    private String describeUnevenDecimals() {
+      return "%s, has a trailing zero, and %s, has fewer decimals"
+          .formatted(trailingZeroLocation, minDecimalsLocation);
+    }
   }
 
   private final List<CsvColumn> columns;
@@ -78,33 +100,47 @@ final class ColumnTypeDetector {
       stats.maxTrailingZeroDecimals = decimals;
       stats.trailingZeroLocation = location;
     }
-    return stats.maxTrailingZeroDecimals > stats.minDecimals
-        ? Optional.of(
-            ("%s, would lose its trailing zero as a number, and %s, has fewer decimals: the"
-                    + " whole column is text, like version numbers (use --decimal . if they are"
-                    + " numbers)")
-                .formatted(stats.trailingZeroLocation, stats.minDecimalsLocation))
-        : Optional.empty();
+    stats.hasDottedTexts |=
+        cell.indexOf('.') < cell.lastIndexOf('.')
+            && Character.isDigit(cell.charAt(0))
+            && !NumberStyle.isNumber(cell);
+    stats.hasPaddedDecimals |= decimals > 1 && cell.endsWith("0") && !cell.endsWith(".10");
+    return Optional.empty();
   }
 
-  /** Returns the columns with their inferred types. */
-  List<CsvColumn> columns() {
-    List<CsvColumn> found = new ArrayList<>();
-    for (int i = 0; i < columns.size(); i++) {
-      CsvColumn column = columns.get(i);
-      ColumnStats stats = columnStats.get(i);
-      found.add(
-          stats.textReason.isPresent()
-              ? column.withKind(CsvColumn.Kind.TEXT)
-              : stats.hasTexts && column.kind() == CsvColumn.Kind.VALUES
-                  ? column.withKind(CsvColumn.Kind.MIXED)
-                  : column);
+  /**
+   * Returns a column with its inferred type, and adds a note if the type is an assumption.
+   *
+   * @param isId whether the column provides the {@code _id}, so that 1.1 and 1.10 must stay
+   *     distinct
+   * @throws InvalidFileException if the column may contain either numbers or versions
+   */
+  CsvColumn column(String fileName, int index, boolean isId, List<String> notes) {
+    CsvColumn column = columns.get(index);
+    ColumnStats stats = columnStats.get(index);
+    if (stats.textReason.isPresent()) {
+      notes.add(stats.textReason.get());
+      return column.withKind(CsvColumn.Kind.TEXT);
     }
-    return found;
-  }
-
-  /** Returns a note for each column that became text because of one of its cells. */
-  List<String> notes() {
-    return columnStats.stream().flatMap(stats -> stats.textReason.stream()).toList();
+    if (stats.hasUnevenDecimals()) {
+      String cause = stats.describeUnevenDecimals();
+      String asText = OptionNames.text(column.name());
+      if (isId || stats.hasDottedTexts || VERSION_NAME.matcher(column.name()).find()) {
+        notes.add(
+            "%s: the whole column is text, like version numbers; for numbers use %s"
+                .formatted(cause, OptionNames.DECIMAL));
+        return column.withKind(CsvColumn.Kind.TEXT);
+      }
+      if (!stats.hasPaddedDecimals) {
+        throw new InvalidFileException(
+            "%s: %s, so the column may contain numbers or versions; use %s for numbers, or %s for versions"
+                .formatted(fileName, cause, OptionNames.DECIMAL, asText));
+      }
+      notes.add(
+          "%s: the column is imported as numbers; for versions use %s".formatted(cause, asText));
+    }
+    return stats.hasTexts && column.kind() == CsvColumn.Kind.VALUES
+        ? column.withKind(CsvColumn.Kind.MIXED)
+        : column;
   }
 }

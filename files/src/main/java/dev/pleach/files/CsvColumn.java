@@ -18,8 +18,14 @@ import java.util.Set;
  *     field
  * @param kind the type of the column's cells
  * @param date the date format, if the column contains dates
+ * @param amountStyle the number style, if the column has {@link Amount amounts} that become numbers
  */
-record CsvColumn(String name, List<String> path, Kind kind, Optional<DateTimeFormatter> date) {
+record CsvColumn(
+    String name,
+    List<String> path,
+    Kind kind,
+    Optional<DateTimeFormatter> date,
+    Optional<NumberStyle> amountStyle) {
   /** The type of the cells in a column. */
   enum Kind {
     /** Only numbers, {@code true} and {@code false} in any case, and JSON. */
@@ -52,7 +58,7 @@ record CsvColumn(String name, List<String> path, Kind kind, Optional<DateTimeFor
                     + " another name")
                 .formatted(fileName, other, position, name, header.line()));
       }
-      columns.add(new CsvColumn(name, path, Kind.VALUES, Optional.empty()));
+      columns.add(new CsvColumn(name, path, Kind.VALUES, Optional.empty(), Optional.empty()));
     }
     options.dates().keySet().stream()
         .filter(name -> find(columns, name).isEmpty())
@@ -102,7 +108,11 @@ record CsvColumn(String name, List<String> path, Kind kind, Optional<DateTimeFor
   }
 
   CsvColumn withKind(Kind other) {
-    return new CsvColumn(name, path, other, date);
+    return new CsvColumn(name, path, other, date, amountStyle);
+  }
+
+  CsvColumn withAmounts(NumberStyle style) {
+    return new CsvColumn(name, path, kind, date, Optional.of(style));
   }
 
   /**
@@ -111,7 +121,7 @@ record CsvColumn(String name, List<String> path, Kind kind, Optional<DateTimeFor
    */
   private CsvColumn withDateFormat(Map<String, DateTimeFormatter> dates) {
     return Optional.ofNullable(dates.getOrDefault(name, dates.get(field())))
-        .map(format -> new CsvColumn(name, path, Kind.TEXT, Optional.of(format)))
+        .map(format -> new CsvColumn(name, path, Kind.TEXT, Optional.of(format), amountStyle))
         .orElse(this);
   }
 

@@ -10,6 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -20,33 +22,81 @@ final class CsvDocumentSource implements DocumentSource {
 
   private final InputFile file;
   private final CsvOptions options;
+  private final Optional<String> idColumn;
   private Optional<DetectedFormat> detected = Optional.empty();
 
   /** The properties of the file that the first complete pass detects. */
-  private record DetectedFormat(CsvLayout layout, List<CsvColumn> columns, NumberStyle style) {}
+  private record DetectedFormat(
+      CsvLayout layout, List<CsvColumn> columns, NumberStyle style, CsvRowFilter filter) {}
 
-  CsvDocumentSource(InputFile file, CsvOptions options) {
+  CsvDocumentSource(InputFile file, CsvOptions options, Optional<String> idColumn) {
     this.file = file;
     this.options = options;
+    this.idColumn = idColumn;
   }
 
   @Override
   public List<String> check() throws IOException {
-    CsvLayout layout = CsvLayout.of(file.name(), readSample(), options);
+    String sample = readSample();
+    CsvLayout layout = CsvLayout.of(file.name(), sample, sample.length() == SAMPLE_CHARS, options);
     List<CsvColumn> columns = CsvColumn.of(file.name(), layout.header(), options);
     NumberStyleDetector styles = new NumberStyleDetector(columns, layout.separator() == ',');
     ColumnTypeDetector kinds = new ColumnTypeDetector(columns, options.decimal().isPresent());
     MixedColumnDetector mixed = new MixedColumnDetector(options.style());
+    CsvRowFilter filter = new CsvRowFilter(layout);
+    List<AmountColumnDetector> amounts =
+        columns.stream().map(any -> new AmountColumnDetector()).toList();
     forEachDataRow(
         layout,
         row -> {
-          styles.inspect(row);
-          kinds.inspect(row);
-          mixed.inspect(row);
+          if (!layout.isExport()) {
+            inspectAmounts(row, filter, amounts);
+          }
+          if (!filter.isSkipped(row)) {
+            styles.inspect(row);
+            kinds.inspect(row);
+            mixed.inspect(row);
+          }
         });
     NumberStyle style = options.style().orElseGet(() -> styles.style(file.name()));
-    detected = Optional.of(new DetectedFormat(layout, kinds.columns(), style));
-    List<String> notes = new ArrayList<>();
+    Optional<NumberStyle> knownStyle =
+        options.style().or(() -> styles.examples.keySet().stream().findFirst());
+    List<String> notes = headerNotes(layout, columns);
+    notes.addAll(filter.notes());
+    Optional<CsvColumn> id = CsvColumn.find(columns, idColumn.orElse(Document.ID));
+    List<CsvColumn> typed = new ArrayList<>();
+    for (int i = 0; i < columns.size(); i++) {
+      boolean isId = id.equals(Optional.of(columns.get(i)));
+      CsvColumn column = kinds.column(file.name(), i, isId, notes);
+      typed.add(isId ? column : amounts.get(i).apply(column, knownStyle, notes));
+    }
+    notes.addAll(mixed.notes(typed));
+    if (options.decimal().isEmpty()) {
+      notes.addAll(styles.notes(style));
+    }
+    detected = Optional.of(new DetectedFormat(layout, typed, style, filter));
+    return notes;
+  }
+
+  /** Parses the amounts of a row once, for the row filter and for the detector of each column. */
+  private void inspectAmounts(
+      CsvRowReader.Row row, CsvRowFilter filter, List<AmountColumnDetector> detectors) {
+    List<Optional<Amount>> amounts = new ArrayList<>();
+    for (int i = 0; i < detectors.size(); i++) {
+      amounts.add(Amount.parse(row.cell(i)));
+    }
+    if (!options.keepsAllRows()) {
+      filter.inspect(row, amounts);
+    }
+    if (!filter.isSkipped(row)) {
+      for (int i = 0; i < detectors.size(); i++) {
+        detectors.get(i).inspect(row.cell(i), amounts.get(i), row.line());
+      }
+    }
+  }
+
+  private List<String> headerNotes(CsvLayout layout, List<CsvColumn> columns) {
+    List<String> notes = new ArrayList<>(layout.notes());
     if (layout.header().line() > 1 && options.headerLine().isEmpty()) {
       notes.add(
           ("line %s is used as the header, and the lines above it are skipped (use"
@@ -60,11 +110,6 @@ final class CsvDocumentSource implements DocumentSource {
             .collect(Collectors.joining(", "));
     if (!renamed.isEmpty()) {
       notes.add("some column names are not valid field names, so " + renamed);
-    }
-    notes.addAll(kinds.notes());
-    notes.addAll(mixed.notes(kinds.columns()));
-    if (options.decimal().isEmpty()) {
-      notes.addAll(styles.notes(style));
     }
     return notes;
   }
@@ -84,12 +129,19 @@ final class CsvDocumentSource implements DocumentSource {
 
   private void forEachDataRow(CsvLayout layout, Consumer<CsvRowReader.Row> receiver)
       throws IOException {
+    Set<Long> unmatched = new TreeSet<>(options.skippedLines());
     try (CsvRowReader rows = new CsvRowReader(file.name(), file.open(), layout.separator())) {
       for (Optional<CsvRowReader.Row> row = rows.next(); row.isPresent(); row = rows.next()) {
-        if (row.get().line() > layout.header().line()) {
+        if (row.get().line() > layout.header().line() && !unmatched.remove(row.get().line())) {
           receiver.accept(row.get());
         }
       }
+    }
+    if (!unmatched.isEmpty()) {
+      String line = unmatched.iterator().next().toString();
+      throw new InvalidFileException(
+          "%s has no row below the header that begins in line %s; correct %s"
+              .formatted(file.name(), line, OptionNames.skipLines(line)));
     }
   }
 
@@ -161,8 +213,10 @@ final class CsvDocumentSource implements DocumentSource {
     private static InvalidFileException ambiguityError(String problem) {
       return new InvalidFileException(
           problem
-              + "; specify the decimal separator with --decimal . or --decimal , and the"
-              + " columns that are text with --text COLUMN");
+              + "; specify the decimal separator with "
+              + OptionNames.DECIMAL
+              + " and the columns that are text with "
+              + OptionNames.text("COLUMN"));
     }
   }
 
@@ -181,6 +235,9 @@ final class CsvDocumentSource implements DocumentSource {
     forEachDataRow(
         format.layout(),
         row -> {
+          if (format.filter().isSkipped(row)) {
+            return;
+          }
           Document document;
           try {
             document = document(format, row);
@@ -201,7 +258,10 @@ final class CsvDocumentSource implements DocumentSource {
         if (!cell.isBlank()) {
           throw new InvalidFileException(
               "the row has more cells than there are columns; a cell that contains a"
-                  + " separator must be in quotes");
+                  + " separator must be in quotes. If the header lacks a name, use "
+                  + OptionNames.header(format.layout().header().line())
+                  + " with "
+                  + OptionNames.COLUMNS);
         }
         continue;
       }

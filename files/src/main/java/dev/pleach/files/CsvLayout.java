@@ -1,6 +1,5 @@
 package dev.pleach.files;
 
-import dev.pleach.docdb.Document;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
@@ -10,13 +9,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
  * The cell separator and the header row of a CSV file, detected from the first rows. The header may
  * be preceded by titles and empty rows.
+ *
+ * @param sample the first rows below the header
+ * @param isExport whether the file begins as {@link CsvWriter} begins a file. Every row of an
+ *     export is a document, and every amount is a string.
+ * @param notes the assumptions about the layout
  */
-record CsvLayout(char separator, CsvRowReader.Row header) {
+record CsvLayout(
+    char separator,
+    CsvRowReader.Row header,
+    List<CsvRowReader.Row> sample,
+    boolean isExport,
+    List<String> notes) {
+  /** Matches the start of R's {@code write.table} output, in which spaces separate quoted cells. */
+  private static final Pattern SPACE_SEPARATED =
+      Pattern.compile("(?:\"[^\"\\v]*\"\\R)?\"[^\"\\v]*\" [-\"\\w]");
+
   /** The prefix of the first row by which programs declare the separator to Excel. */
   private static final String SEPARATOR_ROW = "sep=";
 
@@ -35,20 +49,37 @@ record CsvLayout(char separator, CsvRowReader.Row header) {
   /**
    * Detects the layout.
    *
-   * @param sample the first part of the file; its last row may be truncated
+   * @param sample the first part of the file
+   * @param isTruncated whether the file is longer than the sample
    */
-  static CsvLayout of(String fileName, String sample, CsvOptions options) throws IOException {
+  static CsvLayout of(String fileName, String sample, boolean isTruncated, CsvOptions options)
+      throws IOException {
     boolean hasSeparatorRow =
         sample.startsWith(SEPARATOR_ROW) && sample.length() > SEPARATOR_ROW.length();
     Optional<Character> declaredSeparator =
         hasSeparatorRow ? Optional.of(sample.charAt(SEPARATOR_ROW.length())) : Optional.empty();
     char separator =
         options.separator().or(() -> declaredSeparator).orElseGet(() -> separator(sample));
+    List<CsvRowReader.Row> rows = rows(sample, separator);
+    if (isTruncated && rows.size() > 2) {
+      rows.remove(rows.size() - 1);
+    }
+    boolean isExport = sample.startsWith("\"_id\"");
     if (!options.names().isEmpty()) {
       long line = options.headerLine().orElse(hasSeparatorRow ? 1L : 0L);
-      return new CsvLayout(separator, new CsvRowReader.Row(line, options.names()));
+      CsvRowReader.Row names = new CsvRowReader.Row(line, options.names());
+      return new CsvLayout(separator, names, below(names, rows), isExport, List.of());
     }
-    List<CsvRowReader.Row> rows = rows(sample, separator);
+    List<String> notes = new ArrayList<>();
+    if (options.headerLine().orElse(1L) == 1 && hasRowNames(sample, rows, separator)) {
+      List<String> names = new ArrayList<>(rows.get(0).cells());
+      names.add(0, "");
+      rows.set(0, new CsvRowReader.Row(rows.get(0).line(), names));
+      notes.add(
+          ("each row has one more cell than the header, as R writes row names, so the first cell is"
+                  + " imported as 'column1'; for other names use %s with %s")
+              .formatted(OptionNames.header(rows.get(0).line()), OptionNames.COLUMNS));
+    }
     Predicate<CsvRowReader.Row> isHeader =
         options
             .headerLine()
@@ -66,10 +97,27 @@ record CsvLayout(char separator, CsvRowReader.Row header) {
                                 .headerLine()
                                 .map(line -> " has no row that begins in line " + line)
                                 .orElse(" has no header row")));
-    if (options.headerLine().isEmpty()) {
-      requireNames(fileName, header);
+    if (options.separator().isEmpty() && !hasSeparatorRow && !isExport) {
+      if (separator == ',' && options.headerLine().isEmpty()) {
+        requireUnambiguousComma(fileName, sample, header, rows);
+      }
+      if (header.cells().size() == 1
+          && header.cell(0).contains(" ")
+          && tableLength(rows(sample, ' ')) > 1) {
+        notes.add(
+            "the file is read as one column; if spaces separate the cells, use --separator ' ' (Java: separator(' '))");
+      }
     }
-    return new CsvLayout(separator, header);
+    List<CsvRowReader.Row> data = below(header, rows);
+    if (options.headerLine().isEmpty()) {
+      CsvHeaderValidator.validate(fileName, header, data).ifPresent(notes::add);
+    }
+    return new CsvLayout(separator, header, data, isExport, notes);
+  }
+
+  private static List<CsvRowReader.Row> below(
+      CsvRowReader.Row header, List<CsvRowReader.Row> rows) {
+    return rows.stream().filter(row -> row.line() > header.line()).toList();
   }
 
   private static Predicate<CsvRowReader.Row> notTitle(long width, boolean hasSeparatorRow) {
@@ -77,17 +125,44 @@ record CsvLayout(char separator, CsvRowReader.Row header) {
   }
 
   /**
-   * Throws if the detected header contains a number. Such a row may be a header or data, and a file
-   * without a header would lose its first row.
+   * Returns true if each row begins with a unique name for which the header has no cell. With a
+   * separator that also occurs in text, the names must be quoted, because an unquoted separator in
+   * every row is the more likely cause.
    */
-  private static void requireNames(String fileName, CsvRowReader.Row header) {
-    List<String> cells = header.cells();
-    Optional<String> number = cells.stream().filter(NumberStyle::isNumber).findFirst();
-    if (number.isPresent() && cells.stream().noneMatch(Document.ID::equalsIgnoreCase)) {
+  private static boolean hasRowNames(String text, List<CsvRowReader.Row> rows, char separator) {
+    if (rows.size() < 2) {
+      return false;
+    }
+    int width = rows.get(0).cells().size();
+    List<CsvRowReader.Row> data = rows.subList(1, rows.size());
+    boolean isQuoted = text.lines().limit(2).allMatch(line -> line.startsWith("\""));
+    boolean mayBeTitle = isTitle(rows.get(0), width + 1L) && separator != ' ';
+    return !mayBeTitle
+        && (isQuoted || Character.isWhitespace(separator))
+        && data.stream().allMatch(row -> row.cells().size() == width + 1)
+        && data.stream().anyMatch(row -> !row.cell(width).isBlank())
+        && data.stream().map(row -> row.cell(0)).distinct().count() == data.size();
+  }
+
+  /**
+   * Throws if the line above the detected header may be the header of a single column whose cells
+   * contain commas, such as "Smith, John" or "1,5".
+   */
+  private static void requireUnambiguousComma(
+      String fileName, String text, CsvRowReader.Row header, List<CsvRowReader.Row> rows) {
+    int index = rows.indexOf(header);
+    if (index == 0
+        || rows.get(index - 1).cells().size() > 1
+        || rows.get(index - 1).line() < header.line() - 1) {
+      return;
+    }
+    String line = text.lines().skip(header.line() - 1).findFirst().orElse("");
+    if ((line.contains(", ") || Amount.parse(line).isPresent())
+        && !CsvHeaderValidator.isDistinct(header, below(header, rows))) {
       throw new InvalidFileException(
-          ("%s: line %s should be the header, but contains '%s'; use --header %s if that"
-                  + " is a column name, or --columns a,b,c if the file has no header")
-              .formatted(fileName, header.line(), number.get(), header.line()));
+          ("%s: line %s, '%s', may be a header below a title, or one cell that contains a comma; use"
+                  + " %s for a header, or --separator tab (Java: separator('\\t')) for one column")
+              .formatted(fileName, header.line(), line, OptionNames.header(header.line())));
     }
   }
 
@@ -114,7 +189,7 @@ record CsvLayout(char separator, CsvRowReader.Row header) {
         longest = length;
       }
     }
-    return best;
+    return longest == 0 && SPACE_SEPARATED.matcher(text).lookingAt() ? ' ' : best;
   }
 
   /**

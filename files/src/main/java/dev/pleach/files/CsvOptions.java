@@ -17,6 +17,8 @@ import java.util.Set;
  * @param texts the columns that are text regardless of their appearance; each entry is one name or
  *     a comma-separated list
  * @param dates the date columns and their formats
+ * @param skippedLines the lines on which the rows begin that are not imported
+ * @param keepsAllRows whether totals, units and repeated headers are imported as data
  */
 record CsvOptions(
     Optional<Character> separator,
@@ -24,17 +26,15 @@ record CsvOptions(
     Optional<Long> headerLine,
     List<String> names,
     Set<String> texts,
-    Map<String, DateTimeFormatter> dates) {
-  /** The options in which nothing is specified. */
-  static final CsvOptions NONE =
-      new CsvOptions(
-          Optional.empty(), Optional.empty(), Optional.empty(), List.of(), Set.of(), Map.of());
-
+    Map<String, DateTimeFormatter> dates,
+    Set<Long> skippedLines,
+    boolean keepsAllRows) {
   /** Copies the collections. */
   public CsvOptions {
     names = List.copyOf(names);
     texts = Set.copyOf(texts);
     dates = Map.copyOf(dates);
+    skippedLines = Set.copyOf(skippedLines);
   }
 
   static char requireSeparator(char character) {

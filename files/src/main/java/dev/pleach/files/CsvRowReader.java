@@ -40,6 +40,11 @@ final class CsvRowReader implements AutoCloseable {
       return cells.stream().filter(cell -> !cell.isBlank()).count();
     }
 
+    /** Returns the cell at an index, or an empty string if the row is shorter. */
+    String cell(int index) {
+      return index < cells.size() ? cells.get(index) : "";
+    }
+
     private boolean isFence() {
       return cells.get(0).startsWith(FENCE) && nonBlankCount() == 1;
     }

@@ -41,40 +41,42 @@ interface DocumentSource {
   void read(Receiver receiver) throws IOException;
 
   /**
-   * Returns the source for a file.
+   * Returns the source for a file. If the options specify no format, the format is detected from
+   * the file extension or, failing that, from the first character.
    *
-   * @param form the format that the user specified; if empty, the format is detected from the file
-   *     extension or, failing that, from the first character
    * @throws InvalidFileException if the file is a spreadsheet workbook
    */
-  static DocumentSource of(InputFile file, Optional<DocumentForm> form, CsvOptions csv)
-      throws IOException {
+  static DocumentSource of(InputFile file, ImportOptions options) throws IOException {
     file.requireNoWorkbook();
     char first = firstCharacter(file);
+    Optional<DocumentForm> declared = options.form.or(file::form);
     DocumentForm format =
-        form.or(file::form)
-            .orElse(first == '{' || first == '[' ? DocumentForm.JSONL : DocumentForm.CSV);
+        declared.orElse(first == '{' || first == '[' ? DocumentForm.JSONL : DocumentForm.CSV);
     if (format == DocumentForm.JSON && first == ' ') { // an empty collection is exported as []
       throw new InvalidFileException(
-          file.name() + " is empty: it has neither documents nor an empty list");
+          file.name()
+              + " is empty, or is entirely a comment: the file has neither documents nor an empty list");
     }
-    return format == DocumentForm.CSV
-        ? new CsvDocumentSource(file, csv)
-        : new JsonDocumentSource(file, first == '[');
+    if (format == DocumentForm.CSV) {
+      if (options.array.isPresent()) {
+        throw new InvalidFileException(file.name() + " is read as CSV, but --array needs JSON");
+      }
+      return new CsvDocumentSource(file, options.csv, options.id);
+    }
+    if (!options.csv.skippedLines().isEmpty()) {
+      throw new InvalidFileException(file.name() + " is read as JSON, but --skip-lines needs CSV");
+    }
+    boolean isJsonLines = declared.equals(Optional.of(DocumentForm.JSONL));
+    return new JsonDocumentSource(file, first == '[', isJsonLines, options.array);
   }
 
   /**
-   * Returns the first non-whitespace character after an optional Markdown code fence, or a space if
-   * there is none.
+   * Returns the first non-whitespace character after comments and Markdown code fences, or a space
+   * if there is none.
    */
   private static char firstCharacter(InputFile file) throws IOException {
-    try (BufferedReader in = new BufferedReader(file.open())) {
-      char first = firstNonWhitespace(in);
-      if (first == CsvRowReader.FENCE.charAt(0)) {
-        String unused = in.readLine();
-        return firstNonWhitespace(in);
-      }
-      return first;
+    try (BufferedReader in = new BufferedReader(new JsonCommentFilter(file.open()))) {
+      return firstNonWhitespace(in);
     }
   }
 

@@ -39,7 +39,7 @@ final class FileImport implements DocumentSource.Receiver {
   }
 
   ImportResult run() throws IOException {
-    DocumentSource source = DocumentSource.of(file, options.form, options.csv);
+    DocumentSource source = DocumentSource.of(file, options);
     sendBatch(); // an empty batch detects a missing target before a long file is read
     List<String> notes = source.check().stream().map(note -> file.name() + ": " + note).toList();
     notes.forEach(options.listener::note);

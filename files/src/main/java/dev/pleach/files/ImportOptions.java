@@ -18,6 +18,7 @@ public final class ImportOptions {
   final Optional<DocumentForm> form;
   final Charset encoding;
   final Optional<String> id;
+  final Optional<String> array;
   final Existing existing;
   final CsvOptions csv;
   final ImportListener listener;
@@ -26,10 +27,18 @@ public final class ImportOptions {
     form = from.form;
     encoding = from.encoding;
     id = from.id;
+    array = from.array;
     existing = from.existing;
     csv =
         new CsvOptions(
-            from.separator, from.decimal, from.header, from.columns, from.texts, from.dates);
+            from.separator,
+            from.decimal,
+            from.header,
+            from.columns,
+            from.texts,
+            from.dates,
+            from.skippedLines,
+            from.keepsAllRows);
     listener = from.listener;
   }
 
@@ -50,6 +59,9 @@ public final class ImportOptions {
     private List<String> columns = List.of();
     private final Set<String> texts = new HashSet<>();
     private final Map<String, DateTimeFormatter> dates = new HashMap<>();
+    private final Set<Long> skippedLines = new HashSet<>();
+    private boolean keepsAllRows;
+    private Optional<String> array = Optional.empty();
     private ImportListener listener = new ImportListener() {};
 
     private Builder() {}
@@ -114,6 +126,36 @@ public final class ImportOptions {
     /** Declares a CSV column as dates, written in the given {@link DateTimeFormatter} pattern. */
     public Builder date(String column, String pattern) {
       dates.put(column, DateParser.formatter(pattern));
+      return this;
+    }
+
+    /**
+     * Omits the CSV rows that begin on the given lines, counted from 1. The import fails if no row
+     * below the header begins on one of the lines.
+     */
+    public Builder skipLines(long... lines) {
+      for (long line : lines) {
+        skippedLines.add(line);
+      }
+      return this;
+    }
+
+    /**
+     * Imports CSV rows even if they look like totals, units or a repeated header. The rows that
+     * {@link #skipLines} names are still omitted.
+     */
+    public Builder allRows() {
+      keepsAllRows = true;
+      return this;
+    }
+
+    /**
+     * Sets the dotted path of the documents in a JSON file, such as {@code data.items}. The path
+     * may continue into the elements of an array, as {@code rows.doc} does. The path {@code "."}
+     * imports the outer object as one document.
+     */
+    public Builder array(String path) {
+      array = Optional.of(path);
       return this;
     }
 

@@ -11,13 +11,14 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.Writer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Reads documents from a JSON file. The file contains one document per line, a sequence of
- * pretty-printed documents, or one array. Except in an array, a malformed document does not affect
- * the other documents.
+ * pretty-printed documents, or one array, which an object may wrap. Except in an array, a malformed
+ * document does not affect the other documents.
  */
 final class JsonDocumentSource implements DocumentSource {
   /** The maximum number of characters in one document. */
@@ -26,35 +27,54 @@ final class JsonDocumentSource implements DocumentSource {
   private static final ObjectReader ELEMENT =
       JsonFault.MAPPER.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
+  /** The path that selects the outer value. */
+  static final String ROOT = ".";
+
   private final InputFile file;
   private final boolean isArray;
+  private final boolean isJsonLines;
 
-  JsonDocumentSource(InputFile file, boolean isArray) {
+  /** The path of the documents, which the user specified or {@link #check} detected. */
+  private Optional<String> path;
+
+  JsonDocumentSource(InputFile file, boolean isArray, boolean isJsonLines, Optional<String> path) {
     this.file = file;
     this.isArray = isArray;
+    this.isJsonLines = isJsonLines;
+    this.path = isArray ? Optional.of(path.orElse(ROOT)) : path;
+  }
+
+  private JsonCommentFilter open() throws IOException {
+    return new JsonCommentFilter(file.open());
   }
 
   @Override
   public List<String> check() throws IOException {
-    try (Reader in = file.open()) {
-      if (isArray) {
-        readArray(in, (line, parser) -> parser.skipChildren());
-      } else {
-        long unused = in.transferTo(Writer.nullWriter());
+    List<String> notes = new ArrayList<>();
+    try (JsonCommentFilter in = open()) {
+      long unused = in.transferTo(Writer.nullWriter());
+      notes.addAll(in.finish(file.name()));
+    }
+    if (path.isEmpty()) {
+      try (Reader in = open()) {
+        path = JsonWrapperDetector.detect(in, isJsonLines, notes);
       }
     }
-    return List.of();
+    if (path.isPresent()) {
+      readPath(path.get(), (line, parser) -> parser.skipChildren());
+    }
+    return notes;
   }
 
   @Override
   public void read(Receiver receiver) throws IOException {
-    try (Reader in = file.open()) {
-      if (isArray) {
-        readArray(
-            in,
-            (line, parser) -> parseAndDeliver(line, ELEMENT.readTree(parser).toString(), receiver));
-      } else {
-        readLines(new BufferedReader(in), receiver);
+    if (path.isPresent()) {
+      readPath(
+          path.get(),
+          (line, parser) -> parseAndDeliver(line, ELEMENT.readTree(parser).toString(), receiver));
+    } else {
+      try (BufferedReader in = new BufferedReader(open())) {
+        readLines(in, receiver);
       }
     }
   }
@@ -63,21 +83,60 @@ final class JsonDocumentSource implements DocumentSource {
     void read(long line, JsonParser parser) throws IOException;
   }
 
-  private void readArray(Reader in, ElementHandler handler) throws IOException {
-    try (JsonParser parser = JsonFault.MAPPER.getFactory().createParser(in)) {
-      JsonToken unused = parser.nextToken(); // the opening bracket of the array
-      while (parser.nextToken() != JsonToken.END_ARRAY) {
-        handler.read(parser.currentTokenLocation().getLineNr(), parser);
-      }
-      if (parser.nextToken() != null) {
-        throw new InvalidFileException(
-            file.name()
-                + " has more input after its array, in line "
-                + parser.currentTokenLocation().getLineNr()
-                + ": put all documents into one array, or each on its own line");
+  private void readPath(String dotted, ElementHandler handler) throws IOException {
+    List<String> names = dotted.equals(ROOT) ? List.of() : List.of(dotted.split("\\.", -1));
+    try (Reader in = open();
+        JsonParser parser = JsonFault.MAPPER.getFactory().createParser(in)) {
+      while (parser.nextToken() != null) {
+        readElements(parser, names, handler);
+        if (isArray && parser.nextToken() != null) {
+          throw new InvalidFileException(
+              file.name()
+                  + " has more input after its array, in line "
+                  + parser.currentTokenLocation().getLineNr()
+                  + ": put all documents into one array, or each on its own line");
+        }
       }
     } catch (JsonProcessingException e) {
       throw new InvalidFileException(file.name() + " is not JSON" + JsonFault.of(e));
+    }
+  }
+
+  /** Follows the remaining field names in the current value, or in each element of an array. */
+  private void readElements(JsonParser parser, List<String> names, ElementHandler handler)
+      throws IOException {
+    if (!parser.isExpectedStartArrayToken()) {
+      readElement(parser, names, handler);
+      return;
+    }
+    while (parser.nextToken() != JsonToken.END_ARRAY) {
+      readElement(parser, names, handler);
+    }
+  }
+
+  private void readElement(JsonParser parser, List<String> names, ElementHandler handler)
+      throws IOException {
+    long line = parser.currentTokenLocation().getLineNr();
+    if (names.isEmpty()) {
+      handler.read(line, parser);
+      return;
+    }
+    boolean isObject = parser.isExpectedStartObjectToken();
+    boolean isFound = false;
+    while (isObject && parser.nextToken() == JsonToken.FIELD_NAME) {
+      boolean isWanted = parser.currentName().equals(names.get(0));
+      JsonToken unused = parser.nextToken();
+      if (isWanted) {
+        isFound = true;
+        readElements(parser, names.subList(1, names.size()), handler);
+      } else {
+        parser.skipChildren();
+      }
+    }
+    if (!isFound) {
+      throw new InvalidFileException(
+          "%s: the value in line %s has no field '%s'; give the path of the documents with %s"
+              .formatted(file.name(), line, names.get(0), OptionNames.array("PATH")));
     }
   }
 
@@ -90,7 +149,7 @@ final class JsonDocumentSource implements DocumentSource {
     long pendingStartLine = 0;
     long lineNumber = 0;
     for (Optional<String> next = readLine(in); next.isPresent(); next = readLine(in)) {
-      String line = next.get().startsWith(CsvRowReader.FENCE) ? "" : next.get();
+      String line = next.get();
       lineNumber++;
       boolean isNew = line.startsWith("{") || pending.isEmpty();
       if (isNew && !pending.isEmpty()) {
@@ -160,7 +219,11 @@ final class JsonDocumentSource implements DocumentSource {
   private static String rejectionReason(String text, InvalidJsonException e) {
     Optional<String> fault = JsonFault.of(text);
     if (fault.isPresent()) {
-      return "it is not JSON" + fault.get().replace(" at line 1, column ", " at column ");
+      return "it is not JSON"
+          + fault
+              .get()
+              .replace(JsonFault.SHELL_ADVICE, "")
+              .replace(" at line 1, column ", " at column ");
     }
     return text.strip().startsWith("{")
         ? String.valueOf(e.getMessage()).replaceAll(" \\(line \\d+, column \\d+\\)$", "")

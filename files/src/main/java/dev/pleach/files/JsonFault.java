@@ -36,6 +36,15 @@ public final class JsonFault {
 
   private static final int WORD_CHARS_MAX = 40;
 
+  private static final Pattern NON_FINITE = Pattern.compile("Non-standard token '([^']+)'");
+  private static final Pattern UNKNOWN_WORD = Pattern.compile("Unrecognized token '([^']+)'");
+
+  /** The part of a description that applies to command-line arguments, but not to files. */
+  static final String SHELL_ADVICE = ", and the whole argument needs single quotes for the shell";
+
+  private static final String CONTROL_CHARACTER =
+      "a line break or tab within a string must be written as \\n or \\t";
+
   private JsonFault() {}
 
   /**
@@ -67,27 +76,66 @@ public final class JsonFault {
     return (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr())
         + (e instanceof JsonEOFException || String.valueOf(e.getMessage()).contains("end-of-input")
             ? ": it ends too early; a quote, bracket or brace is not closed"
-            : ": a comma, quote or bracket is missing or superfluous there");
+            : ": " + describeKnownCause(e).orElseGet(() -> describeStreamError(e)));
+  }
+
+  private static String describeStreamError(JsonProcessingException e) {
+    String message = String.valueOf(e.getOriginalMessage());
+    Matcher word = UNKNOWN_WORD.matcher(message);
+    if (word.find()) {
+      return "'"
+          + word.group(1)
+          + "' is not a value; write true, false, null, or a string in double quotes";
+    }
+    if (message.startsWith("Illegal unquoted character")) {
+      return CONTROL_CHARACTER;
+    }
+    return message.contains("(code 39)")
+        ? "' is where JSON needs the double quote \""
+        : "a comma, quote or bracket is missing or superfluous there";
+  }
+
+  /** Describes the errors whose cause the parser reports exactly. */
+  private static Optional<String> describeKnownCause(JsonProcessingException e) {
+    if (e instanceof StreamConstraintsException) {
+      return Optional.of("it is nested too deeply, or a string or number in it is too long");
+    }
+    String message = String.valueOf(e.getOriginalMessage());
+    Matcher duplicate = DUPLICATE_FIELD.matcher(message);
+    if (duplicate.find()) {
+      return Optional.of("the field '" + duplicate.group(1) + "' occurs twice");
+    }
+    Matcher number = NON_FINITE.matcher(message);
+    if (number.find()) {
+      return Optional.of("'" + number.group(1) + "' is not a JSON number; write null instead");
+    }
+    if (message.startsWith("Unrecognized character escape")) {
+      return Optional.of("a backslash within a string must be written twice");
+    }
+    if (message.contains("Leading zeroes")) {
+      return Optional.of("a number cannot have leading zeros; put a code in double quotes");
+    }
+    return message.contains("(non-standard) comment")
+        ? Optional.of(
+            "'/' is not allowed there; remove the comment, or put a string in double quotes")
+        : Optional.empty();
   }
 
   private static String describeError(String text, int at, JsonProcessingException e) {
-    if (e instanceof StreamConstraintsException) {
-      return "it is nested too deeply, or a string or number in it is too long";
-    }
-    if (e instanceof JsonEOFException || at < 0 || at >= text.length()) {
-      return "it ends too early; a quote, bracket or brace is not closed";
-    }
-    Matcher duplicate = DUPLICATE_FIELD.matcher(String.valueOf(e.getOriginalMessage()));
-    return duplicate.find()
-        ? "the field '" + duplicate.group(1) + "' occurs twice"
-        : describeCharacterAt(text, at);
+    boolean isAtEnd = e instanceof JsonEOFException || at < 0 || at >= text.length();
+    return describeKnownCause(e)
+        .orElseGet(
+            () ->
+                isAtEnd
+                    ? "it ends too early; a quote, bracket or brace is not closed"
+                    : describeCharacterAt(text, at));
   }
 
   private static String describeCharacterAt(String text, int at) {
     char found = text.charAt(at);
     String before = text.substring(0, at).stripTrailing();
     if (found < ' ') {
-      return "a line break or tab within a string must be written as \\n or \\t";
+      return CONTROL_CHARACTER;
     }
     if (before.endsWith(",") && (found == '}' || found == ']')) {
       return "there is a comma before '" + found + "'";
@@ -100,8 +148,8 @@ public final class JsonFault {
       if (at <= word.end() && word.end() - word.start() <= WORD_CHARS_MAX) {
         return "'"
             + word.group()
-            + "' is not a value; names and strings need double quotes, and the whole argument"
-            + " needs single quotes for the shell";
+            + "' is not a value; names and strings need double quotes"
+            + SHELL_ADVICE;
       }
     }
     return "'" + found + "' does not belong there";

@@ -44,7 +44,10 @@ final class MixedColumnDetector {
     for (int i = 0; i < columns.size(); i++) {
       String number = numbers.get(i);
       String text = texts.get(i);
-      if (number != null && text != null && columns.get(i).kind() != CsvColumn.Kind.TEXT) {
+      if (number != null
+          && text != null
+          && columns.get(i).kind() != CsvColumn.Kind.TEXT
+          && columns.get(i).amountStyle().isEmpty()) {
         notes.add(note(columns.get(i).name(), number, text));
       }
     }
@@ -52,8 +55,8 @@ final class MixedColumnDetector {
   }
 
   private static String note(String column, String number, String text) {
-    return ("'%s' has numbers, such as %s, and strings, such as %s; --text '%s' keeps the"
+    return ("'%s' has numbers, such as %s, and strings, such as %s; %s keeps the"
             + " whole column as written")
-        .formatted(column, number, text, column);
+        .formatted(column, number, text, OptionNames.text(column));
   }
 }

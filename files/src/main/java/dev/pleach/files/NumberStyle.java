@@ -79,7 +79,14 @@ enum NumberStyle {
     }
   }
 
-  private boolean hasNumber(String text) {
+  /** Returns the approximate value of a string, or 0 if the string is no number in this style. */
+  double toDouble(String text) {
+    String group = this == POINT ? "," : ".";
+    return hasNumber(text) ? Double.parseDouble(text.replace(group, "").replace(decimal, '.')) : 0;
+  }
+
+  /** Returns true if a string is a number in this style. */
+  boolean hasNumber(String text) {
     return !text.isEmpty()
         && text.charAt(0) <= '9' // fast path for ordinary strings, which may be long
         && text.charAt(text.length() - 1) <= '9'

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
@@ -38,12 +37,13 @@ class FileVariantsTest {
   /** The result of reading a file. */
   private record ReadResult(List<Document> documents, List<String> notes, List<String> refused) {}
 
-  private ReadResult read(String name, byte[] bytes, Charset charset, CsvOptions options) {
+  private ReadResult read(
+      String name, byte[] bytes, Charset charset, ImportOptions.Builder options) {
     ReadResult reading = new ReadResult(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     try {
       Path path = Files.write(folder.resolve(name), bytes);
       try (InputFile file = InputFile.of(path, charset)) {
-        DocumentSource source = DocumentSource.of(file, Optional.empty(), options);
+        DocumentSource source = DocumentSource.of(file, options.build());
         reading.notes().addAll(source.check());
         source.read(
             new DocumentSource.Receiver() {
@@ -65,8 +65,15 @@ class FileVariantsTest {
   }
 
   private ReadResult read(String name, String text) {
-    return read(
-        name, text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8, CsvOptions.NONE);
+    return read(name, text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8, options());
+  }
+
+  private ReadResult read(String name, String text, ImportOptions.Builder options) {
+    return read(name, text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8, options);
+  }
+
+  private static ImportOptions.Builder options() {
+    return ImportOptions.builder();
   }
 
   private static List<Document> clean() {
@@ -116,14 +123,8 @@ class FileVariantsTest {
   }
 
   private ReadResult readText(String text, String... columns) {
-    CsvOptions options =
-        new CsvOptions(
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            List.of(),
-            Set.of(columns),
-            Map.of());
+    ImportOptions.Builder options = options();
+    List.of(columns).forEach(options::text);
     return read("a.csv", text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8, options);
   }
 
@@ -170,21 +171,12 @@ class FileVariantsTest {
   void csv_noHeader_losesNoRow() {
     String text = "1,rose\n2,lily\n";
     assertInvalidFile(() -> read("a.csv", text), "line 1", "'1'", "--header 1", "--columns");
-    CsvOptions named =
-        new CsvOptions(
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            List.of("_id", "name"),
-            Set.of(),
-            Map.of());
+    ImportOptions.Builder named = options().columns(List.of("_id", "name"));
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     assertThat(read("a.csv", bytes, StandardCharsets.UTF_8, named).documents())
         .containsExactly(
             Document.of("_id", 1).with("name", "rose"), Document.of("_id", 2).with("name", "lily"));
-    CsvOptions years =
-        new CsvOptions(
-            Optional.empty(), Optional.empty(), Optional.of(1L), List.of(), Set.of(), Map.of());
+    ImportOptions.Builder years = options().header(1);
     byte[] table = "land,2025\nChad,3\n".getBytes(StandardCharsets.UTF_8);
     assertThat(read("a.csv", table, StandardCharsets.UTF_8, years).documents())
         .containsExactly(Document.of("land", "Chad").with("2025", 3));
@@ -194,12 +186,12 @@ class FileVariantsTest {
   void csv_otherEncoding_usesBomOrOptionOrThrows() {
     byte[] utf16 = ("\ufeff" + CLEAN).getBytes(StandardCharsets.UTF_16LE);
     Charset windows = Charset.forName("windows-1252");
-    assertThat(read("a.csv", utf16, StandardCharsets.UTF_8, CsvOptions.NONE).documents())
+    assertThat(read("a.csv", utf16, StandardCharsets.UTF_8, options()).documents())
         .isEqualTo(clean());
-    assertThat(read("a.csv", CLEAN.getBytes(windows), windows, CsvOptions.NONE).documents())
+    assertThat(read("a.csv", CLEAN.getBytes(windows), windows, options()).documents())
         .isEqualTo(clean());
     assertInvalidFile(
-        () -> read("a.csv", CLEAN.getBytes(windows), StandardCharsets.UTF_8, CsvOptions.NONE),
+        () -> read("a.csv", CLEAN.getBytes(windows), StandardCharsets.UTF_8, options()),
         "0xf6",
         "line 3",
         "--encoding",
@@ -223,14 +215,7 @@ class FileVariantsTest {
   }
 
   private String priceIn(String text, char decimal) {
-    CsvOptions options =
-        new CsvOptions(
-            Optional.empty(),
-            Optional.of(decimal),
-            Optional.empty(),
-            List.of(),
-            Set.of(),
-            Map.of());
+    ImportOptions.Builder options = options().decimal(decimal);
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     ReadResult read = read("a.csv", bytes, StandardCharsets.UTF_8, options);
     assertThat(read.notes()).isEmpty();
@@ -342,7 +327,7 @@ class FileVariantsTest {
     }
     for (String name : List.of("a.xlsx", "a.ods", "a.csv", "a")) {
       assertInvalidFile(
-          () -> read(name, bytes.toByteArray(), StandardCharsets.UTF_8, CsvOptions.NONE),
+          () -> read(name, bytes.toByteArray(), StandardCharsets.UTF_8, options()),
           name,
           "workbook",
           "save it as CSV");
@@ -396,13 +381,7 @@ class FileVariantsTest {
                     "a.csv",
                     versions.getBytes(StandardCharsets.UTF_8),
                     StandardCharsets.UTF_8,
-                    new CsvOptions(
-                        Optional.empty(),
-                        Optional.of('.'),
-                        Optional.empty(),
-                        List.of(),
-                        Set.of(),
-                        Map.of()))
+                    options().decimal('.'))
                 .documents())
         .contains(Document.of("_id", 2).with("version", 1.1));
   }
@@ -436,14 +415,7 @@ class FileVariantsTest {
   }
 
   private ReadResult readDates(String text, String form) {
-    CsvOptions options =
-        new CsvOptions(
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            List.of(),
-            Set.of(),
-            Map.of("due", DateParser.formatter(form)));
+    ImportOptions.Builder options = options().date("due", form);
     return read("a.csv", text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8, options);
   }
 
@@ -467,5 +439,265 @@ class FileVariantsTest {
     assertInvalidFile(() -> read("a.json", " \n"), "a.json", "is empty");
     assertThat(read("a.json", "[]").documents()).isEmpty();
     assertThat(read("a.jsonl", "").documents()).isEmpty();
+  }
+
+  private static void assertNote(ReadResult read, String... parts) {
+    assertThat(read.notes()).anySatisfy(note -> assertThat(note).contains(parts));
+  }
+
+  /** Reads a table whose price column has the given cells, which are separated by slashes. */
+  private ReadResult readPrices(String cells, ImportOptions.Builder options) {
+    return read("a.csv", "name;price\nx;" + cells.replace("/", "\ny;"), options);
+  }
+
+  private static List<Double> prices(ReadResult read) {
+    return read.documents().stream().map(one -> one.number("price").orElseThrow()).toList();
+  }
+
+  @Test
+  void csv_unevenDecimals_areNumbersUnlessTheyMayBeVersions() {
+    assertThat(prices(readPrices("4.50/3.5", options()))).containsExactly(4.5, 3.5);
+    assertThat(prices(readPrices("4,10/3,5", options()))).containsExactly(4.1, 3.5);
+    assertNote(readPrices("21.5/37.00", options()), "as numbers", "text(\"price\")");
+    assertInvalidFile(() -> readPrices("3.9/3.10", options()), "versions", "--decimal", "--text");
+    assertNote(readPrices("1.2/1.20", options().id("price")), "column is text");
+    assertNote(readPrices("1.2/1.20/1.2.3", options()), "column is text");
+  }
+
+  @Test
+  void csv_amountsWithOneUnit_areNumbers() {
+    for (String cells :
+        List.of(
+            "$1,234.50/-$20",
+            "$1234.5/($20.00)",
+            "1.234,50 €/-20 €",
+            "1 234,50\u00a0zł/-20 zł",
+            "R$ 1.234,50/R$ -20",
+            "CHF 1'234.50/CHF 20-",
+            "1234.5 SEK/-20 SEK",
+            "£1234.5/-20",
+            "+1234.5%/\u221220 %",
+            "1234.5/(20.0)",
+            "1234.5/20.0-",
+            "1234.5/(20)")) {
+      ReadResult read = readPrices(cells, options());
+      assertThat(prices(read)).as(cells).containsExactly(1234.5, -20.0);
+      assertNote(read, "as numbers", "--text 'price'");
+      assertThat(readPrices(cells, options().text("price")).documents())
+          .extracting(one -> one.text("price").orElseThrow())
+          .containsExactly(cells.split("/"));
+    }
+  }
+
+  @Test
+  void csv_unclearAmounts_stayText() {
+    for (String cells :
+        List.of(
+            "$5/€6",
+            "5%/0.06",
+            "$5/$6-7",
+            "$1,200/$5",
+            "TOP 10/TOP 20",
+            "PHP 8.1/PHP 7.4",
+            "(1)/(2)",
+            "1990-/1985",
+            "+49/+33",
+            "$5/red/green",
+            "$" + "1".repeat(48))) {
+      assertThat(readPrices(cells, options()).documents().get(0).text("price"))
+          .hasValue(cells.split("/", -1)[0]);
+    }
+    assertNote(readPrices("$1.2M/$5k", options()), "stays text", "'$1.2M' in line 2");
+    assertNote(readPrices("$5/€6", options()), "stay text", "'€6' in line 3");
+    assertNote(readPrices("$1,200/$5", options()), "stay text", "--decimal");
+    assertThat(prices(readPrices("$1,200/$5", options().decimal('.'))))
+        .containsExactly(1200.0, 5.0);
+  }
+
+  @Test
+  void csv_verifiedTotal_isSkippedWithNote() {
+    for (String label :
+        List.of("Total", "GRAND TOTAL:", "Summe", "Total général", "Итого", "合計", "")) {
+      String text = "name;price\na;21,5 €\nb;10 €\nc;5,5 €\n" + label + ";37,00 €\n";
+      ReadResult read = read("a.csv", text);
+      assertThat(prices(read)).as(label).containsExactly(21.5, 10.0, 5.5);
+      assertNote(read, "totals are skipped: line 5", "--all-rows", "allRows()");
+      assertThat(read("a.csv", text, options().allRows()).documents()).hasSize(4);
+    }
+  }
+
+  @Test
+  void csv_subtotals_areSkippedWithNote() {
+    ReadResult read =
+        read(
+            "a.csv",
+            "area,name,price\nN,a,1\nN,b,4\nN Total,,5\nS,c,7\nS,d,2\nS,Subtotal,9\nW,e,3\nSubtotal,,3\nTotal,,17");
+    assertThat(prices(read)).containsExactly(1.0, 4.0, 7.0, 2.0, 3.0);
+    assertNote(read, "skipped: lines 4,7,9,10;");
+    ReadResult many =
+        read("a.csv", "name,price\n" + "a,1\nb,4\nSubtotal,5\n".repeat(70) + "Total,350");
+    assertThat(many.documents()).hasSize(140);
+    assertNote(many, "and 21 more");
+  }
+
+  @Test
+  void csv_doubtfulTotal_isImportedWithNote() {
+    for (String row : List.of("Total,9", "Total Recall,7", "Kokku,7", "Average,2.3")) {
+      String text = "name,price\na,1\nb,2\nc,4\n" + row;
+      assertThat(read("a.csv", text).documents()).as(row).hasSize(4);
+      assertNote(read("a.csv", text), "may contain totals", "--skip-lines 5", "skipLines(5)");
+      assertThat(prices(read("a.csv", text, options().skipLines(5))))
+          .containsExactly(1.0, 2.0, 4.0);
+    }
+    assertThat(read("a.csv", "rank,name\n1,Shell\n2,BP\n3,Total").documents()).hasSize(3);
+    assertInvalidFile(() -> read("a.csv", CLEAN, options().skipLines(9)), "line 9", "--skip-lines");
+    assertInvalidFile(() -> read("a.json", "[]", options().skipLines(1)), "needs CSV");
+  }
+
+  @Test
+  void csv_export_keepsTotalsAndAmounts() {
+    assertThat(
+            read(
+                    "a.csv",
+                    "\"_id\",\"n\",\"fee\"\n\"a\",1,\"$1\"\n\"b\",2,\"$1\"\n\"Total\",3,\"$2\"")
+                .documents())
+        .contains(Document.of("_id", "Total").with("n", 3).with("fee", "$2"));
+  }
+
+  @Test
+  void csv_unitsOrRepeatedHeader_areSkippedWithNote() {
+    String table = "name,weight,price\n%s\na,1,2\nb,3,4\n";
+    for (String row : List.of(",kg,EUR", "-,[t],(net)", "Unit,m²,€/kg", "name,weight,price")) {
+      ReadResult read = read("a.csv", table.formatted(row));
+      assertThat(prices(read)).as(row).containsExactly(2.0, 4.0);
+      assertNote(read, "skipped: line 2", "--all-rows");
+    }
+    for (String row : List.of("c,n/a,-", "c,kg,5", "c,heavy,free", "g,M,L")) {
+      assertThat(read("a.csv", table.formatted(row)).documents()).as(row).hasSize(3);
+    }
+    assertNote(read("a.csv", table.formatted(",bushels,")), "may contain units", "--skip-lines 2");
+  }
+
+  @Test
+  void csv_textsWithoutHeader_areReported() {
+    String text = "Ada,London\nBob,Paris\n";
+    assertNote(read("a.csv", text), "could also be data: Ada, London", "--columns", "header(1)");
+    assertThat(read("a.csv", text, options().header(1)).notes()).isEmpty();
+    for (String cell : List.of("a@example.org", "2026-01-02", "$5", "true")) {
+      assertInvalidFile(() -> read("a.csv", "Ada," + cell + "\nBob," + cell), cell, "--columns");
+    }
+    assertThat(read("a.csv", "land,2026-01-02\nChad,3").documents()).hasSize(1);
+  }
+
+  @Test
+  void csv_oneColumnWithCommas_requiresOption() {
+    for (String text : List.of("name\nSmith, John\nDoe, Jane\n", "price\n1,5\n2,5\n")) {
+      assertInvalidFile(() -> read("a.csv", text), "contains a comma", "--separator tab");
+      assertThat(read("a.csv", text, options().separator('\t')).documents()).hasSize(2);
+    }
+    assertThat(read("a.csv", "Staff\nwho, age\nAda, 36").documents()).hasSize(1);
+  }
+
+  @Test
+  void csv_tableOfR_hasRowNamesInFirstColumn() {
+    for (String separator : List.of(" ", "\t", ",", ";")) {
+      String text = "\"name\"_\"price\"\n\"1\"_\"red rose\"_1.5\n\"2\"_\"lily\"_2\n";
+      ReadResult read = read("a.txt", text.replace("_", separator));
+      assertThat(read.documents())
+          .as(separator)
+          .hasSize(2)
+          .contains(Document.of("column1", 1).with("name", "red rose").with("price", 1.5));
+      assertNote(read, "row names");
+    }
+    String unquoted = "name price\n1 rose 1.5\n2 lily 2\n";
+    assertNote(read("a.txt", unquoted), "--separator ' '");
+    assertThat(prices(read("a.txt", unquoted, options().separator(' ')))).containsExactly(1.5, 2.0);
+    assertThat(read("a.csv", "id,name\n1,Smith, John\n2,Doe, Jane").refused()).hasSize(2);
+  }
+
+  private static String wrap(String template) {
+    return template.replace('\'', '"').formatted(DOCUMENTS.get(0), DOCUMENTS.get(1));
+  }
+
+  @Test
+  void json_wrapper_yieldsTheDocumentsOfItsArray() {
+    for (String template :
+        List.of(
+            "{'data': [%s, %s], 'count': 2}",
+            "{'rows': [\n%s,\n%s\n]}",
+            "{'next': null, 'meta': {'a': 1}, 'errors': [], 'results': [%s, %s]}",
+            "{'data': {'plants': [%s, %s]}}",
+            "{'total_rows': 2, 'rows': [{'id': 1, 'key': 1, 'value': {}, 'doc': %s}, {'doc': %s}]}")) {
+      ReadResult read = read("a.json", wrap(template));
+      assertThat(read.documents()).as(template).isEqualTo(clean());
+      assertNote(read, "--array '.'", "array(\".\")");
+      assertThat(read("a.json", wrap(template), options().array(".")).documents())
+          .containsExactly(Document.parse(wrap(template)));
+    }
+    assertThat(read("a.json", wrap("{'data': [], 'count': 0}")).documents()).isEmpty();
+  }
+
+  @Test
+  void json_doubtfulWrapper_isDocumentUnlessArrayIsSpecified() {
+    for (String template :
+        List.of(
+            "{'customer': 'Ada', 'items': [%s, %s]}",
+            "{'status': 'open', 'total': 30, 'items': [\n%s,\n%s]}",
+            "{'items': [%s, %s], 'users': [{}]}",
+            "{'items': [%s]}\n{'items': [%s]}")) {
+      ReadResult read = read("a.json", wrap(template));
+      assertThat(read.documents().get(0).get("items")).isPresent();
+      assertNote(read, "--array 'items'");
+      assertThat(read("a.json", wrap(template), options().array("items")).documents())
+          .isEqualTo(clean());
+    }
+    assertThat(read("a.json", wrap("{'_id': 1, 'items': [%s, %s]}")).documents()).hasSize(1);
+    assertThat(read("a.jsonl", wrap("{'items': [%s, %s]}")).documents()).hasSize(1);
+    assertNote(read("a.json", wrap("{'a': %s, 'b': %s}")), "as one document");
+    assertInvalidFile(() -> read("a.json", wrap("{'data': [\n{'a': NaN},\n%s\n]}")), "'NaN'");
+    assertInvalidFile(() -> read("a.json", "{}", options().array("x")), "no field 'x'", "--array");
+    assertInvalidFile(() -> read("a.csv", CLEAN, options().array("x")), "needs JSON");
+  }
+
+  @Test
+  void json_commentLines_areSkipped() {
+    for (String comment :
+        List.of("// plants\n", "# plants\r\n", "/* a\n * [b] **/\n", "```json\n")) {
+      for (String template : List.of("[\n%s,\n  // next\n%s\n]", "%s\n%s", "{'data': [%s, %s]}")) {
+        ReadResult read = read("a", comment + wrap(template));
+        assertThat(read.documents()).as(comment + template).isEqualTo(clean());
+        assertThat(read.refused()).isEmpty();
+      }
+    }
+    assertNote(read("a.jsonl", "#{}\n{}"), "comments");
+    assertThat(read("a.jsonl", "/{}\n`{}`").refused()).hasSize(2);
+    assertInvalidFile(() -> read("a.jsonl", "{}\n/* a\n{}"), "not closed");
+  }
+
+  @Test
+  void json_invalidValueInArray_namesTheCause() {
+    Map.of(
+            "NaN",
+            "'NaN' is not a JSON number",
+            "-Infinity",
+            "'-Infinity'",
+            "None",
+            "'None'",
+            "'x'",
+            "double quote",
+            "1, \"a\": 2",
+            "occurs twice",
+            "1 // x",
+            "comment",
+            "\"C:\\data\"",
+            "backslash",
+            "007",
+            "leading zeros",
+            "\"\t\"",
+            "tab")
+        .forEach(
+            (value, cause) ->
+                assertInvalidFile(
+                    () -> read("a.json", "[\n{\"a\": " + value + "}]"), "line 2", cause));
   }
 }

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Example;
@@ -66,6 +65,11 @@ class RoundTripTest {
           "24.12.2026",
           "'=1",
           "```",
+          "$15.00",
+          "12.5%",
+          "(20.5)",
+          "Total",
+          "kg",
           "#");
 
   private final Path file = temporary();
@@ -151,7 +155,8 @@ class RoundTripTest {
   private static List<Document> read(Path file, DocumentForm form) throws IOException {
     List<Document> documents = new ArrayList<>();
     try (InputFile opened = InputFile.of(file, StandardCharsets.UTF_8)) {
-      DocumentSource source = DocumentSource.of(opened, Optional.of(form), CsvOptions.NONE);
+      DocumentSource source =
+          DocumentSource.of(opened, ImportOptions.builder().format(form).build());
       assertThat(source.check())
           .allMatch(
               note -> note.contains("decimal comma") || note.contains("has numbers, such as"));

@@ -111,6 +111,25 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
       description = "CSV: a date column and its format, such as due=dd.MM.yyyy.")
   private @Nullable Map<String, String> dateColumns;
 
+  @Option(
+      names = "--skip-lines",
+      paramLabel = "LINE",
+      split = ",",
+      description = "CSV: the line numbers of rows that are not imported.")
+  private long[] skippedLines = {};
+
+  @Option(
+      names = "--all-rows",
+      description = "CSV: also imports rows that look like totals, units or a repeated header.")
+  private boolean keepsAllRows;
+
+  @Option(
+      names = "--array",
+      paramLabel = "PATH",
+      description =
+          "JSON: the path of the documents, such as data.items, or . to import the outer object.")
+  private @Nullable String array;
+
   @Override
   public Integer call() throws IOException {
     if (isReplacing && isSkipping) {
@@ -143,7 +162,9 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
     Optional.ofNullable(columns).ifPresent(options::columns);
     Optional.ofNullable(stringColumns).ifPresent(all -> all.forEach(options::text));
     Optional.ofNullable(dateColumns).ifPresent(all -> all.forEach(options::date));
-    return options;
+    Optional.ofNullable(array).ifPresent(options::array);
+    options.skipLines(skippedLines);
+    return keepsAllRows ? options.allRows() : options;
   }
 
   private Charset charset() {

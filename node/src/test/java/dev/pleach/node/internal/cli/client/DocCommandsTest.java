@@ -392,6 +392,20 @@ class DocCommandsTest {
   }
 
   @Test
+  void import_rowAndArrayOptions_selectDocuments() throws IOException {
+    String table = file("sales.csv", "_id,price\na,$4.50\nb,$3.5\nTotal,$8.00\n");
+    CommandRun run = doc("import", table);
+    assertThat(counts(run)).isEqualTo("2 0 0 0 0");
+    assertThat(run.messages()).contains("skipped: line 4", "--all-rows");
+    assertThat(counts(doc("import", table, "--all-rows"))).isEqualTo("1 2 0 0 0");
+    assertThat(counts(doc("import", table, "--skip-lines", "2,4"))).isEqualTo("0 1 0 0 0");
+    String order = file("order.json", "{\"shop\": 1, \"items\": [{\"_id\": 1}, {\"_id\": 2}]}");
+    assertThat(counts(doc("import", order, "--array", "items"))).isEqualTo("2 0 0 0 0");
+    assertThat(counts(doc("import", file("r.txt", "_id n\n7 1\n"), "--separator", " ")))
+        .isEqualTo("1 0 0 0 0");
+  }
+
+  @Test
   void import_malformedFile_storesNothing() throws IOException {
     String lines = "_id,t\n" + "1,x\n2,y\n".repeat(1) + "3,\"z\n";
     CommandRun run = doc("import", file("open.csv", lines));

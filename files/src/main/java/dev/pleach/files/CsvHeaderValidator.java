@@ -1,0 +1,75 @@
+package dev.pleach.files;
+
+import dev.pleach.docdb.Document;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Checks that a detected CSV header is not a data row, which the import would lose. */
+final class CsvHeaderValidator {
+  private static final Pattern COMMON_NAME =
+      Pattern.compile(
+          "(?iu)\\w*_id|id|(?:first|last|full|user|sur|vor|nach)?[ _]?name|nom|nombre|nome|naam"
+              + "|title|titel|e-?mail|description|category");
+
+  /** The tests for email addresses, URLs, dates, booleans and amounts. */
+  private static final List<Predicate<String>> VALUE_TYPES =
+      List.of(
+          Pattern.compile("[^@\\s]+@[^@\\s.]+\\.[^@\\s]+").asMatchPredicate(),
+          Pattern.compile("https?://\\S+").asMatchPredicate(),
+          Pattern.compile("\\d{1,4}([-./])\\d\\d?\\1\\d{1,4}(?:[T ].*)?").asMatchPredicate(),
+          Pattern.compile("(?i)true|false").asMatchPredicate(),
+          cell -> Amount.parse(cell).filter(amount -> !amount.unit().isEmpty()).isPresent());
+
+  private CsvHeaderValidator() {}
+
+  /**
+   * Returns a note if nothing distinguishes the header from the rows below.
+   *
+   * @throws InvalidFileException if the header has a number, or a value of its column's type
+   */
+  static Optional<String> validate(
+      String fileName, CsvRowReader.Row header, List<CsvRowReader.Row> data) {
+    if (header.cells().stream().anyMatch(Document.ID::equalsIgnoreCase)) {
+      return Optional.empty();
+    }
+    boolean isDistinct = isDistinct(header, data);
+    String remedy =
+        "use %s if the line has the column names, or %s if the file has no header"
+            .formatted(OptionNames.header(header.line()), OptionNames.COLUMNS);
+    for (int i = 0; i < header.cells().size(); i++) {
+      String cell = header.cell(i);
+      String below = data.isEmpty() ? "" : data.get(0).cell(i);
+      if (NumberStyle.isNumber(cell)
+          || (!isDistinct
+              && VALUE_TYPES.stream().anyMatch(type -> type.test(cell) && type.test(below)))) {
+        throw new InvalidFileException(
+            "%s: line %s should be the header, but contains '%s'; %s"
+                .formatted(fileName, header.line(), cell, remedy));
+      }
+    }
+    return isDistinct
+        ? Optional.empty()
+        : Optional.of(
+            "line %s is used as the header, but could also be data: %s; %s"
+                .formatted(header.line(), String.join(", ", header.cells()), remedy));
+  }
+
+  /** Returns true if the header has a common column name, or a word above a column of values. */
+  static boolean isDistinct(CsvRowReader.Row header, List<CsvRowReader.Row> data) {
+    return header.cells().stream().anyMatch(COMMON_NAME.asMatchPredicate())
+        || IntStream.range(0, header.cells().size())
+            .filter(i -> !CellCodec.isPlaceholder(header.cell(i)) && !isValue(header.cell(i)))
+            .anyMatch(
+                i -> data.stream().filter(row -> isValue(row.cell(i))).count() * 2 > data.size());
+  }
+
+  private static boolean isValue(String cell) {
+    return (!cell.isEmpty() && Character.isDigit(cell.charAt(0)))
+        || Amount.resemblesAmount(cell)
+        || CellCodec.isNonStringValue(cell)
+        || VALUE_TYPES.stream().anyMatch(type -> type.test(cell));
+  }
+}
