@@ -6,9 +6,11 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -30,7 +32,14 @@ final class SortedEntries extends AbstractMap<String, Value> implements SortedMa
   private final String[] keys;
   private final Value[] values;
 
+  private final @Nullable List<String> writtenOrder;
+
   private SortedEntries(String[] keys, Value[] values) {
+    this(keys, values, null);
+  }
+
+  private SortedEntries(String[] keys, Value[] values, @Nullable List<String> writtenOrder) {
+    this.writtenOrder = writtenOrder;
     this.keys = keys;
     this.values = values;
   }
@@ -49,6 +58,16 @@ final class SortedEntries extends AbstractMap<String, Value> implements SortedMa
       values[i] = (Value) Objects.requireNonNull(entry.getValue(), keys[i]);
     }
     return of(keys, values);
+  }
+
+  /** Copies a map, and records its iteration order. */
+  static SortedEntries withWrittenOrder(Map<String, ? extends Value> entries) {
+    SortedEntries sorted = of(entries);
+    return new SortedEntries(sorted.keys, sorted.values, List.copyOf(entries.keySet()));
+  }
+
+  Optional<List<String>> writtenOrder() {
+    return Optional.ofNullable(writtenOrder);
   }
 
   static SortedEntries copyOf(String[] keys, Value[] values) {

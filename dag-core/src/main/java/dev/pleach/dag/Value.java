@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -247,10 +248,32 @@ public sealed interface Value {
 
   /** A map with string keys in canonical order. */
   final class MapValue implements Value {
-    private final SortedMap<String, Value> entries;
+    private final SortedEntries entries;
 
     private MapValue(SortedEntries entries) {
       this.entries = entries;
+    }
+
+    /**
+     * Returns a map that also records the iteration order of the given entries. Queries need that
+     * order. The order is not encoded, and does not affect equality or {@link #entries}.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public static MapValue withWrittenOrder(Map<String, ? extends Value> entries) {
+      return new MapValue(SortedEntries.withWrittenOrder(entries));
+    }
+
+    /**
+     * Returns the keys in the order that {@link #withWrittenOrder} recorded, or empty if this map
+     * was created in another way.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public Optional<List<String>> writtenOrder() {
+      return entries.writtenOrder();
     }
 
     /** Returns the entries as an unmodifiable map in canonical key order. */

@@ -1,13 +1,17 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.aggregate.AccumulatorState;
-import dev.pleach.docdb.internal.aggregate.Expression;
-import java.util.Optional;
+import dev.pleach.docdb.internal.expression.ExpressionParser;
+import dev.pleach.docdb.internal.mapping.ValueConverter;
+import dev.pleach.docdb.internal.value.Fields;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Computes one output field of a {@linkplain Stage#group group stage} from the documents of each
- * group, for example a count or a sum.
+ * group, for example a count or a sum. A {@linkplain Stage#setWindowFields window stage} takes
+ * accumulators too.
  *
  * <p>Each factory method takes the name of the output field first. The name must not be {@code _id}
  * and must not contain a dot. A list at a path is treated as a single value; use {@link
@@ -17,19 +21,28 @@ import java.util.Optional;
  */
 public final class Accumulator {
   private final String field;
-  private final AccumulatorState.Kind kind;
-  private final Expression expression;
+  private final Value source;
 
-  Accumulator(String field, AccumulatorState.Kind kind, Expression expression) {
-    this.field = Expression.requireName(field);
-    this.kind = kind;
-    this.expression = expression;
+  private Accumulator(String field, Value source) {
+    this.field = ExpressionParser.requireFieldName(field);
+    this.source = source;
+  }
+
+  private static Accumulator of(String field, String operator, Value operand) {
+    return new Accumulator(field, Fields.of(operator, operand));
+  }
+
+  /**
+   * Returns any accumulator in MongoDB syntax, such as {@code {"$maxN": {"input": "$cost", "n":
+   * 3}}}. The stage that receives the accumulator validates the syntax.
+   */
+  public static Accumulator parse(String field, Document operator) {
+    return new Accumulator(field, operator.toValue());
   }
 
   /** Returns an accumulator that counts the documents of the group. */
   public static Accumulator count(String field) {
-    Optional<Value> one = Optional.of(Value.of(1L));
-    return new Accumulator(field, AccumulatorState.Kind.SUM, document -> one);
+    return of(field, "$sum", Value.of(1L));
   }
 
   /**
@@ -40,7 +53,12 @@ public final class Accumulator {
    * exactly and rounded once, so the result does not depend on their order.
    */
   public static Accumulator sum(String field, String path) {
-    return new Accumulator(field, AccumulatorState.Kind.SUM, Expression.path(path));
+    return sum(field, Expression.field(path));
+  }
+
+  /** Returns an accumulator like {@link #sum(String, String)} for a computed value. */
+  public static Accumulator sum(String field, Expression value) {
+    return of(field, "$sum", value.toValue());
   }
 
   /**
@@ -48,7 +66,12 @@ public final class Accumulator {
    * a decimal if any of the numbers is a decimal, and null if there are no numbers.
    */
   public static Accumulator avg(String field, String path) {
-    return new Accumulator(field, AccumulatorState.Kind.AVG, Expression.path(path));
+    return avg(field, Expression.field(path));
+  }
+
+  /** Returns an accumulator like {@link #avg(String, String)} for a computed value. */
+  public static Accumulator avg(String field, Expression value) {
+    return of(field, "$avg", value.toValue());
   }
 
   /**
@@ -56,7 +79,12 @@ public final class Accumulator {
    * {@link Sort#ofValues}. The result is null if there is no such value.
    */
   public static Accumulator min(String field, String path) {
-    return new Accumulator(field, AccumulatorState.Kind.MIN, Expression.path(path));
+    return min(field, Expression.field(path));
+  }
+
+  /** Returns an accumulator like {@link #min(String, String)} for a computed value. */
+  public static Accumulator min(String field, Expression value) {
+    return of(field, "$min", value.toValue());
   }
 
   /**
@@ -64,7 +92,12 @@ public final class Accumulator {
    * {@link Sort#ofValues}. The result is null if there is no such value.
    */
   public static Accumulator max(String field, String path) {
-    return new Accumulator(field, AccumulatorState.Kind.MAX, Expression.path(path));
+    return max(field, Expression.field(path));
+  }
+
+  /** Returns an accumulator like {@link #max(String, String)} for a computed value. */
+  public static Accumulator max(String field, Expression value) {
+    return of(field, "$max", value.toValue());
   }
 
   /**
@@ -72,7 +105,12 @@ public final class Accumulator {
    * result is null if that document has no value at the path.
    */
   public static Accumulator first(String field, String path) {
-    return new Accumulator(field, AccumulatorState.Kind.FIRST, Expression.path(path));
+    return first(field, Expression.field(path));
+  }
+
+  /** Returns an accumulator like {@link #first(String, String)} for a computed value. */
+  public static Accumulator first(String field, Expression value) {
+    return of(field, "$first", value.toValue());
   }
 
   /**
@@ -80,7 +118,12 @@ public final class Accumulator {
    * result is null if that document has no value at the path.
    */
   public static Accumulator last(String field, String path) {
-    return new Accumulator(field, AccumulatorState.Kind.LAST, Expression.path(path));
+    return last(field, Expression.field(path));
+  }
+
+  /** Returns an accumulator like {@link #last(String, String)} for a computed value. */
+  public static Accumulator last(String field, Expression value) {
+    return of(field, "$last", value.toValue());
   }
 
   /**
@@ -88,18 +131,98 @@ public final class Accumulator {
    * documents. Missing values are omitted.
    */
   public static Accumulator push(String field, String path) {
-    return new Accumulator(field, AccumulatorState.Kind.PUSH, Expression.path(path));
+    return push(field, Expression.field(path));
   }
 
-  String field() {
-    return field;
+  /** Returns an accumulator like {@link #push(String, String)} for a computed value. */
+  public static Accumulator push(String field, Expression value) {
+    return of(field, "$push", value.toValue());
   }
 
-  AccumulatorState.Kind kind() {
-    return kind;
+  /**
+   * Returns an accumulator that collects the distinct values into a list. Missing values are
+   * omitted.
+   */
+  public static Accumulator addToSet(String field, Expression value) {
+    return of(field, "$addToSet", value.toValue());
   }
 
-  Expression expression() {
-    return expression;
+  /**
+   * Returns an accumulator that computes the population standard deviation, or null without
+   * numbers.
+   */
+  public static Accumulator stdDevPop(String field, Expression value) {
+    return of(field, "$stdDevPop", value.toValue());
+  }
+
+  /**
+   * Returns an accumulator that computes the sample standard deviation, or null with fewer than two
+   * numbers.
+   */
+  public static Accumulator stdDevSamp(String field, Expression value) {
+    return of(field, "$stdDevSamp", value.toValue());
+  }
+
+  /** Returns an accumulator that lists a value of each of the first documents in a sort order. */
+  public static Accumulator topN(String field, int count, Sort order, Expression value) {
+    return of(
+        field,
+        "$topN",
+        Fields.of(
+            List.of("n", "sortBy", "output"),
+            Value.of((long) count),
+            order.order().toValue(),
+            value.toValue()));
+  }
+
+  /** Returns an accumulator that lists a value of each of the last documents in a sort order. */
+  public static Accumulator bottomN(String field, int count, Sort order, Expression value) {
+    return of(
+        field,
+        "$bottomN",
+        Fields.of(
+            List.of("n", "sortBy", "output"),
+            Value.of((long) count),
+            order.order().toValue(),
+            value.toValue()));
+  }
+
+  /** Returns the rank in a window stage, with gaps after ties: 1, 2, 2, 4. */
+  public static Accumulator rank(String field) {
+    return of(field, "$rank", Document.EMPTY.toValue());
+  }
+
+  /** Returns the rank in a window stage, without gaps after ties: 1, 2, 2, 3. */
+  public static Accumulator denseRank(String field) {
+    return of(field, "$denseRank", Document.EMPTY.toValue());
+  }
+
+  /**
+   * Returns a copy for a window stage that reads the documents up to the current document, instead
+   * of the whole partition.
+   */
+  public Accumulator cumulative() {
+    return overDocuments(Integer.MIN_VALUE, 0);
+  }
+
+  /**
+   * Returns a copy for a window stage that reads the documents between two inclusive offsets from
+   * the current document. For example, -6 and 0 select the last seven documents.
+   */
+  public Accumulator overDocuments(int from, int to) {
+    return new Accumulator(
+        field,
+        Fields.with(source, List.of("window", "documents"), ValueConverter.of(List.of(from, to))));
+  }
+
+  static Value toValue(Accumulator... accumulators) {
+    Map<String, Value> fields = new LinkedHashMap<>();
+    for (Accumulator one : accumulators) {
+      if (one.field.equals(Document.ID) || fields.put(one.field, one.source) != null) {
+        throw new InvalidQueryException(
+            "the group already has a field '" + one.field + "'; use another name");
+      }
+    }
+    return Fields.of(fields);
   }
 }

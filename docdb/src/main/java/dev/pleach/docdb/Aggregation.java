@@ -1,15 +1,18 @@
 package dev.pleach.docdb;
 
+import dev.pleach.docdb.internal.aggregate.Pipeline;
+import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.aggregate.StageExecutor;
-import dev.pleach.docdb.internal.filter.Condition;
-import dev.pleach.docdb.internal.value.Counts;
+import dev.pleach.docdb.internal.catalog.LocalCollection;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -20,45 +23,81 @@ import java.util.stream.Stream;
  * <p>The pipeline runs on the calling thread, and has the same isolation from concurrent commits as
  * a {@link Find}. Inside a transaction, the pipeline sees the writes of the transaction. Running a
  * pipeline with a {@linkplain Stage#lookup lookup stage} is a blocking call, which throws {@link
- * UnknownCollectionException} if the other collection is unknown.
+ * UnknownCollectionException} if the other collection is unknown. A run throws {@link
+ * InvalidQueryException} if an expression fails on a document.
  *
  * <p>Immutable and thread-safe.
  */
 public final class Aggregation {
   private final Collection collection;
   private final Function<String, Collection> collections;
-  private final List<StageExecutor> steps;
+  private final List<StageDefinition> stages;
+  private final Collation collation;
 
   private Aggregation(
-      Collection collection, Function<String, Collection> collections, List<StageExecutor> steps) {
+      Collection collection,
+      Function<String, Collection> collections,
+      List<StageDefinition> stages,
+      Collation collation) {
     this.collection = collection;
     this.collections = collections;
-    this.steps = steps;
+    this.stages = stages;
+    this.collation = collation;
   }
 
   static Aggregation of(
       Collection collection,
       Function<String, Collection> collections,
       List<? extends StageLike> stages) {
-    if (stages.size() > Stage.STAGES_MAX) {
-      throw new InvalidQueryException(
-          "an aggregation has at most " + Stage.STAGES_MAX + " stages, got " + stages.size());
-    }
-    return new Aggregation(collection, collections, stages.stream().map(Stage::step).toList());
+    Aggregation aggregation =
+        new Aggregation(collection, collections, Stage.definitions(stages), Collation.SIMPLE);
+    var unused = aggregation.bind(); // Validates the variables and the number of stages.
+    return aggregation;
+  }
+
+  private Pipeline bind() {
+    LocalCollection local = collection.local();
+    return Pipeline.bind(
+        stages,
+        local.newQueryContext().withCollation(collation.strings()).withRandom(local::random));
   }
 
   /**
-   * Returns a copy of this aggregation in which every sort stage compares strings {@linkplain
-   * Sort#in by the rules of a language}.
+   * Returns a copy of this aggregation that compares strings by a collation in all filters, groups,
+   * joins, sorts and expressions.
+   */
+  public Aggregation collation(Collation rules) {
+    return new Aggregation(collection, collections, stages, rules);
+  }
+
+  /**
+   * Returns a copy of this aggregation in which every top-level sort stage compares strings
+   * {@linkplain Sort#in by the rules of a language}. Unlike {@link #collation}, this method affects
+   * no other stage.
    */
   public Aggregation sortingIn(Locale language) {
-    List<StageExecutor> changed = new ArrayList<>(steps);
-    changed.replaceAll(
-        step ->
-            step instanceof StageExecutor.Sorting sortStep
-                ? new StageExecutor.Sorting(sortStep.sort().in(language), sortStep.limit())
-                : step);
-    return new Aggregation(collection, collections, changed);
+    Optional<Comparator<String>> strings = Collation.of(language).strings();
+    UnaryOperator<StageExecutor> collate =
+        stage ->
+            stage instanceof StageExecutor.Sorting sort
+                ? new StageExecutor.Sorting(sort.order().withCollation(strings), sort.limit())
+                : stage;
+    List<StageDefinition> changed = new ArrayList<>(stages);
+    changed.replaceAll(stage -> context -> stage.bind(context).stream().map(collate).toList());
+    return new Aggregation(collection, collections, changed, collation);
+  }
+
+  /**
+   * Returns this aggregation with records or other objects as results. A field {@code id} receives
+   * the {@code _id}.
+   */
+  public <T> TypedAggregation<T> as(Class<T> type) {
+    return as(Mapping.of(type));
+  }
+
+  /** Returns this aggregation with results that a mapping converts. */
+  public <T> TypedAggregation<T> as(Mapping<T> mapping) {
+    return new TypedAggregation<>(this, mapping);
   }
 
   /** Runs the pipeline and returns all resulting documents. */
@@ -77,10 +116,7 @@ public final class Aggregation {
    */
   private <T> T readConsistently(Function<Stream<Document>, T> collector) {
     Map<String, Collection> opened = new HashMap<>();
-    return collection
-        .access()
-        .readConsistently(
-            () -> collector.apply(stream(name -> opened.computeIfAbsent(name, collections))));
+    return collection.access().readConsistently(() -> collector.apply(stream(opened)));
   }
 
   /**
@@ -88,83 +124,15 @@ public final class Aggregation {
    * at a time as they are found, up to the first group or sort stage.
    */
   public Stream<Document> stream() {
-    return stream(collections);
+    return stream(new HashMap<>());
   }
 
-  private Stream<Document> stream(Function<String, Collection> collectionsByName) {
-    Plan plan = plan();
-    Stream<Document> documents =
-        plan.isAnyOrder() ? plan.find().inAnyOrder() : plan.find().stream();
-    for (StageExecutor step : plan.rest()) {
-      documents = step.run(documents, collectionsByName);
-    }
-    return documents;
+  private Stream<Document> stream(Map<String, Collection> opened) {
+    return bind().stream(collection, name -> opened.computeIfAbsent(name, collections));
   }
 
   /** Returns the plan of the query that the leading stages use to find their documents. */
   public QueryPlan explain() {
-    Plan plan = plan();
-    QueryPlan found = plan.find().explain();
-    return plan.isAnyOrder() ? new QueryPlan(found.index(), found.isNarrow(), true) : found;
-  }
-
-  /**
-   * A pipeline split into a query, which replaces the leading stages, and the remaining stages.
-   *
-   * @param isAnyOrder whether the query may skip sorting, which would buffer every document that an
-   *     index finds
-   */
-  private record Plan(Find find, boolean isAnyOrder, List<StageExecutor> rest) {}
-
-  private Plan plan() {
-    int index = 0;
-    List<Filter> filters = new ArrayList<>();
-    while (index < steps.size() && steps.get(index) instanceof StageExecutor.Match match) {
-      filters.add(match.filter());
-      index++;
-    }
-    Find find =
-        collection.find(filters.isEmpty() ? Filter.all() : Filter.join(filters, Condition::and));
-    boolean isAnyOrder =
-        steps.stream()
-            .map(StageExecutor::orderDependence)
-            .filter(order -> order != StageExecutor.OrderDependence.PRESERVED)
-            .findFirst()
-            .equals(Optional.of(StageExecutor.OrderDependence.IGNORED));
-    if (index < steps.size() && steps.get(index) instanceof StageExecutor.Sorting sorting) {
-      find = find.sort(sorting.sort());
-      index++;
-    }
-    find = find.limit(documentsNeededFrom(index));
-    List<StageExecutor> rest = new ArrayList<>();
-    for (; index < steps.size(); index++) {
-      rest.add(prepareStep(index));
-    }
-    return new Plan(find, isAnyOrder, rest);
-  }
-
-  private StageExecutor prepareStep(int index) {
-    StageExecutor step = steps.get(index);
-    if (step instanceof StageExecutor.Match match) {
-      return new StageExecutor.Match(collection.local().indexes().bindTextSearch(match.filter()));
-    }
-    return step instanceof StageExecutor.Sorting sortStep
-        ? new StageExecutor.Sorting(sortStep.sort(), documentsNeededFrom(index + 1))
-        : step;
-  }
-
-  /** Returns the maximum number of documents that the steps from the given index onward need. */
-  private long documentsNeededFrom(int index) {
-    long skipped = 0;
-    for (StageExecutor step : steps.subList(index, steps.size())) {
-      if (step instanceof StageExecutor.Limit limit) {
-        return Counts.saturatedAdd(skipped, limit.count());
-      }
-      if (!(step instanceof StageExecutor.Skip skip)) {
-        break;
-      }
-      skipped = Counts.saturatedAdd(skipped, skip.count());
-    }
-    return Long.MAX_VALUE;
+    return bind().explain(collection);
   }
 }

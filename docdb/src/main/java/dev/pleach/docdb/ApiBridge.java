@@ -4,13 +4,12 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.aggregate.AccumulatorState;
-import dev.pleach.docdb.internal.aggregate.Expression;
-import dev.pleach.docdb.internal.aggregate.StageExecutor;
+import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.attachment.AttachmentReference;
 import dev.pleach.docdb.internal.catalog.Catalogue;
+import dev.pleach.docdb.internal.expression.QueryContext;
+import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.filter.Condition;
-import dev.pleach.docdb.internal.filter.SortOrder;
 import dev.pleach.docdb.internal.update.PositionalResolver;
 import dev.pleach.docdb.internal.update.UpdateStep;
 import dev.pleach.docdb.internal.update.UpdateTarget;
@@ -30,6 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Gives the internal packages of this module access to package-private members of the API classes.
@@ -101,27 +101,28 @@ public final class ApiBridge {
     return collection.hasUncommittedWrites();
   }
 
-  // ---------------------------------------------------------------- aggregations
-
-  public static Stage newStage(StageExecutor step) {
-    return new Stage(step);
+  public static Filter newFilter(Condition condition) {
+    return Filter.ofCondition(condition);
   }
 
-  public static Accumulator newAccumulator(
-      String field, AccumulatorState.Kind kind, Expression expression) {
-    return new Accumulator(field, kind, expression);
+  public static Filter parseFilter(Value.MapValue source, QueryContext context) {
+    return Filter.parse(source, context);
   }
 
-  public static String field(Accumulator accumulator) {
-    return accumulator.field();
+  public static Filter bind(Filter filter, QueryContext context) {
+    return filter.bind(context);
   }
 
-  public static AccumulatorState.Kind kind(Accumulator accumulator) {
-    return accumulator.kind();
+  public static Condition conditionIn(Collection collection, Filter filter) {
+    return collection.local().indexes().bind(filter).condition();
   }
 
-  public static Expression expression(Accumulator accumulator) {
-    return accumulator.expression();
+  public static Sort newSort(SortOrder order) {
+    return new Sort(order);
+  }
+
+  public static Stream<Document> inAnyOrder(Find find) {
+    return find.inAnyOrder();
   }
 
   // ---------------------------------------------------------------- updates
@@ -137,6 +138,10 @@ public final class ApiBridge {
       PositionalResolver positions,
       Instant time) {
     update.apply(document, isInsert, positions, time);
+  }
+
+  public static List<StageDefinition> stages(Update update) {
+    return update.stages();
   }
 
   public static Set<String> arrayFilterNames(Update update) {

@@ -568,7 +568,7 @@ public final class Collection {
 
   /**
    * Returns an aggregation pipeline over this collection. The stages can group documents, compute
-   * sums, and join documents of other collections. See docs/QUERIES.md.
+   * sums, and join documents of other collections. See docs/AGGREGATION.md.
    *
    * @throws InvalidQueryException if a stage or an operator is unknown; the message names the stage
    *     or operator
@@ -840,8 +840,7 @@ public final class Collection {
    */
   public CompletionStage<Watch> watchAsync(
       Filter filter, WatchStart start, ChangeListener listener) {
-    return start(
-        () -> local.observers().watch(local.indexes().bindTextSearch(filter), start, listener));
+    return start(() -> local.observers().watch(local.indexes().bind(filter), start, listener));
   }
 
   /**

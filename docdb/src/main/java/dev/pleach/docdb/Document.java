@@ -8,6 +8,7 @@ import dev.pleach.docdb.internal.mapping.JavaMaps;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.value.ExtendedJson;
 import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.math.BigDecimal;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Jackson 2 and Jackson 3 write and read a document in the format of {@link #toJson}, without
  * configuration.
  *
- * <p>Fields are iterated in canonical key order: shorter names first, then by their UTF-8 bytes.
+ * <p>Fields are iterated in canonical key order: shorter names first, then by their UTF-8 bytes. A
+ * sort or an expression uses the order in which the fields were written, if the document was
+ * parsed, built field by field or copied from a {@link LinkedHashMap}. That order is not stored.
  * Two documents are equal if their contents are equal. Thread-safe.
  */
 public final class Document implements FilterLike, UpdateLike, StageLike {
@@ -103,11 +105,11 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
    *     nesting depth
    */
   public static Document of(Map<String, ?> fields) {
-    TreeMap<String, Value> values = new TreeMap<>(Value.KEY_ORDER);
+    Map<String, Value> values = new LinkedHashMap<>();
     fields.forEach(
         (field, object) ->
             values.put(ValueConverter.requireText(field), ValueConverter.ofNamed(field, object)));
-    return ofMerged((Value.MapValue) Value.of(values));
+    return ofMerged(Fields.of(values, fields instanceof LinkedHashMap));
   }
 
   /**
@@ -124,7 +126,7 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
     for (String field : map.keySet()) {
       values.put(ValueConverter.requireText(field), ValueConverter.ofNullable(map.get(field)));
     }
-    return ofMerged((Value.MapValue) Value.of(values));
+    return ofMerged(Fields.of(values, map instanceof LinkedHashMap));
   }
 
   /**
@@ -179,16 +181,16 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
    *     nesting depth
    */
   public Document with(String field, Object object) {
-    Map<String, Value> fields = new LinkedHashMap<>(value.entries());
+    Map<String, Value> fields = Fields.copy(value);
     fields.put(ValueConverter.requireText(field), ValueConverter.ofNamed(field, object));
-    return ofMerged((Value.MapValue) Value.of(fields));
+    return ofMerged(Fields.of(fields, Fields.hasKnownOrder(value)));
   }
 
   /** Returns a copy of this document without the given field. */
   public Document without(String field) {
-    Map<String, Value> fields = new LinkedHashMap<>(value.entries());
+    Map<String, Value> fields = Fields.copy(value);
     fields.remove(field);
-    return ofMerged((Value.MapValue) Value.of(fields));
+    return ofMerged(Fields.of(fields, Fields.hasKnownOrder(value)));
   }
 
   /** Returns the fields as an unmodifiable map in canonical key order. */

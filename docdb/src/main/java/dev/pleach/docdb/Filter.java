@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.filter.FilterParser;
 import dev.pleach.docdb.internal.filter.OperandValidator;
@@ -9,6 +10,8 @@ import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.text.TextPattern;
 import dev.pleach.docdb.internal.value.Comparison;
 import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.Fields;
+import dev.pleach.docdb.internal.value.QueryOrder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -49,7 +52,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Matching takes time proportional to the size of the document and of the filter, including
- * regular expressions. Filters cannot contain code.
+ * regular expressions. An {@linkplain #expr expression} has a step budget instead. Filters cannot
+ * contain code.
  *
  * <p>Immutable and thread-safe.
  */
@@ -112,7 +116,11 @@ public final class Filter implements FilterLike {
    *     is invalid or a limit is exceeded; the message names the cause
    */
   public static Filter parse(Document filter) {
-    return FilterParser.parse(filter.toValue(), 1).withSource(filter::toValue);
+    return parse(filter.toValue(), QueryContext.UNBOUND);
+  }
+
+  static Filter parse(Value.MapValue source, QueryContext context) {
+    return FilterParser.parse(source, context).withSource(() -> source);
   }
 
   static Filter of(FilterLike filter) {
@@ -166,7 +174,7 @@ public final class Filter implements FilterLike {
       return eq(path, values);
     }
     List<Value> operands = Arrays.stream(values).map(one -> operand(path, one)).toList();
-    return at(path, Condition.in(operands))
+    return at(path, Condition.in(operands, QueryOrder.SIMPLE))
         .withSource(() -> clause(path, "$in", Value.of(operands)));
   }
 
@@ -232,6 +240,15 @@ public final class Filter implements FilterLike {
   }
 
   /**
+   * Returns a filter that matches if an expression is true, which can compare the fields of a
+   * document with each other. The expression uses no index. A query throws {@link
+   * InvalidQueryException} if the expression fails on a document that the query examines.
+   */
+  public static Filter expr(BooleanExpression condition) {
+    return parse(Document.ofMerged(Fields.of("$expr", condition.toValue())));
+  }
+
+  /**
    * Returns a filter that matches if all of the given filters match. Without arguments, the filter
    * matches every document.
    */
@@ -274,6 +291,17 @@ public final class Filter implements FilterLike {
     return Optional.ofNullable(condition.equalities().get(ID_PATH));
   }
 
+  /** Returns this filter with the collation and the variables of one run. */
+  Filter bind(QueryContext context) {
+    return context.hasCollation() || condition.needsContext()
+        ? parse((Value.MapValue) toValue(), context)
+        : this;
+  }
+
+  static Filter ofCondition(Condition condition) {
+    return new Filter(condition, Set.of(), 1, 1);
+  }
+
   /** Returns a copy of this filter whose full-text searches cover the given paths. */
   Filter withSearchPaths(List<FieldPath> paths) {
     return this == ALL
@@ -292,7 +320,7 @@ public final class Filter implements FilterLike {
 
   static Filter compare(String path, Comparison comparison, Object value) {
     Value operand = operand(path, value);
-    return at(path, Condition.compare(comparison, operand))
+    return at(path, Condition.compare(comparison, operand, QueryOrder.SIMPLE))
         .withSource(() -> clause(path, "$" + comparison.name().toLowerCase(Locale.ROOT), operand));
   }
 

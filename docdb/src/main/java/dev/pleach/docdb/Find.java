@@ -3,6 +3,9 @@ package dev.pleach.docdb;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
+import dev.pleach.docdb.internal.expression.QueryContext;
+import dev.pleach.docdb.internal.expression.Row;
+import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.filter.Distinct;
 import dev.pleach.docdb.internal.filter.Projection;
 import dev.pleach.docdb.internal.query.PlannedQuery;
@@ -11,8 +14,10 @@ import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.watch.ResultWindow;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +42,7 @@ public final class Find {
   private final long skip;
   private final long limit;
   private final Projection projection;
+  private final Collation collation;
 
   private Find(
       LocalCollection collection,
@@ -45,7 +51,9 @@ public final class Find {
       Sort sort,
       long skip,
       long limit,
-      Projection projection) {
+      Projection projection,
+      Collation collation) {
+    this.collation = collation;
     this.collection = collection;
     this.access = access;
     this.filter = filter;
@@ -59,11 +67,12 @@ public final class Find {
     return new Find(
         collection,
         access,
-        collection.indexes().bindTextSearch(filter),
+        filter,
         Sort.BY_ID,
         0,
         Long.MAX_VALUE,
-        Projection.ALL);
+        Projection.ALL,
+        Collation.SIMPLE);
   }
 
   /**
@@ -71,13 +80,20 @@ public final class Find {
    * {@code _id} order.
    */
   public Find sort(Sort order) {
-    return new Find(collection, access, filter, order, skip, limit, projection);
+    return new Find(collection, access, filter, order, skip, limit, projection, collation);
   }
 
   /** Returns a copy of this query that skips the given number of documents. */
   public Find skip(long count) {
     return new Find(
-        collection, access, filter, sort, requireCount("skip", count), limit, projection);
+        collection,
+        access,
+        filter,
+        sort,
+        requireCount("skip", count),
+        limit,
+        projection,
+        collation);
   }
 
   /**
@@ -85,7 +101,7 @@ public final class Find {
    * 0 means no limit.
    */
   public Find limit(long count) {
-    return new Find(collection, access, filter, sort, skip, toLimit(count), projection);
+    return new Find(collection, access, filter, sort, skip, toLimit(count), projection, collation);
   }
 
   static long toLimit(long count) {
@@ -110,14 +126,48 @@ public final class Find {
 
   /**
    * Returns a copy of this query with a projection in MongoDB syntax, such as {@code {"title": 1,
-   * "_id": 0}} or {@code {"notes": 0}}. See {@link #only} and {@link #without}.
+   * "_id": 0}} or {@code {"notes": 0}}. See {@link #only} and {@link #without}. A projection may
+   * also compute fields with expressions, and select list elements with {@code $slice}, {@code
+   * $elemMatch} or a path that ends in {@code .$}.
    */
   public Find projection(Document paths) {
     return project(Projection.parse(paths));
   }
 
+  /**
+   * Returns a copy of this query that compares strings by a collation in the filter, the sort and
+   * the projection. With a collation, a condition on a string and a sort cannot use an index.
+   */
+  public Find collation(Collation rules) {
+    return new Find(collection, access, filter, sort, skip, limit, projection, rules);
+  }
+
+  /** The parts of this query, compiled for one run. */
+  private record Bound(Filter filter, Sort sort, UnaryOperator<Document> projection) {}
+
+  private Bound bind() {
+    QueryContext context = collection.newQueryContext().withCollation(collation.strings());
+    Filter bound = collection.indexes().bind(filter.bind(context));
+    Condition condition = bound.condition();
+    Sort order =
+        new Sort(sort.order().withValues(context.equality()).withMetadata(condition::withScore));
+    if (projection.equals(Projection.ALL)) {
+      return new Bound(bound, order, document -> document);
+    }
+    UnaryOperator<Row> compiled = projection.bind(context, condition);
+    Function<Value, Row> rows = projection.hasExpressions() ? condition::withScore : Row::of;
+    return new Bound(
+        bound, order, document -> compiled.apply(rows.apply(document.toValue())).toDocument());
+  }
+
+  private boolean isById() {
+    return collation.strings().isEmpty() && filter.requiredId().isPresent();
+  }
+
   private Find project(Projection parts) {
-    return new Find(collection, access, filter, sort, skip, limit, parts);
+    var unused = parts.bind(QueryContext.UNBOUND, filter.condition()); // Validates the projection.
+
+    return new Find(collection, access, filter, sort, skip, limit, parts, collation);
   }
 
   static long requireCount(String parameterName, long count) {
@@ -145,7 +195,7 @@ public final class Find {
 
   /** Runs a query in isolation from transactions. A read of one document is always consistent. */
   <T> T readConsistently(Supplier<T> query) {
-    return filter.requiredId().isPresent() ? query.get() : access.readConsistently(query);
+    return isById() ? query.get() : access.readConsistently(query);
   }
 
   /**
@@ -153,7 +203,8 @@ public final class Find {
    * as soon as it is found.
    */
   public Stream<Document> stream() {
-    return access.recordReads(matching()).map(projection::apply);
+    Bound query = bind();
+    return access.recordReads(matching(query, skip, limit)).map(query.projection());
   }
 
   /** Runs the query and returns the number of resulting documents. */
@@ -162,8 +213,8 @@ public final class Find {
   }
 
   private long countOnce() {
-    boolean isUnrestricted = skip == 0 && limit == Long.MAX_VALUE && filter.requiredId().isEmpty();
-    return isUnrestricted ? access.count(filter) : matching().count();
+    boolean isUnrestricted = skip == 0 && limit == Long.MAX_VALUE && !isById();
+    return isUnrestricted ? access.count(bind().filter()) : matching(bind(), skip, limit).count();
   }
 
   /**
@@ -178,7 +229,7 @@ public final class Find {
    *
    * <p>The watch keeps the documents up to the limit in memory, including the skipped documents,
    * and a reserve of the same size, but of at least 32 documents. The query runs again only when
-   * the reserve is exhausted.
+   * the reserve is exhausted. {@code $$NOW} remains the time at which the watch began.
    *
    * @throws IllegalStateException if the query belongs to a transaction
    * @throws UnknownCollectionException if the collection was evicted or dropped
@@ -197,14 +248,13 @@ public final class Find {
       throw new IllegalStateException(
           "a watch outlives a transaction: get its collection from the database instead");
     }
+    Bound query = bind();
     return collection
         .observers()
         .watchResult(
-            filter,
-            count ->
-                new Find(collection, access, filter, sort, 0, count, Projection.ALL)
-                    .stream().toList(),
-            new ResultWindow(isIncluded, sort, skip, limit, projection),
+            query.filter(),
+            count -> matching(query, 0, count).toList(),
+            new ResultWindow(isIncluded, query.sort(), skip, limit, query.projection()),
             listener);
   }
 
@@ -213,18 +263,16 @@ public final class Find {
    * sorting may need.
    */
   Stream<Document> inAnyOrder() {
-    return filter.requiredId().isEmpty()
-        ? access.recordReads(access.findUnordered(filter))
-        : stream();
+    return isById() ? stream() : access.recordReads(access.findUnordered(bind().filter()));
   }
 
-  private Stream<Document> matching() {
-    Optional<Value> id = filter.requiredId();
+  private Stream<Document> matching(Bound query, long skipped, long count) {
+    Optional<Value> id = query.filter().requiredId();
     Stream<Document> found =
         id.isPresent()
-            ? access.read(id.get()).filter(filter::matches).stream()
-            : access.find(filter, sort, documentsNeeded());
-    return skipAndLimit(found, skip, limit);
+            ? access.read(id.get()).filter(query.filter()::matches).stream()
+            : access.find(query.filter(), query.sort(), Counts.saturatedAdd(skipped, count));
+    return skipAndLimit(found, skipped, count);
   }
 
   static <T> Stream<T> skipAndLimit(Stream<T> found, long skip, long limit) {
@@ -234,17 +282,18 @@ public final class Find {
         : rest.limit(limit); // In a browser, streams count with an int.
   }
 
-  private long documentsNeeded() {
-    return Counts.saturatedAdd(skip, limit);
-  }
-
   /**
    * Returns the query plan, which states the index that the query uses and whether the query has to
    * sort.
    */
   public QueryPlan explain() {
+    Bound query = bind();
     return PlannedQuery.create(
-            collection.scope(), collection.indexes(), filter, sort, documentsNeeded())
+            collection.scope(),
+            collection.indexes(),
+            query.filter(),
+            query.sort(),
+            Counts.saturatedAdd(skip, limit))
         .plan();
   }
 }

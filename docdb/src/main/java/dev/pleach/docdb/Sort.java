@@ -1,25 +1,21 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.filter.Collation;
-import dev.pleach.docdb.internal.filter.ElementOrder;
-import dev.pleach.docdb.internal.filter.SortOrder;
+import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.filter.SortReader;
 import dev.pleach.docdb.internal.mapping.JsonReader;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Locale;
 
 /**
  * A sort order for documents, by one or more paths.
  *
- * <p>A missing value sorts as null. A list sorts by its smallest element in ascending order, and by
- * its largest element in descending order. Values of different types sort in this order: null,
- * numbers, strings, maps, lists, bytes, links, false, true, UUIDs, ObjectIds, dates. Documents that
- * are equal on all paths are ordered by {@code _id}.
+ * <p>A missing value sorts as null, and an empty list sorts before null. A list sorts by its
+ * smallest element in ascending order, and by its largest element in descending order. Values of
+ * different types sort in this order: null, numbers, strings, maps, lists, bytes, links, false,
+ * true, UUIDs, ObjectIds, dates. Documents that are equal on all paths are ordered by {@code _id}.
  *
  * <p>Immutable.
  */
@@ -28,15 +24,12 @@ public final class Sort {
   public static final int PATHS_MAX = 32;
 
   /** The default order, which is ascending by {@code _id}. */
-  public static final Sort BY_ID = new Sort(List.of(), DocumentOrder.INSTANCE);
+  public static final Sort BY_ID = new Sort(SortOrder.BY_ID);
 
   private final SortOrder order;
 
-  private Sort(List<SortOrder.Key> keys, Comparator<Value> values) {
-    this.order = new SortOrder(List.copyOf(keys), values);
-    if (keys.size() > PATHS_MAX) {
-      throw new InvalidQueryException("a sort has at most " + PATHS_MAX + " paths");
-    }
+  Sort(SortOrder order) {
+    this.order = order;
   }
 
   /**
@@ -66,10 +59,21 @@ public final class Sort {
     return then(new SortOrder.Key(FieldPath.parse(path), false));
   }
 
+  /**
+   * Returns the order by relevance in the {@linkplain Filter#text text search} of the query, best
+   * first.
+   */
+  public static Sort byTextScore() {
+    return BY_ID.thenByTextScore();
+  }
+
+  /** Returns a copy of this order that breaks ties {@linkplain #byTextScore by relevance}. */
+  public Sort thenByTextScore() {
+    return then(SortOrder.Key.SCORE);
+  }
+
   private Sort then(SortOrder.Key key) {
-    List<SortOrder.Key> longer = new ArrayList<>(order.keys());
-    longer.add(key);
-    return new Sort(longer, order.values());
+    return new Sort(order.then(key));
   }
 
   /**
@@ -77,17 +81,17 @@ public final class Sort {
    * language, using {@link java.text.Collator}. For example, German sorts Äpfel, Birnen, Zucker,
    * whereas Swedish sorts Äpfel last. By default, strings are compared by code point.
    *
-   * <p>A language-specific order cannot use an index, and does not affect filters. The rules come
-   * from the Java runtime, which falls back to its general rules for an unknown language.
+   * <p>A language-specific order cannot use an index, and does not affect filters, unlike {@link
+   * Find#collation}. The rules come from the Java runtime, which falls back to its general rules
+   * for an unknown language.
    */
   public Sort in(Locale language) {
-    return new Sort(order.keys(), new Collation(language));
+    return new Sort(order.withCollation(Collation.of(language).strings()));
   }
 
   /**
    * Parses a JSON object that maps paths to 1 (ascending) or -1 (descending), such as {@code
-   * {"age": -1, "name": 1}}. The paths apply in the order in which they are written. The argument
-   * is a string because a {@link Document} does not preserve the order of its fields.
+   * {"age": -1, "name": 1}}. The paths apply in the order in which they are written.
    *
    * @throws InvalidJsonException if the string is not such an object
    * @throws InvalidQueryException if a path is invalid
@@ -97,13 +101,13 @@ public final class Sort {
   }
 
   /**
-   * Parses a sort order with one path, such as {@code Document.of("age", -1)}. A document does not
-   * preserve the order of its fields, so use {@link #parse(String)} for several paths.
+   * Parses a sort order, such as {@code Document.of("age", -1, "name", 1)}.
    *
-   * @throws InvalidQueryException if the document does not consist of exactly one path with 1 or -1
+   * @throws InvalidQueryException if a direction is invalid, or if the document has several paths
+   *     and was copied from an unordered map
    */
   public static Sort parse(Document order) {
-    return ElementOrder.parsePaths(order.toValue());
+    return new Sort(SortOrder.parse(order.toValue()));
   }
 
   SortOrder order() {

@@ -1,23 +1,26 @@
 package dev.pleach.docdb;
 
-import dev.pleach.docdb.internal.aggregate.Expression;
-import dev.pleach.docdb.internal.aggregate.GroupStage;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.aggregate.FacetStage;
 import dev.pleach.docdb.internal.aggregate.LookupStage;
-import dev.pleach.docdb.internal.aggregate.ProjectStage;
+import dev.pleach.docdb.internal.aggregate.Pipeline;
+import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.aggregate.StageExecutor;
 import dev.pleach.docdb.internal.aggregate.StageParser;
-import dev.pleach.docdb.internal.aggregate.UnwindStage;
+import dev.pleach.docdb.internal.expression.Operand;
+import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.mapping.JsonReader;
-import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.mapping.ValueConverter;
+import dev.pleach.docdb.internal.value.Fields;
+import dev.pleach.docdb.internal.value.Missing;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * One stage of an {@link Aggregation} pipeline, which transforms the documents that the previous
- * stage outputs. Stages have the same meaning as in MongoDB. See docs/QUERIES.md for their document
- * syntax.
+ * stage outputs. Stages have the same meaning as in MongoDB. See docs/AGGREGATION.md for their
+ * document syntax.
  *
  * <p>The factory methods take paths without a leading $, and throw {@link InvalidQueryException}
  * for an invalid path, name or count.
@@ -28,22 +31,29 @@ public final class Stage implements StageLike {
   /** The maximum number of stages in one aggregation. */
   public static final int STAGES_MAX = 100;
 
-  private final StageExecutor step;
+  private final StageDefinition definition;
 
-  Stage(StageExecutor step) {
-    this.step = step;
+  private Stage(StageDefinition definition) {
+    this.definition = definition;
+    var unused = definition.bind(QueryContext.UNBOUND); // Validates the stage.
+  }
+
+  private static Stage of(String name, Value operand) {
+    return new Stage(StageParser.parse(Fields.of(name, operand)));
+  }
+
+  private static Stage of(String name, List<String> options, Value... values) {
+    return of(name, Fields.of(options, values));
   }
 
   /**
-   * Parses a stage from a document in MongoDB syntax, such as {@code {"$limit": 10}}. A document
-   * does not preserve the order of its fields, so a {@code $sort} by several paths takes a list:
-   * {@code [{"a": -1}, {"b": 1}]}.
+   * Parses a stage from a document in MongoDB syntax, such as {@code {"$limit": 10}}.
    *
    * @throws InvalidQueryException if a stage or an operator is unknown, or an operand is invalid;
    *     the message names the cause
    */
   public static Stage parse(Document stage) {
-    return StageParser.parse(stage);
+    return new Stage(StageParser.parse(stage.toValue()));
   }
 
   /**
@@ -62,7 +72,8 @@ public final class Stage implements StageLike {
    * pipeline, the stage uses indexes as a query does.
    */
   public static Stage match(FilterLike filter) {
-    return new Stage(new StageExecutor.Match(Filter.of(filter)));
+    Filter parsed = Filter.of(filter);
+    return new Stage(context -> List.of(new StageExecutor.Match(parsed.bind(context))));
   }
 
   /**
@@ -73,7 +84,16 @@ public final class Stage implements StageLike {
    * @param fields the accumulators that compute the other fields of each output document
    */
   public static Stage group(String path, Accumulator... fields) {
-    return new Stage(new GroupStage(Expression.path(path), List.of(fields)));
+    return group(Expression.field(path), fields);
+  }
+
+  /**
+   * Returns a stage that groups documents by a computed key. See {@link #group(String,
+   * Accumulator...)}.
+   */
+  public static Stage group(Expression key, Accumulator... fields) {
+    return of(
+        "$group", Fields.with(Accumulator.toValue(fields), List.of(Document.ID), key.toValue()));
   }
 
   /**
@@ -84,12 +104,12 @@ public final class Stage implements StageLike {
   public static Stage group(List<String> paths, Accumulator... fields) {
     Map<String, Expression> key = new LinkedHashMap<>();
     for (String path : paths) {
-      if (key.put(path.replace('.', '_'), Expression.path(path)) != null) {
+      if (key.put(path.replace('.', '_'), Expression.field(path)) != null) {
         throw new InvalidQueryException(
             "two paths of a group map to the same field name: " + paths);
       }
     }
-    return new Stage(new GroupStage(Expression.map(key), List.of(fields)));
+    return group(new Expression(Expression.toValues(key)), fields);
   }
 
   /**
@@ -97,7 +117,7 @@ public final class Stage implements StageLike {
    * The stage outputs nothing if there are no input documents.
    */
   public static Stage groupAll(Accumulator... fields) {
-    return new Stage(new GroupStage(document -> Optional.empty(), List.of(fields)));
+    return group(Expression.literal(Value.NULL), fields);
   }
 
   /**
@@ -112,12 +132,62 @@ public final class Stage implements StageLike {
    * @param as the path that is set to the list of matching documents, in {@code _id} order
    */
   public static Stage lookup(String collection, String localPath, String foreignPath, String as) {
+    return of(
+        "$lookup",
+        List.of("from", "localField", "foreignField", "as"),
+        Value.of(collection),
+        Value.of(localPath),
+        Value.of(foreignPath),
+        Value.of(as));
+  }
+
+  /**
+   * Returns a stage that runs a pipeline on another collection for each document.
+   *
+   * @param variables expressions on the outer document, which the pipeline reads with {@link
+   *     Expression#variable}
+   * @param as the path that is set to the list of results
+   */
+  public static Stage lookup(
+      String collection,
+      Map<String, ? extends Expression> variables,
+      List<? extends StageLike> pipeline,
+      String as) {
+    List<StageDefinition> stages = definitions(pipeline);
+    Value options =
+        Fields.of(
+            List.of("from", "let", "pipeline", "as"),
+            Value.of(collection),
+            Expression.toValues(variables),
+            Value.of(List.of()),
+            Value.of(as));
     return new Stage(
-        new LookupStage(
-            collection,
-            FieldPath.parse(localPath),
-            FieldPath.parse(foreignPath),
-            FieldPath.parse(as)));
+        context -> List.of(new LookupStage(new Operand("$lookup", options), stages, context)));
+  }
+
+  /**
+   * Returns a stage that follows references recursively. The search finds the documents whose
+   * {@code toPath} equals the start, and continues with their {@code fromPath}.
+   *
+   * @param as the path that is set to the list of reached documents, nearest first
+   */
+  public static Stage graphLookup(
+      String collection, Expression start, String fromPath, String toPath, String as) {
+    return of(
+        "$graphLookup",
+        List.of("from", "startWith", "connectFromField", "connectToField", "as"),
+        Value.of(collection),
+        start.toValue(),
+        Value.of(fromPath),
+        Value.of(toPath),
+        Value.of(as));
+  }
+
+  /** Returns a stage that appends the results of a pipeline on another collection. */
+  public static Stage unionWith(String collection, StageLike... pipeline) {
+    List<StageDefinition> stages = definitions(List.of(pipeline));
+    return new Stage(
+        context -> List.of(new StageExecutor.Union(collection, Pipeline.bind(stages, context))));
   }
 
   /**
@@ -126,7 +196,7 @@ public final class Stage implements StageLike {
    * Any other value is treated as a list with one element.
    */
   public static Stage unwind(String path) {
-    return new Stage(new UnwindStage(FieldPath.parse(path), false, Optional.empty()));
+    return of("$unwind", Expression.field(path).toValue());
   }
 
   /**
@@ -134,7 +204,11 @@ public final class Stage implements StageLike {
    * is null, missing or an empty list.
    */
   public static Stage unwindKeepingEmpty(String path) {
-    return new Stage(new UnwindStage(FieldPath.parse(path), true, Optional.empty()));
+    return of(
+        "$unwind",
+        List.of("path", "preserveNullAndEmptyArrays"),
+        Expression.field(path).toValue(),
+        Value.of(true));
   }
 
   /**
@@ -142,12 +216,12 @@ public final class Stage implements StageLike {
    * slightly more documents than pass the limit.
    */
   public static Stage sort(Sort order) {
-    return new Stage(new StageExecutor.Sorting(order, Long.MAX_VALUE));
+    return new Stage(context -> List.of(StageExecutor.Sorting.of(order.order(), context)));
   }
 
   /** Returns a stage that skips the given number of documents. */
   public static Stage skip(long count) {
-    return new Stage(new StageExecutor.Skip(requireAtLeast("$skip", count, 0)));
+    return of("$skip", Value.of(count));
   }
 
   /**
@@ -155,14 +229,7 @@ public final class Stage implements StageLike {
    * least 1.
    */
   public static Stage limit(long count) {
-    return new Stage(new StageExecutor.Limit(requireAtLeast("$limit", count, 1)));
-  }
-
-  private static long requireAtLeast(String stage, long count, int minimum) {
-    if (count < minimum) {
-      throw new InvalidQueryException(stage + " must be at least " + minimum + ", got " + count);
-    }
-    return count;
+    return of("$limit", Value.of(count));
   }
 
   /**
@@ -171,7 +238,12 @@ public final class Stage implements StageLike {
    * value of the expression: {@code {"flat": "$_id", "total": 1, "_id": 0}}.
    */
   public static Stage project(Document paths) {
-    return new Stage(ProjectStage.parse(paths.toValue()));
+    return of("$project", paths.toValue());
+  }
+
+  /** Returns a stage that outputs only the {@code _id} and the given computed paths. */
+  public static Stage project(Map<String, ? extends Expression> paths) {
+    return of("$project", Expression.toValues(paths));
   }
 
   /**
@@ -179,10 +251,94 @@ public final class Stage implements StageLike {
    * field. The stage outputs nothing if there are no input documents.
    */
   public static Stage count(String field) {
-    return new Stage(new StageExecutor.Count(Expression.requireName(field)));
+    return of("$count", Value.of(field));
   }
 
-  static StageExecutor step(StageLike stage) {
-    return (stage instanceof Stage parsed ? parsed : parse((Document) stage)).step;
+  /**
+   * Returns a stage that sets a path to a computed value and retains the other fields, like {@code
+   * $set} and {@code $addFields}.
+   */
+  public static Stage set(String path, Expression value) {
+    return of("$set", Fields.of(path, value.toValue()));
+  }
+
+  /** Returns a stage that removes paths. */
+  public static Stage unset(String... paths) {
+    return of("$unset", ValueConverter.of(paths));
+  }
+
+  /** Returns a stage that replaces each document with a computed map. */
+  public static Stage replaceRoot(Expression root) {
+    return of("$replaceWith", root.toValue());
+  }
+
+  /**
+   * Returns a stage that outputs each distinct key as {@code _id} with its {@code count}, most
+   * frequent first.
+   */
+  public static Stage sortByCount(Expression key) {
+    return of("$sortByCount", key.toValue());
+  }
+
+  /**
+   * Returns a stage that groups documents by ranges. The {@code _id} of a group is the inclusive
+   * lower boundary of its range.
+   *
+   * @param boundaries at least two values in ascending order
+   * @param otherId the {@code _id} of the group for all values outside the boundaries
+   * @param fields the accumulators; by default a {@code count}
+   */
+  public static Stage bucket(
+      Expression key, List<?> boundaries, Object otherId, Accumulator... fields) {
+    return of(
+        "$bucket",
+        List.of("groupBy", "boundaries", "default", "output"),
+        key.toValue(),
+        ValueConverter.of(boundaries),
+        ValueConverter.of(otherId),
+        fields.length == 0 ? Missing.VALUE : Accumulator.toValue(fields));
+  }
+
+  /**
+   * Returns a stage that passes its input to several pipelines, and outputs one document with a
+   * list of results for each name.
+   */
+  public static Stage facet(Map<String, ? extends List<? extends StageLike>> pipelines) {
+    Map<String, List<StageDefinition>> facets = new LinkedHashMap<>();
+    pipelines.forEach((name, stages) -> facets.put(name, definitions(stages)));
+    return new Stage(context -> List.of(FacetStage.bind(facets, context)));
+  }
+
+  /** Returns a stage that selects at most the given number of distinct documents at random. */
+  public static Stage sample(long size) {
+    return of("$sample", Fields.of("size", Value.of(size)));
+  }
+
+  /**
+   * Returns a stage that sorts the documents and adds fields that depend on other documents, such
+   * as {@linkplain Accumulator#cumulative running totals} and {@linkplain Accumulator#rank ranks}.
+   * The stage buffers all documents.
+   */
+  public static Stage setWindowFields(Sort order, Accumulator... fields) {
+    return setWindowFields(Expression.literal(Value.NULL), order, fields);
+  }
+
+  /**
+   * Returns a stage like {@link #setWindowFields(Sort, Accumulator...)} that processes the
+   * documents of each distinct key separately.
+   */
+  public static Stage setWindowFields(Expression partitionKey, Sort order, Accumulator... fields) {
+    return of(
+        "$setWindowFields",
+        List.of("partitionBy", "sortBy", "output"),
+        partitionKey.toValue(),
+        order.order().toValue(),
+        Accumulator.toValue(fields));
+  }
+
+  static List<StageDefinition> definitions(List<? extends StageLike> stages) {
+    return stages.stream()
+        .map(stage -> (stage instanceof Stage parsed ? parsed : parse((Document) stage)).definition)
+        .toList();
   }
 }

@@ -47,6 +47,11 @@ public final class TypedFind<T> {
     return new TypedFind<>(find.sort(order), reader, skip, limit);
   }
 
+  /** Returns a copy of this query with a collation. See {@link Find#collation}. */
+  public TypedFind<T> collation(Collation rules) {
+    return new TypedFind<>(find.collation(rules), reader, skip, limit);
+  }
+
   /** Returns a copy of this query that skips the given number of objects. */
   public TypedFind<T> skip(long count) {
     return new TypedFind<>(find, reader, Find.requireCount("skip", count), limit);

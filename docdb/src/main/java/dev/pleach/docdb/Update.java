@@ -4,7 +4,10 @@ import dev.pleach.crdt.DocumentEditor;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.crdt.TreePlace;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.aggregate.StageDefinition;
+import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
+import dev.pleach.docdb.internal.update.PipelineUpdate;
 import dev.pleach.docdb.internal.update.PositionalResolver;
 import dev.pleach.docdb.internal.update.TreeOperators;
 import dev.pleach.docdb.internal.update.UpdateAction;
@@ -60,7 +63,15 @@ public final class Update implements UpdateLike {
 
   private final List<UpdateStep> steps;
 
+  /** The stages of a pipeline update, which has no steps. */
+  private final List<StageDefinition> stages;
+
   Update(List<UpdateStep> steps) {
+    this(steps, List.of());
+  }
+
+  private Update(List<UpdateStep> steps, List<StageDefinition> stages) {
+    this.stages = stages;
     this.steps = List.copyOf(steps);
     if (steps.size() > PATHS_MAX) {
       throw new InvalidQueryException(
@@ -95,6 +106,30 @@ public final class Update implements UpdateLike {
    */
   public static Update parse(Document update) {
     return UpdateParser.parse(update);
+  }
+
+  /**
+   * Returns an update that computes fields from the local document with aggregation stages. Only
+   * the differences are stored. A computed number merges like {@link #set}, so use {@link #inc} for
+   * a number that several devices add to.
+   *
+   * @param stages any of {@code $set}, {@code $addFields}, {@code $unset}, {@code $project}, {@code
+   *     $replaceRoot} and {@code $replaceWith}
+   * @throws InvalidQueryException if a stage is invalid or of another kind
+   */
+  public static Update pipeline(List<? extends StageLike> stages) {
+    List<StageDefinition> definitions = Stage.definitions(stages);
+    var unused = PipelineUpdate.bind(definitions, QueryContext.UNBOUND); // Validates the stages.
+    return new Update(List.of(), definitions);
+  }
+
+  /** Returns an update with the given stages. See {@link #pipeline(List)}. */
+  public static Update pipeline(StageLike... stages) {
+    return pipeline(List.of(stages));
+  }
+
+  List<StageDefinition> stages() {
+    return stages;
   }
 
   /** Returns an update that sets the value at a path. */
@@ -313,9 +348,14 @@ public final class Update implements UpdateLike {
   /**
    * Returns an update that applies all of the given updates.
    *
-   * @throws InvalidQueryException if the paths of the updates overlap, or exceed {@link #PATHS_MAX}
+   * @throws InvalidQueryException if the paths of the updates overlap, or exceed {@link
+   *     #PATHS_MAX}, or if an update is a pipeline
    */
   public static Update combine(Update... updates) {
+    if (Arrays.stream(updates).anyMatch(update -> !update.stages.isEmpty())) {
+      throw new InvalidQueryException(
+          "a pipeline cannot be combined with other updates; add stages to the pipeline instead");
+    }
     List<UpdateStep> all = new ArrayList<>();
     Arrays.stream(updates).forEach(update -> all.addAll(update.steps));
     return new Update(all);

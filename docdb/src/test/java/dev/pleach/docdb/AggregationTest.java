@@ -7,6 +7,7 @@ import dev.pleach.dag.Value;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -79,17 +80,17 @@ class AggregationTest {
       quoteCharacter = '`',
       textBlock =
           """
-          {'$facet':{}} | unknown stage $facet
-          {'$group':{'_id':null,'s':{'$addToSet':'$n'}}} | unknown operator $addToSet
-          {'$group':{'_id':{'$year':'$at'}}} | unknown operator $year
-          {'$group':{'_id':'$$NOW'}} | unknown variable $$NOW
+          {'$out':'a'} | unknown stage $out
+          {'$group':{'_id':null,'s':{'$accumulator':{}}}} | unknown operator $accumulator
+          {'$group':{'_id':{'$tolower':'$a'}}} | write $toLower
+          {'$group':{'_id':'$$id'}} | unknown variable $$id
           {'$group':{'n':{'$sum':1}}} | needs an _id
-          {'$lookup':{'from':'a','pipeline':[]}} | unknown option 'pipeline'
-          {'$lookup':{'from':'a'}} | 'localField' of $lookup takes a string
+          {'$lookup':{'from':'a','pipeline':[]}} | needs the option 'as'
+          {'$lookup':{'from':'a'}} | needs the option 'localField'
           {'$unwind':'a'} | a path that begins with $
           {'$limit':0} | at least 1
           {'$project':{'a':0,'b':'$c'}} | cannot mix included and excluded fields
-          {'$skip':1,'$limit':1} | a stage must have exactly one field
+          {'$skip':1,'$limit':1} | a stage takes exactly one field
           """)
   void aggregate_invalidStage_throwsAndNamesTheProblem(String stage, String message) {
     assertThatThrownBy(() -> defects.aggregate(Document.parse(json(stage))))
@@ -105,15 +106,13 @@ class AggregationTest {
   }
 
   private static List<Document> costs(Collection defects) {
-    List<Document> costs =
-        defects
-            .aggregate(
-                Stage.match(Filter.eq("done", false)),
-                Stage.group("flat", Accumulator.count("defects"), Accumulator.sum("total", "cost")),
-                Stage.lookup("flats", "_id", "_id", "flat"),
-                Stage.sort(Sort.descending("total")))
-            .toList();
-    return costs;
+    return defects
+        .aggregate(
+            Stage.match(Filter.eq("done", false)),
+            Stage.group("flat", Accumulator.count("defects"), Accumulator.sum("total", "cost")),
+            Stage.lookup("flats", "_id", "_id", "flat"),
+            Stage.sort(Sort.descending("total")))
+        .toList();
   }
 
   @Test
@@ -135,6 +134,10 @@ class AggregationTest {
     defects.insertMany(IntStream.range(0, 200).mapToObj(i -> Document.of("n", i)).toList());
     int before = node.scanCount();
     assertThat(defects.aggregate(Stage.lookup("defects", "n", "n", "same")).toList()).hasSize(200);
+    Stage same = Stage.match(Filter.expr(Expression.field("n").eq(Expression.variable("n"))));
+    Stage correlated =
+        Stage.lookup("defects", Map.of("n", Expression.field("n")), List.of(same), "same");
+    assertThat(defects.aggregate(correlated, Stage.unwind("same")).toList()).hasSize(200);
     assertThat(node.scanCount() - before).isLessThan(50);
     assertThatThrownBy(() -> defects.aggregate(Stage.lookup("none", "n", "n", "same")).toList())
         .isInstanceOf(UnknownCollectionException.class);

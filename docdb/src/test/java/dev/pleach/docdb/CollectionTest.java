@@ -249,7 +249,6 @@ class CollectionTest {
         "{'$set':{'list.7':1}} | list.7",
         "{'$pop':{'list':2}} | $pop",
         "{'$push':{'list':{'$each':[1],'$sort':2}}} | a sort takes",
-        "{'$push':{'list':{'$each':[1],'$sort':{'a':1,'b':1}}}} | a sort takes",
         "{'$currentDate':{'a':{'$type':'timestamp'}}} | $currentDate",
         "{'$set':{'$':1}} | $",
         "{'$set':{'a.$x':1}} | $x",

@@ -84,7 +84,8 @@ class ConcurrentEditProperties {
                 Update.set("steps.$[step].seen", number),
                 Filter.all(),
                 UpdateOptions.defaults().withArrayFilters(Filter.gte("step.n", number % 4)),
-                () -> 0);
+                () -> 0,
+                (old, replacement) -> replacement);
         case PUSH_SCORE ->
             Update.parse(
                     json("{'$push':{'best':{'$each':[" + number + "],'$sort':-1,'$slice':3}}}"))

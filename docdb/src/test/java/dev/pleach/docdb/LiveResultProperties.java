@@ -3,7 +3,6 @@ package dev.pleach.docdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.filter.Projection;
 import dev.pleach.docdb.internal.watch.ResultDifference;
 import dev.pleach.docdb.internal.watch.ResultWindow;
 import java.util.ArrayList;
@@ -105,7 +104,7 @@ class LiveResultProperties {
       }
     }
     List<Document> found = readByQuery.stream().sorted(sort.order().comparator()).limit(6).toList();
-    ResultWindow window = new ResultWindow(any -> true, sort, 1, 3, Projection.ALL);
+    ResultWindow window = new ResultWindow(any -> true, sort, 1, 3, document -> document);
     window.fill(found, found.size() < 6, changes);
     if (!window.needsRefill()) {
       assertThat(window.result().stream().map(ResultWindow.Row::projected))

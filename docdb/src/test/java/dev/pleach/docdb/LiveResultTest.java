@@ -3,7 +3,6 @@ package dev.pleach.docdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.docdb.internal.filter.Projection;
 import dev.pleach.docdb.internal.watch.ResultWindow;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +97,7 @@ class LiveResultTest {
   @Test
   void window_documentsRemoved_needsRefillOnlyAfterSpareRowsAreUsed() {
     insert(100);
-    ResultWindow window = new ResultWindow(any -> true, Sort.BY_ID, 0, 5, Projection.ALL);
+    ResultWindow window = new ResultWindow(any -> true, Sort.BY_ID, 0, 5, document -> document);
     List<Document> found = defects.find().limit(window.capacity()).toList();
     window.fill(found, false, Map.of());
     for (int i = 0; i <= 32; i++) {

@@ -138,9 +138,9 @@ class MongoStyleApiTest {
         .isInstanceOf(InvalidQueryException.class)
         .hasMessageContaining("[a]")
         .hasMessageContaining("[b]");
-    assertThatThrownBy(() -> todos.find().projection(json("{'a':{'$slice':1}}")))
+    assertThatThrownBy(() -> todos.find().projection(json("{'a':{'$slice':[1]}}")))
         .isInstanceOf(InvalidQueryException.class)
-        .hasMessageContaining("1 or 0");
+        .hasMessageContaining("a start and a count");
   }
 
   @Test
@@ -152,11 +152,11 @@ class MongoStyleApiTest {
   }
 
   @Test
-  void sort_documentForm_acceptsOnlyOnePath() {
+  void sort_documentForm_needsAKnownOrderOfPaths() {
     insert("{'_id':1,'n':1}", "{'_id':2,'n':2}");
-    assertThat(todos.find().sort(Sort.parse(json("{'n':-1}"))).first())
+    assertThat(todos.find().sort(Sort.parse(Document.of("absent", 1, "n", -1, "_id", 1))).first())
         .hasValue(json("{'_id':2,'n':2}"));
-    assertThatThrownBy(() -> Sort.parse(json("{'n':-1,'m':1}")))
+    assertThatThrownBy(() -> Sort.parse(Document.of(Map.of("n", -1, "m", 1))))
         .isInstanceOf(InvalidQueryException.class);
   }
 

@@ -13,6 +13,7 @@ import dev.pleach.docdb.InsertOneResult
 import dev.pleach.docdb.Mapping
 import dev.pleach.docdb.Transaction
 import dev.pleach.docdb.TransactionResult
+import dev.pleach.docdb.TypedAggregation
 import dev.pleach.docdb.TypedCollection
 import dev.pleach.docdb.TypedFind
 import dev.pleach.docdb.Update
@@ -55,6 +56,9 @@ public suspend fun <T : Any> TypedFind<T>.awaitList(): List<T> = pleachCall { to
 
 /** Runs the pipeline, and returns all results. */
 public suspend fun Aggregation.awaitList(): List<Document> = pleachCall { toList() }
+
+/** Runs the pipeline, and returns all resulting objects. */
+public suspend fun <T : Any> TypedAggregation<T>.awaitList(): List<T> = pleachCall { toList() }
 
 /** Returns the document with an id, or null. */
 public suspend fun Collection.awaitFindById(id: Any): Document? = pleachCall {

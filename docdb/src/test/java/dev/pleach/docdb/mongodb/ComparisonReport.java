@@ -36,13 +36,17 @@ final class ComparisonReport {
         List.of(new Comparison(query.fields().toString(), mongo, pleach)));
   }
 
-  /** Adds one case. The options are {@code ordered}, {@code sets} and {@code differs}. */
+  /**
+   * Adds one case. The options are {@code ordered}, {@code sets}, {@code differs}, and {@code
+   * count}, which limits the number of answers that differ.
+   */
   void add(String title, JsonFields options, List<Comparison> comparisons) throws IOException {
     comparisonCount += comparisons.size();
     List<String> mismatches = findMismatches(options, comparisons);
     boolean crashed =
         comparisons.stream().anyMatch(each -> each.pleach().status() == Answer.Status.CRASHED);
-    if (options.has("differs") && !crashed) {
+    int expected = options.has("count") ? Integer.parseInt(options.json("count")) : 1;
+    if (options.has("differs") && !crashed && mismatches.size() <= expected) {
       if (mismatches.isEmpty()) {
         addFailure(title, "The answers are equal. Remove the field \"differs\".");
       } else if (isDocumented(options.string("differs"))) {

@@ -3,6 +3,7 @@ package dev.pleach.docdb.mongodb;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.docdb.Aggregation;
+import dev.pleach.docdb.Collation;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -74,7 +75,7 @@ final class PleachRunner implements AutoCloseable {
   private static List<String> aggregate(Collection collection, JsonFields query) {
     Aggregation aggregation = collection.aggregate(Stage.parseAll(query.json("aggregate")));
     if (query.has("collation")) {
-      throw new UnsupportedOperationException("Aggregation has no collation.");
+      aggregation = aggregation.collation(Collation.parse(Document.parse(query.json("collation"))));
     }
     return toJson(aggregation.toList());
   }
@@ -85,7 +86,7 @@ final class PleachRunner implements AutoCloseable {
       find = find.sort(Sort.parse(query.json("sort")));
     }
     if (query.has("collation")) {
-      throw new UnsupportedOperationException("Find has no collation.");
+      find = find.collation(Collation.parse(Document.parse(query.json("collation"))));
     }
     if (query.has("limit")) {
       find = find.limit(Long.parseLong(query.json("limit")));
@@ -116,7 +117,7 @@ final class PleachRunner implements AutoCloseable {
 
   private static Update parseUpdate(String json) {
     if (json.startsWith("[")) {
-      throw new UnsupportedOperationException("Update has no pipeline.");
+      return Update.pipeline(Stage.parseAll(json));
     }
     return Update.parse(Document.parse(json));
   }

@@ -1,81 +1,122 @@
 package dev.pleach.docdb.internal.aggregate;
 
+import dev.pleach.crdt.ValueOrder;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.Accumulator;
-import dev.pleach.docdb.ApiBridge;
-import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidQueryException;
-import dev.pleach.docdb.internal.value.DocumentOrder;
-import java.util.HashMap;
-import java.util.HashSet;
+import dev.pleach.docdb.internal.expression.Accumulation;
+import dev.pleach.docdb.internal.expression.AccumulatorState;
+import dev.pleach.docdb.internal.expression.Accumulators;
+import dev.pleach.docdb.internal.expression.Evaluation;
+import dev.pleach.docdb.internal.expression.Evaluator;
+import dev.pleach.docdb.internal.expression.ExpressionParser;
+import dev.pleach.docdb.internal.expression.Operand;
+import dev.pleach.docdb.internal.expression.QueryContext;
+import dev.pleach.docdb.internal.expression.Row;
+import dev.pleach.docdb.internal.value.Fields;
+import dev.pleach.docdb.internal.value.Missing;
+import dev.pleach.docdb.internal.value.PathValues;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Executes the {@code $group} stage. The stage stores one {@link AccumulatorState} for each group
- * and field, and does not retain documents.
+ * Executes {@code $group}. The stage stores one {@link AccumulatorState} for each group and field,
+ * and does not retain documents.
+ *
+ * @param names the output fields, beginning with {@code _id}
+ * @param fields the accumulators of the fields after {@code _id}
  */
-public record GroupStage(Expression key, List<Accumulator> fields) implements StageExecutor {
-  public GroupStage {
-    Set<String> names = new HashSet<>(Set.of(Document.ID));
-    for (Accumulator field : fields) {
-      if (!names.add(ApiBridge.field(field))) {
-        throw new InvalidQueryException(
-            "the group already has a field '" + ApiBridge.field(field) + "'; use another name");
-      }
+record GroupStage(
+    Evaluator key, List<String> names, List<Accumulation> fields, QueryContext context)
+    implements StageExecutor {
+  static final Value COUNT = Fields.of("$sum", Value.of(1L));
+
+  static GroupStage parse(Operand source, ExpressionParser parser) {
+    Map<String, Value> fields = Fields.copy(source.map());
+    Value key = fields.remove(Document.ID);
+    if (key == null) {
+      throw new InvalidQueryException("$group needs an _id: \"$path\", or null for one group");
     }
+    if (PathValues.isObject(key)
+        && !ExpressionParser.isOperator(key)
+        && ((Value.MapValue) key).entries().size() == 1) {
+      // As in MongoDB, null and a missing value are one group if the key has a single field.
+      Operand only = source.get(Document.ID).onlyField("one field");
+      key =
+          Fields.of(
+              only.subject(), Fields.of("$ifNull", Value.of(List.of(only.value(), Value.NULL))));
+    }
+    return of(parser.parse(key), Fields.of(fields), parser);
+  }
+
+  static GroupStage of(Evaluator key, Value.MapValue accumulators, ExpressionParser parser) {
+    List<String> names = new ArrayList<>(List.of(Document.ID));
+    List<Accumulation> fields = new ArrayList<>();
+    for (String name : Fields.names(accumulators)) {
+      names.add(ExpressionParser.requireFieldName(name));
+      Operand field = new Operand("a $group", accumulators).get(name);
+      fields.add(
+          Accumulators.parse(
+              parser, field.onlyField("one operator, such as {\"$sum\": \"$cost\"}")));
+    }
+    return new GroupStage(key, names, fields, parser.context());
   }
 
   @Override
   public OrderDependence orderDependence() {
-    return fields.stream().anyMatch(one -> ApiBridge.kind(one).needsOrder())
+    // With a collation, the first document determines the spelling of a key.
+    return context.hasCollation() || fields.stream().anyMatch(Accumulation::needsOrder)
         ? OrderDependence.REQUIRED
         : OrderDependence.IGNORED;
   }
 
   @Override
-  public Stream<Document> run(
-      Stream<Document> documents, Function<String, Collection> collections) {
-    Map<Value, Group> groups = new TreeMap<>(DocumentOrder.INSTANCE);
-    documents.forEachOrdered(
-        document -> {
-          Value id = key.evaluate(document.toValue()).orElse(Value.NULL);
-          groups.computeIfAbsent(id, first -> new Group(first, fields)).add(id, document);
-        });
-    return groups.values().stream().map(Group::result);
+  public Run start(Consumer<Row> output, Sources sources) {
+    Map<Value, Group> groups = new TreeMap<>(context.equality());
+    return Run.blocking(
+        row -> add(groups, row),
+        () ->
+            groups.values().stream()
+                .sorted(Comparator.comparing(group -> group.id, context.order()))
+                .map(this::result));
+  }
+
+  private void add(Map<Value, Group> groups, Row row) {
+    Evaluation evaluation = new Evaluation(context, row);
+    Value id = Missing.toNull(key.evaluate(evaluation));
+    Group group = groups.computeIfAbsent(id, first -> new Group(first, fields));
+    // Among equal keys such as 1 and the decimal 1.0, the choice must not depend on the input
+    // order.
+    if (!context.hasCollation() && ValueOrder.INSTANCE.compare(id, group.id) < 0) {
+      group.id = id;
+    }
+    for (int i = 0; i < fields.size(); i++) {
+      Value input = fields.get(i).input().evaluate(evaluation);
+      evaluation.measureOutput(input);
+      group.states.get(i).add(input);
+    }
+  }
+
+  private Row result(Group group) {
+    return Row.of(
+        Fields.of(
+            names,
+            Stream.concat(Stream.of(group.id), group.states.stream().map(AccumulatorState::result))
+                .toArray(Value[]::new)));
   }
 
   private static final class Group {
-    private final List<Accumulator> fields;
     private final List<AccumulatorState> states;
     private Value id;
 
-    Group(Value id, List<Accumulator> fields) {
+    Group(Value id, List<Accumulation> fields) {
       this.id = id;
-      this.fields = fields;
-      this.states = fields.stream().map(field -> ApiBridge.kind(field).newState()).toList();
-    }
-
-    void add(Value key, Document document) {
-      if (!key.equals(id) && AccumulatorState.STRICT_ORDER.compare(key, id) < 0) {
-        id = key;
-      }
-      for (int i = 0; i < states.size(); i++) {
-        states.get(i).add(ApiBridge.expression(fields.get(i)).evaluate(document.toValue()));
-      }
-    }
-
-    Document result() {
-      Map<String, Value> values = new HashMap<>(Map.of(Document.ID, id));
-      for (int i = 0; i < states.size(); i++) {
-        values.put(ApiBridge.field(fields.get(i)), states.get(i).result());
-      }
-      return ApiBridge.mergedDocument((Value.MapValue) Value.of(values));
+      this.states = fields.stream().map(field -> field.states().get()).toList();
     }
   }
 }

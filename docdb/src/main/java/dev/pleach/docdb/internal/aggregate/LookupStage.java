@@ -2,104 +2,107 @@ package dev.pleach.docdb.internal.aggregate;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
-import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.Filter;
-import dev.pleach.docdb.Sort;
-import dev.pleach.docdb.internal.filter.Condition;
+import dev.pleach.docdb.internal.expression.ExpressionParser;
+import dev.pleach.docdb.internal.expression.Operand;
+import dev.pleach.docdb.internal.expression.QueryContext;
+import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.filter.Distinct;
-import dev.pleach.docdb.internal.value.DocumentIds;
-import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
-import dev.pleach.docdb.internal.value.OrderedKey;
-import dev.pleach.docdb.internal.value.PathValues;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Executes the {@code $lookup} stage, which joins each document with the matching documents of
- * another collection.
- */
-public record LookupStage(String from, FieldPath local, FieldPath foreign, FieldPath as)
-    implements StageExecutor {
-  @Override
-  public OrderDependence orderDependence() {
-    return OrderDependence.PRESERVED;
-  }
+/** Executes {@code $lookup}, which joins each document with documents of another collection. */
+public final class LookupStage implements StageExecutor.PerRow {
+  private record EqualFields(FieldPath local, FieldPath foreign) {}
 
-  @Override
-  public Stream<Document> run(
-      Stream<Document> documents, Function<String, Collection> collections) {
-    ForeignCollection foreignCollection = new ForeignCollection(collections.apply(from), foreign);
-    return documents.map(
-        document -> {
-          Set<Document> found = new TreeSet<>(ApiBridge.order(Sort.BY_ID).comparator());
-          keys(document).forEach(key -> found.addAll(foreignCollection.findMatching(key)));
-          Value list = Value.of(found.stream().<Value>map(Document::toValue).toList());
-          return ProjectStage.withValue(document, as, Optional.of(list));
-        });
-  }
-
-  private List<Value> keys(Document document) {
-    List<Value> keys = Distinct.of(local, Stream.of(document));
-    return keys.isEmpty() ? List.of(Value.NULL) : keys;
-  }
+  private final String from;
+  private final FieldPath as;
+  private final Optional<EqualFields> equalFields;
+  private final Map<String, Function<Row, Value>> variables = new HashMap<>();
+  private final List<StageDefinition> definitions;
+  private final QueryContext context;
 
   /**
-   * Finds documents in the foreign collection during one execution of the stage. Not thread-safe.
+   * The pipeline with null for each variable. Without variables, all documents use this pipeline.
    */
-  private static final class ForeignCollection {
-    private final Collection collection;
-    private final FieldPath path;
-    private final boolean isById;
-    private final boolean isIndexed;
-    private @Nullable Map<Value, List<Document>> table;
+  private final Pipeline template;
 
-    ForeignCollection(Collection collection, FieldPath path) {
-      this.collection = collection;
-      this.path = path;
-      this.isById = path.toString().equals(Document.ID);
-      // Avoid one query per key in a transaction that has written: each query scans all of the
-      // transaction's uncommitted writes.
-      this.isIndexed =
-          !ApiBridge.hasUncommittedWrites(collection)
-              && collection.find(Filter.eq(path.toString(), 0)).explain().isNarrow();
-    }
+  private final Optional<JoinCondition> joinCondition;
 
-    List<Document> findMatching(Value key) {
-      if (isById && DocumentIds.isValid(key)) {
-        return collection.findById(key).stream().toList();
-      }
-      if (isById && key.kind() == Value.Kind.NULL) {
-        return List.of();
-      }
-      // An index cannot distinguish between maps, or between long strings with the same prefix.
-      return isIndexed && !OrderedKey.isTruncated(OrderedKey.of(key))
-          ? collection.find(Filter.in(path.toString(), key)).toList()
-          : table().getOrDefault(key, List.of());
-    }
+  public LookupStage(Operand source, List<StageDefinition> definitions, QueryContext context) {
+    boolean hasFields =
+        source.get("localField").isPresent()
+            || source.get("foreignField").isPresent()
+            || !source.get("pipeline").isPresent();
+    source.options(
+        hasFields ? "from localField foreignField as let? pipeline?" : "from as let? pipeline");
+    this.from = source.get("from").text();
+    this.as = source.get("as").path();
+    this.equalFields =
+        source
+            .optional("localField")
+            .map(local -> new EqualFields(local.path(), source.get("foreignField").path()));
+    this.definitions = definitions;
+    this.context = context;
+    Map<String, Value> placeholders = new HashMap<>();
+    source
+        .optional("let")
+        .map(Operand::map)
+        .orElse(Document.EMPTY.toValue())
+        .entries()
+        .forEach(
+            (name, expression) -> {
+              variables.put(
+                  ExpressionParser.requireVariableName(name),
+                  new ExpressionParser(context).function(expression));
+              placeholders.put(name, Value.NULL);
+            });
+    this.template = Pipeline.bind(definitions, context.withVariables(placeholders));
+    this.joinCondition =
+        template.leadingFilters().stream()
+            .flatMap(filter -> JoinCondition.find(ApiBridge.filterValue(filter)).stream())
+            .findFirst();
+  }
 
-    private Map<Value, List<Document>> table() {
-      if (table == null) {
-        Map<Value, List<Document>> byKey = new TreeMap<>(DocumentOrder.INSTANCE);
-        collection.find().stream()
-            .forEach(
-                document -> {
-                  for (Value key : Condition.elements(PathValues.of(path, document.toValue()))) {
-                    byKey.computeIfAbsent(key, first -> new ArrayList<>()).add(document);
-                  }
-                });
-        table = byKey;
-      }
-      return table;
+  @Override
+  public Run start(Consumer<Row> output, Sources sources) {
+    Sources foreign = sources.withInput(from);
+    if (variables.isEmpty() && equalFields.isEmpty()) {
+      Value shared = join(Row.of(Value.NULL), foreign);
+      return Run.streaming(row -> output.accept(row.with(as, shared)));
     }
+    return Run.streaming(row -> output.accept(row.with(as, join(row, foreign))));
+  }
+
+  private Value join(Row row, Sources foreign) {
+    Map<String, Value> values = new HashMap<>();
+    variables.forEach((name, expression) -> values.put(name, expression.apply(row)));
+    QueryContext inner = values.isEmpty() ? context : context.withVariables(values);
+    Pipeline pipeline = values.isEmpty() ? template : Pipeline.bind(definitions, inner);
+    return candidates(row, inner, foreign)
+        .map(found -> pipeline.run(found, foreign))
+        .orElseGet(() -> pipeline.run(foreign))
+        .toList();
+  }
+
+  /** Returns the input of the pipeline, or empty if the input is the whole collection. */
+  private Optional<List<Value>> candidates(Row row, QueryContext inner, Sources foreign) {
+    if (equalFields.isPresent()) {
+      List<Value> keys = Distinct.of(equalFields.get().local(), Stream.of(row.toDocument()));
+      return Optional.of(
+          foreign
+              .join(from, equalFields.get().foreign(), context.equality())
+              .find(keys.isEmpty() ? List.of(Value.NULL) : keys));
+    }
+    return joinCondition.flatMap(
+        join ->
+            join.keys(inner)
+                .map(keys -> foreign.join(from, join.path(), context.equality()).find(keys)));
   }
 }

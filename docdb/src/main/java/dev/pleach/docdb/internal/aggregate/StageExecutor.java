@@ -1,24 +1,37 @@
 package dev.pleach.docdb.internal.aggregate;
 
 import dev.pleach.docdb.ApiBridge;
-import dev.pleach.docdb.Collection;
-import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
-import dev.pleach.docdb.Sort;
-import dev.pleach.docdb.Stage;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Function;
+import dev.pleach.docdb.internal.expression.QueryContext;
+import dev.pleach.docdb.internal.expression.Row;
+import dev.pleach.docdb.internal.expression.SortOrder;
+import dev.pleach.docdb.internal.filter.Condition;
+import dev.pleach.docdb.internal.value.SortBuffer;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Executes one {@link Stage} of an aggregation on a stream of documents. Immutable. */
+/**
+ * A compiled stage. Rows are pushed through the stages, so that $facet can pass one input to
+ * several pipelines without buffering. Immutable.
+ */
 public interface StageExecutor {
   /**
-   * Applies the stage to the documents, and returns the output of the stage.
+   * Starts one run of this stage.
    *
-   * @param collections returns a collection of the database by its name
+   * @param output receives the rows that the stage produces before the end of its input
    */
-  Stream<Document> run(Stream<Document> documents, Function<String, Collection> collections);
+  Run start(Consumer<Row> output, Sources sources);
+
+  default OrderDependence orderDependence() {
+    return OrderDependence.REQUIRED;
+  }
 
   /** Describes how a stage depends on the order of its input documents. */
   enum OrderDependence {
@@ -29,76 +42,109 @@ public interface StageExecutor {
     REQUIRED
   }
 
-  default OrderDependence orderDependence() {
-    return OrderDependence.REQUIRED;
-  }
-
-  record Match(Filter filter) implements StageExecutor {
-    @Override
-    public Stream<Document> run(
-        Stream<Document> documents, Function<String, Collection> collections) {
-      return documents.filter(filter::matches);
+  /**
+   * One run of a stage. Not thread-safe.
+   *
+   * @param input receives each input row
+   * @param remaining returns the rest of the output after the end of the input
+   * @param isComplete returns true if further input cannot change the output
+   */
+  record Run(Consumer<Row> input, Supplier<Iterator<Row>> remaining, BooleanSupplier isComplete) {
+    static Run streaming(Consumer<Row> input) {
+      return new Run(input, Collections::emptyIterator, () -> false);
     }
 
+    static Run blocking(Consumer<Row> input, Supplier<Stream<Row>> result) {
+      return new Run(input, () -> result.get().iterator(), () -> false);
+    }
+  }
+
+  /** A stage that processes each row independently. */
+  interface PerRow extends StageExecutor {
     @Override
-    public OrderDependence orderDependence() {
+    default OrderDependence orderDependence() {
       return OrderDependence.PRESERVED;
     }
   }
 
   /**
-   * Sorts the documents and returns at most {@code limit} of them. The sort is stable: documents
-   * that compare as equal stay in their input order.
+   * Replaces each row with one row. Only these stages are allowed in an update.
+   *
+   * @param omitsOtherFields whether fields that the stage does not name are removed
    */
-  record Sorting(Sort sort, long limit) implements StageExecutor {
+  record Transform(UnaryOperator<Row> function, boolean omitsOtherFields) implements PerRow {
     @Override
-    public Stream<Document> run(
-        Stream<Document> documents, Function<String, Collection> collections) {
-      List<Document> buffer = new ArrayList<>();
-      documents.forEachOrdered(
-          document -> {
-            buffer.add(document);
-            if (buffer.size() / 2 > limit) {
-              sortAndTruncate(buffer);
+    public Run start(Consumer<Row> output, Sources sources) {
+      return Run.streaming(row -> output.accept(function.apply(row)));
+    }
+  }
+
+  record Match(Filter filter) implements PerRow {
+    @Override
+    public Run start(Consumer<Row> output, Sources sources) {
+      Condition condition = ApiBridge.conditionIn(sources.input(), filter);
+      return Run.streaming(
+          row -> {
+            if (condition.matches(row.value())) {
+              output.accept(row);
             }
           });
-      sortAndTruncate(buffer);
-      return buffer.stream();
-    }
-
-    private void sortAndTruncate(List<Document> documents) {
-      documents.sort(ApiBridge.order(sort).comparator());
-      documents.subList((int) Math.min(limit, documents.size()), documents.size()).clear();
     }
   }
 
-  record Skip(long count) implements StageExecutor {
+  /** Sorts the rows and returns at most {@code limit} of them. */
+  record Sorting(SortOrder order, long limit) implements StageExecutor {
+    public static Sorting of(SortOrder order, QueryContext context) {
+      return new Sorting(order.withValues(context.order()), Long.MAX_VALUE);
+    }
+
     @Override
-    public Stream<Document> run(
-        Stream<Document> documents, Function<String, Collection> collections) {
-      return documents.skip(count);
+    public Run start(Consumer<Row> output, Sources sources) {
+      SortBuffer<SortOrder.KeyedRow> buffer = order.buffer(limit);
+      return Run.blocking(
+          row -> buffer.add(order.withKeys(row)),
+          () -> buffer.sorted().stream().map(SortOrder.KeyedRow::row));
     }
   }
 
-  record Limit(long count) implements StageExecutor {
+  /** Passes on the rows whose position is at least {@code from} and less than {@code to}. */
+  record Range(long from, long to) implements StageExecutor {
     @Override
-    public Stream<Document> run(
-        Stream<Document> documents, Function<String, Collection> collections) {
-      return documents.limit(count);
+    public Run start(Consumer<Row> output, Sources sources) {
+      long[] position = {0};
+      Consumer<Row> input =
+          row -> {
+            if (position[0] < to && position[0]++ >= from) {
+              output.accept(row);
+            }
+          };
+      return new Run(input, Collections::emptyIterator, () -> position[0] >= to);
     }
   }
 
-  record Count(String field) implements StageExecutor {
+  /** Selects the rows with the smallest random keys. */
+  record Sample(long size, QueryContext context) implements StageExecutor {
     @Override
-    public Stream<Document> run(
-        Stream<Document> documents, Function<String, Collection> collections) {
-      long count = documents.count();
-      return count == 0 ? Stream.empty() : Stream.of(Document.of(field, count));
+    public Run start(Consumer<Row> output, Sources sources) {
+      DoubleSupplier random = context.random().orElseThrow();
+      SortBuffer<Map.Entry<Double, Row>> buffer =
+          new SortBuffer<>(Map.Entry.comparingByKey(), size);
+      return Run.blocking(
+          row -> buffer.add(Map.entry(random.getAsDouble(), row)),
+          () -> buffer.sorted().stream().map(Map.Entry::getValue));
     }
 
     @Override
     public OrderDependence orderDependence() {
       return OrderDependence.IGNORED;
+    }
+  }
+
+  record Union(String collection, Pipeline pipeline) implements PerRow {
+    @Override
+    public Run start(Consumer<Row> output, Sources sources) {
+      Sources other = sources.withInput(collection);
+      return new Run(output, () -> pipeline.run(other), () -> false);
     }
   }
 }

@@ -1,39 +1,37 @@
 package dev.pleach.docdb.internal.aggregate;
 
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.Accumulator;
 import dev.pleach.docdb.ApiBridge;
-import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidJsonException;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.Stage;
-import dev.pleach.docdb.internal.filter.ElementOrder;
+import dev.pleach.docdb.internal.expression.Evaluation;
+import dev.pleach.docdb.internal.expression.Evaluator;
+import dev.pleach.docdb.internal.expression.ExpressionParser;
+import dev.pleach.docdb.internal.expression.Operand;
+import dev.pleach.docdb.internal.expression.QueryContext;
+import dev.pleach.docdb.internal.expression.Row;
+import dev.pleach.docdb.internal.expression.SortOrder;
+import dev.pleach.docdb.internal.filter.Condition;
+import dev.pleach.docdb.internal.filter.FieldTree;
+import dev.pleach.docdb.internal.filter.Projection;
 import dev.pleach.docdb.internal.filter.SortReader;
 import dev.pleach.docdb.internal.mapping.JsonReader;
-import dev.pleach.docdb.internal.value.FieldPath;
-import dev.pleach.docdb.internal.value.JsonText;
+import dev.pleach.docdb.internal.value.Fields;
+import dev.pleach.docdb.internal.value.PathValues;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** Parses aggregation stages from their document or JSON form. */
 public final class StageParser {
   private static final String STAGES =
-      "$match $group $lookup $unwind $sort $skip $limit $project $count";
-  private static final String ACCUMULATORS = "$sum $count $avg $min $max $first $last $push";
-
-  private static final Map<String, AccumulatorState.Kind> KINDS =
-      Map.of(
-          "$sum", AccumulatorState.Kind.SUM,
-          "$avg", AccumulatorState.Kind.AVG,
-          "$min", AccumulatorState.Kind.MIN,
-          "$max", AccumulatorState.Kind.MAX,
-          "$first", AccumulatorState.Kind.FIRST,
-          "$last", AccumulatorState.Kind.LAST,
-          "$push", AccumulatorState.Kind.PUSH);
+      "$match $group $lookup $unwind $sort $skip $limit $project $count $addFields $set $unset"
+          + " $replaceRoot $replaceWith $facet $bucket $bucketAuto $sortByCount $unionWith $sample"
+          + " $graphLookup $setWindowFields $densify $fill";
 
   private StageParser() {}
 
@@ -47,8 +45,9 @@ public final class StageParser {
       boolean isObject = reader.next() && reader.isObject();
       stages.add(
           isObject && name.equals("$sort")
-              ? sort(SortReader.read(reader))
-              : parse(name, reader.value(0)));
+              ? Stage.sort(
+                  ApiBridge.newSort(requirePaths(ApiBridge.order(SortReader.read(reader)))))
+              : Stage.parse(ApiBridge.mergedDocument(Fields.of(name, reader.value(0)))));
       require(!reader.next());
     }
     return List.copyOf(stages);
@@ -62,145 +61,119 @@ public final class StageParser {
     }
   }
 
-  public static Stage parse(Document stage) {
-    if (stage.fields().size() != 1) {
-      throw new InvalidQueryException(
-          "a stage must have exactly one field, one of "
-              + STAGES
-              + "; got "
-              + stage.fields().keySet());
-    }
-    Map.Entry<String, Value> only = stage.fields().entrySet().iterator().next();
-    return parse(only.getKey(), only.getValue());
-  }
-
-  private static Stage parse(String name, Value operand) {
-    return switch (name) {
-      case "$match" -> Stage.match(ApiBridge.mergedDocument(map(name, operand)));
-      case "$group" -> group(map(name, operand).entries());
-      case "$lookup" -> lookup(options(name, operand, "from localField foreignField as"));
-      case "$unwind" -> unwind(operand);
-      case "$sort" -> sort(ElementOrder.parsePaths(operand));
-      case "$skip" -> Stage.skip(count(name, operand));
-      case "$limit" -> Stage.limit(count(name, operand));
-      case "$project" -> Stage.project(ApiBridge.mergedDocument(map(name, operand)));
-      case "$count" -> Stage.count(text(name, operand));
-      default ->
-          throw new InvalidQueryException("unknown stage " + name + "; expected one of " + STAGES);
+  /** Returns the definition of a stage. The operand is validated when the definition is bound. */
+  public static StageDefinition parse(Value stage) {
+    Operand source = new Operand("a stage", stage).onlyField("exactly one field, one of " + STAGES);
+    return context -> {
+      ExpressionParser parser = new ExpressionParser(context);
+      return switch (source.subject()) {
+        case "$count" -> count(source.text(), parser);
+        case "$sortByCount" ->
+            List.of(
+                GroupStage.of(
+                    parser.parse(requireComputed(source)),
+                    Fields.of("count", GroupStage.COUNT),
+                    parser),
+                StageExecutor.Sorting.of(ApiBridge.order(Sort.descending("count")), context));
+        case "$fill" -> WindowStage.fill(source, parser);
+        default -> List.of(bind(source, parser));
+      };
     };
   }
 
-  private static Stage sort(Sort sort) {
-    if (ApiBridge.order(sort).isById()) {
+  private static StageExecutor bind(Operand source, ExpressionParser parser) {
+    QueryContext context = parser.context();
+    return switch (source.subject()) {
+      case "$match" -> new StageExecutor.Match(ApiBridge.parseFilter(source.map(), context));
+      case "$group" -> GroupStage.parse(source, parser);
+      case "$bucket" -> BucketStages.bucket(source, parser);
+      case "$bucketAuto" -> BucketStages.bucketAuto(source, parser);
+      case "$lookup" -> new LookupStage(source, pipeline(source.get("pipeline")), context);
+      case "$graphLookup" -> new GraphLookupStage(source, context);
+      case "$unionWith" ->
+          new StageExecutor.Union(
+              (source.value() instanceof Value.Text
+                      ? source
+                      : source.options("coll pipeline?").get("coll"))
+                  .text(),
+              Pipeline.bind(pipeline(source.get("pipeline")), context));
+      case "$facet" -> facet(source, context);
+      case "$unwind" -> UnwindStage.parse(source);
+      case "$sort" ->
+          StageExecutor.Sorting.of(requirePaths(SortOrder.parse(source.value())), context);
+      case "$skip" -> new StageExecutor.Range(source.atLeast(0), Long.MAX_VALUE);
+      case "$limit" -> new StageExecutor.Range(0, source.atLeast(1));
+      case "$sample" ->
+          new StageExecutor.Sample(source.options("size").get("size").atLeast(1), context);
+      case "$project" -> project(Projection.parseStage(source), context);
+      case "$unset" ->
+          project(
+              Projection.ALL.without(
+                  source.oneOrMany().stream().map(Operand::text).toArray(String[]::new)),
+              context);
+      case "$addFields", "$set" ->
+          new StageExecutor.Transform(FieldTree.addFields(source, context), false);
+      case "$replaceRoot" -> replaceRoot(source.options("newRoot").get("newRoot"), parser);
+      case "$replaceWith" -> replaceRoot(source, parser);
+      case "$setWindowFields" -> new WindowStage(source, parser);
+      case "$densify" -> new DensifyStage(source, context);
+      default ->
+          throw new InvalidQueryException(
+              "unknown stage " + source.subject() + "; expected one of " + STAGES);
+    };
+  }
+
+  private static List<StageDefinition> pipeline(Operand stages) {
+    return stages.isPresent()
+        ? stages.list().stream().map(stage -> parse(stage.value())).toList()
+        : List.of();
+  }
+
+  /** Rejects a constant, which is usually a path without its $. */
+  static Operand requireComputed(Operand expression) {
+    if (!PathValues.isObject(expression.value())
+        && !(expression.value() instanceof Value.Text text && text.value().startsWith("$"))) {
+      throw expression.invalid("a path that begins with $, or an operator");
+    }
+    return expression;
+  }
+
+  private static SortOrder requirePaths(SortOrder order) {
+    if (order.isById()) {
       throw new InvalidQueryException("$sort takes at least one path, such as {\"age\": -1}");
     }
-    return Stage.sort(sort);
+    return order;
   }
 
-  private static Stage group(Map<String, Value> fields) {
-    Value key = fields.get(Document.ID);
-    if (key == null) {
-      throw new InvalidQueryException("$group needs an _id: \"$path\", or null for one group");
-    }
-    List<Accumulator> accumulators =
-        fields.entrySet().stream()
-            .filter(field -> !field.getKey().equals(Document.ID))
-            .map(field -> accumulator(field.getKey(), field.getValue()))
-            .toList();
-    return ApiBridge.newStage(new GroupStage(Expression.parse(key), accumulators));
+  private static List<StageExecutor> count(String field, ExpressionParser parser) {
+    return List.of(
+        GroupStage.of(evaluation -> Value.NULL, Fields.of(field, GroupStage.COUNT), parser),
+        new StageExecutor.Transform(
+            row -> Row.of(Fields.of(field, Fields.get(row.value(), field))), true));
   }
 
-  private static Accumulator accumulator(String field, Value source) {
-    if (!(source instanceof Value.MapValue map) || map.entries().size() != 1) {
-      throw invalidOperand(
-          "'" + field + "' of a $group", "one operator, such as {\"$sum\": \"$cost\"}", source);
-    }
-    Map.Entry<String, Value> only = map.entries().entrySet().iterator().next();
-    String name = only.getKey();
-    if (name.equals("$count")) {
-      if (!only.getValue().equals(Document.EMPTY.toValue())) {
-        throw invalidOperand("$count in a $group", "{}", only.getValue());
-      }
-      return Accumulator.count(field);
-    }
-    AccumulatorState.Kind kind = KINDS.get(name);
-    if (kind == null) {
-      throw new InvalidQueryException(
-          "at '" + field + "': unknown operator " + name + "; expected one of " + ACCUMULATORS);
-    }
-    if (only.getValue().kind() == Value.Kind.LIST) {
-      throw invalidOperand(name, "one expression", only.getValue());
-    }
-    return ApiBridge.newAccumulator(field, kind, Expression.parse(only.getValue()));
+  private static StageExecutor facet(Operand source, QueryContext context) {
+    Map<String, List<StageDefinition>> facets = new LinkedHashMap<>();
+    Fields.names(source.map()).forEach(name -> facets.put(name, pipeline(source.get(name))));
+    return FacetStage.bind(facets, context);
   }
 
-  private static Stage lookup(Map<String, Value> options) {
-    return Stage.lookup(
-        text("$lookup", options, "from"),
-        text("$lookup", options, "localField"),
-        text("$lookup", options, "foreignField"),
-        text("$lookup", options, "as"));
+  private static StageExecutor project(Projection projection, QueryContext context) {
+    return new StageExecutor.Transform(
+        projection.bind(context, Condition.ALWAYS), projection.isInclusion());
   }
 
-  private static Stage unwind(Value operand) {
-    Map<String, Value> options =
-        operand.kind() == Value.Kind.MAP
-            ? options("$unwind", operand, "path preserveNullAndEmptyArrays includeArrayIndex")
-            : Map.of("path", operand);
-    String path = text("$unwind", options, "path");
-    if (!path.startsWith("$")) {
-      throw invalidOperand("$unwind", "a path that begins with $", Value.of(path));
-    }
-    Value preserveOption = options.getOrDefault("preserveNullAndEmptyArrays", Value.of(false));
-    if (!(preserveOption instanceof Value.Bool preservesEmpty)) {
-      throw invalidOperand("preserveNullAndEmptyArrays", "true or false", preserveOption);
-    }
-    Optional<FieldPath> index =
-        Optional.ofNullable(options.get("includeArrayIndex"))
-            .map(name -> FieldPath.parse(text("includeArrayIndex", name)));
-    return ApiBridge.newStage(
-        new UnwindStage(FieldPath.parse(path.substring(1)), preservesEmpty.value(), index));
-  }
-
-  private static Map<String, Value> options(String stage, Value operand, String known) {
-    Map<String, Value> options = map(stage, operand).entries();
-    for (String name : options.keySet()) {
-      if (!List.of(known.split(" ")).contains(name)) {
-        throw new InvalidQueryException(
-            "unknown option '" + name + "' of " + stage + "; expected one of " + known);
-      }
-    }
-    return options;
-  }
-
-  private static String text(String stage, Map<String, Value> options, String name) {
-    return text("'" + name + "' of " + stage, options.getOrDefault(name, Value.NULL));
-  }
-
-  private static String text(String subject, Value operand) {
-    if (operand instanceof Value.Text text) {
-      return text.value();
-    }
-    throw invalidOperand(subject, "a string", operand);
-  }
-
-  private static long count(String stage, Value operand) {
-    if (operand instanceof Value.Int count && count.isInt64()) {
-      return count.int64();
-    }
-    throw invalidOperand(stage, "an integer", operand);
-  }
-
-  private static Value.MapValue map(String stage, Value operand) {
-    if (operand instanceof Value.MapValue map) {
-      return map;
-    }
-    throw invalidOperand(stage, "a map", operand);
-  }
-
-  private static InvalidQueryException invalidOperand(
-      String subject, String expected, Value operand) {
-    return new InvalidQueryException(
-        subject + " takes " + expected + ", got " + JsonText.abbreviated(operand));
+  private static StageExecutor replaceRoot(Operand source, ExpressionParser parser) {
+    Evaluator expression = parser.parse(source);
+    return new StageExecutor.Transform(
+        row -> {
+          Evaluation evaluation = new Evaluation(parser.context(), row);
+          Value root = expression.evaluate(evaluation);
+          if (!PathValues.isObject(root)) {
+            throw evaluation.invalid(source.subject(), "a map", root);
+          }
+          return row.with(root);
+        },
+        true);
   }
 }

@@ -1,14 +1,12 @@
 package dev.pleach.docdb.internal.aggregate;
 
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.Collection;
-import dev.pleach.docdb.Document;
+import dev.pleach.docdb.internal.expression.Operand;
+import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.value.FieldPath;
-import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.docdb.internal.value.Missing;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 
 /**
  * Executes the {@code $unwind} stage, which outputs one document for each element of a list. The
@@ -19,45 +17,42 @@ import java.util.stream.Stream;
  * @param index the path at which the index of each element is stored; the stored index is null if
  *     the output does not come from a list element
  */
-public record UnwindStage(FieldPath path, boolean preservesEmpty, Optional<FieldPath> index)
-    implements StageExecutor {
-  @Override
-  public OrderDependence orderDependence() {
-    return OrderDependence.PRESERVED;
+record UnwindStage(FieldPath path, boolean preservesEmpty, Optional<FieldPath> index)
+    implements StageExecutor.PerRow {
+  static UnwindStage parse(Operand source) {
+    Operand path =
+        source.value() instanceof Value.MapValue
+            ? source.options("path preserveNullAndEmptyArrays? includeArrayIndex?").get("path")
+            : source;
+    if (!path.text().startsWith("$")) {
+      throw path.invalid("a path that begins with $");
+    }
+    return new UnwindStage(
+        FieldPath.parse(path.text().substring(1)),
+        source.get("preserveNullAndEmptyArrays").flag(),
+        source.optional("includeArrayIndex").map(Operand::path));
   }
 
   @Override
-  public Stream<Document> run(
-      Stream<Document> documents, Function<String, Collection> collections) {
-    return documents.flatMap(this::unwind);
+  public Run start(Consumer<Row> output, Sources sources) {
+    return Run.streaming(row -> unwind(row, output));
   }
 
-  private Stream<Document> unwind(Document document) {
-    Value found = document.toValue();
-    for (String part : path.parts()) {
-      found =
-          PathValues.isObject(found) ? FieldPath.child(found, part).orElse(Value.NULL) : Value.NULL;
+  private void unwind(Row row, Consumer<Row> output) {
+    Value found = row.get(path);
+    if (found instanceof Value.ListValue list) {
+      for (int i = 0; i < list.values().size(); i++) {
+        output.accept(withIndex(row.with(path, list.values().get(i)), Value.of((long) i)));
+      }
+      if (preservesEmpty && list.values().isEmpty()) {
+        output.accept(withIndex(row.with(path, Missing.VALUE), Value.NULL));
+      }
+    } else if (preservesEmpty || !Missing.isNullOrMissing(found)) {
+      output.accept(withIndex(row, Value.NULL));
     }
-    if (!(found instanceof Value.ListValue list)) {
-      return preservesEmpty || found.kind() != Value.Kind.NULL
-          ? Stream.of(withIndex(document, Value.NULL))
-          : Stream.empty();
-    }
-    if (preservesEmpty && list.values().isEmpty()) {
-      return Stream.of(
-          withIndex(ProjectStage.withValue(document, path, Optional.empty()), Value.NULL));
-    }
-    return IntStream.range(0, list.values().size())
-        .mapToObj(
-            i ->
-                withIndex(
-                    ProjectStage.withValue(document, path, Optional.of(list.values().get(i))),
-                    Value.of((long) i)));
   }
 
-  private Document withIndex(Document document, Value elementIndex) {
-    return index
-        .map(indexPath -> ProjectStage.withValue(document, indexPath, Optional.of(elementIndex)))
-        .orElse(document);
+  private Row withIndex(Row row, Value elementIndex) {
+    return index.map(indexPath -> row.with(indexPath, elementIndex)).orElse(row);
   }
 }

@@ -7,6 +7,7 @@ import dev.pleach.docdb.internal.access.DirectAccess;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.history.DocumentArchiver;
 import dev.pleach.docdb.internal.history.DocumentEraser;
 import dev.pleach.docdb.internal.history.DocumentHistory;
@@ -24,6 +25,7 @@ import dev.pleach.docdb.internal.write.UpdateRunner;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.Replica;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -64,7 +66,7 @@ public final class LocalCollection {
     this.executor = executor;
     this.entropy = entropy;
     this.clock = clock;
-    indexes = new CollectionIndexes(scope, replica);
+    indexes = new CollectionIndexes(scope, replica, clock);
     schema = new CollectionSchema(scope, replica, events);
     observers = new CollectionObservers(scope, replica, executor, events);
     orderedIds = new OrderedIdGenerator(scope, indexes, clock, entropy);
@@ -89,6 +91,18 @@ public final class LocalCollection {
 
   public OrderedIdGenerator orderedIds() {
     return orderedIds;
+  }
+
+  /** Returns the context of a query that starts now. */
+  public QueryContext newQueryContext() {
+    return QueryContext.at(clock.millis());
+  }
+
+  /** Returns a random number from 0 up to 1. */
+  public double random() {
+    byte[] bytes = new byte[Long.BYTES];
+    entropy.fill(bytes);
+    return (ByteBuffer.wrap(bytes).getLong() >>> 11) * 0x1p-53;
   }
 
   public DirectAccess access() {

@@ -3,11 +3,15 @@ package dev.pleach.docdb.internal.filter;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.expression.ExpressionParser;
+import dev.pleach.docdb.internal.expression.LogicOperators;
+import dev.pleach.docdb.internal.expression.QueryContext;
+import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.value.Comparison;
-import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.docdb.internal.value.QueryOrder;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** A compiled filter that tests whether a document matches. Immutable. */
@@ -37,6 +42,21 @@ public interface Condition {
    */
   default List<ElementCondition> elementConditions() {
     return List.of();
+  }
+
+  /** Returns true if this condition has an expression that was compiled without a context. */
+  default boolean needsContext() {
+    return false;
+  }
+
+  /** Returns a document with its relevance in the required text searches, if there are any. */
+  default Row withScore(Value document) {
+    List<WordSearch> searches = wordSearches();
+    double score = searches.isEmpty() ? Double.NaN : 0;
+    for (WordSearch search : searches) {
+      score += search.score(document);
+    }
+    return new Row(document, score);
   }
 
   /** Returns the text searches that every matching document must satisfy. */
@@ -142,6 +162,21 @@ public interface Condition {
     };
   }
 
+  static Condition expression(Value source, QueryContext context) {
+    Function<Row, Value> expression = new ExpressionParser(context).function(source);
+    return new Condition() {
+      @Override
+      public boolean matches(Value root) {
+        return LogicOperators.isTrue(expression.apply(Row.of(root)));
+      }
+
+      @Override
+      public boolean needsContext() {
+        return !context.isBound();
+      }
+    };
+  }
+
   static Condition and(List<Condition> conditions) {
     return new Condition() {
       @Override
@@ -166,6 +201,11 @@ public interface Condition {
       @Override
       public List<WordSearch> wordSearches() {
         return conditions.stream().flatMap(one -> one.wordSearches().stream()).toList();
+      }
+
+      @Override
+      public boolean needsContext() {
+        return conditions.stream().anyMatch(Condition::needsContext);
       }
 
       @Override
@@ -196,6 +236,11 @@ public interface Condition {
       }
 
       @Override
+      public boolean needsContext() {
+        return conditions.stream().anyMatch(Condition::needsContext);
+      }
+
+      @Override
       public Condition withTextPaths(List<FieldPath> paths) {
         return or(conditions.stream().map(one -> one.withTextPaths(paths)).toList());
       }
@@ -207,6 +252,11 @@ public interface Condition {
       @Override
       public boolean matches(Value root) {
         return !condition.matches(root);
+      }
+
+      @Override
+      public boolean needsContext() {
+        return condition.needsContext();
       }
 
       @Override
@@ -259,18 +309,19 @@ public interface Condition {
     return found -> !field.matches(found);
   }
 
-  static FieldCondition compare(Comparison comparison, Value operand) {
+  static FieldCondition compare(Comparison comparison, Value operand, QueryOrder order) {
+    boolean isIndexable = order.agreesWithIndexFor(operand);
     boolean isNull = operand.kind() == Value.Kind.NULL;
     return new FieldCondition() {
       @Override
       public boolean matches(PathValues found) {
         return (isNull && comparison.isReflexive() && found.isMissing())
-            || anyValue(found, value -> comparison.test(value, operand));
+            || anyValue(found, value -> comparison.test(value, operand, order));
       }
 
       @Override
       public Optional<Value> equalTo() {
-        return comparison == Comparison.EQ ? Optional.of(operand) : Optional.empty();
+        return isIndexable && comparison == Comparison.EQ ? Optional.of(operand) : Optional.empty();
       }
 
       @Override
@@ -280,14 +331,14 @@ public interface Condition {
 
       @Override
       public List<List<KeyRange>> ranges() {
-        return List.of(List.of(KeyRange.of(comparison, operand)));
+        return isIndexable ? List.of(List.of(KeyRange.of(comparison, operand))) : List.of();
       }
     };
   }
 
-  static FieldCondition in(List<Value> operands) {
+  static FieldCondition in(List<Value> operands, QueryOrder order) {
     requireCount(operands);
-    TreeSet<Value> sorted = new TreeSet<>(DocumentOrder.INSTANCE);
+    TreeSet<Value> sorted = new TreeSet<>(order);
     sorted.addAll(operands);
     boolean hasNull = sorted.contains(Value.NULL);
     return elementCondition(
@@ -299,6 +350,9 @@ public interface Condition {
 
           @Override
           public List<List<KeyRange>> ranges() {
+            if (!sorted.stream().allMatch(order::agreesWithIndexFor)) {
+              return List.of();
+            }
             return List.of(
                 sorted.stream().map(value -> KeyRange.of(Comparison.EQ, value)).toList());
           }
@@ -309,16 +363,16 @@ public interface Condition {
    * Returns a condition that matches if every operand is found. The found values are sorted first,
    * so that the cost for long lists is not the product of their lengths.
    */
-  static FieldCondition containsAll(List<Value> operands) {
-    return found -> elements(found).containsAll(operands);
+  static FieldCondition containsAll(List<Value> operands, QueryOrder order) {
+    return found -> elements(found, order).containsAll(operands);
   }
 
   /**
    * Returns the distinct values that an equality test would match: the found values, the elements
    * of found lists, and null if the field is missing.
    */
-  static Set<Value> elements(PathValues found) {
-    TreeSet<Value> values = new TreeSet<>(DocumentOrder.INSTANCE);
+  static Set<Value> elements(PathValues found, QueryOrder order) {
+    TreeSet<Value> values = new TreeSet<>(order);
     for (Value value : found.values()) {
       values.add(value);
       if (value instanceof Value.ListValue list) {

@@ -4,15 +4,18 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.text.TextPattern;
 import dev.pleach.docdb.internal.value.Comparison;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.ModOperator;
 import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.docdb.internal.value.QueryOrder;
 import dev.pleach.docdb.internal.value.TypeNames;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,7 +30,7 @@ public final class FilterParser {
           + " $not";
 
   /** The operators that may appear at the top level of a filter, next to field paths. */
-  public static final String TOP_LEVEL_OPERATORS = "$and $or $nor $text $comment";
+  public static final String TOP_LEVEL_OPERATORS = "$and $or $nor $expr $text $comment";
 
   /**
    * The operator that annotates a filter for human readers. The operator does not affect matching.
@@ -49,19 +52,54 @@ public final class FilterParser {
   private static final Set<String> LITERAL_OPERATORS =
       Set.of("$eq", "$ne", "$gt", "$gte", "$lt", "$lte", "$in", "$nin", "$all");
 
-  private FilterParser() {}
+  private static final String EXPR = "$expr";
 
-  public static Filter parse(Value.MapValue filter, int depth) {
+  /** The options of MongoDB's text search, each with the only value that is supported. */
+  private static final Map<String, Value> TEXT_OPTIONS =
+      Map.of(
+          "$language",
+          Value.of("none"),
+          "$caseSensitive",
+          Value.of(false),
+          "$diacriticSensitive",
+          Value.of(false));
+
+  private final QueryContext context;
+  private final QueryOrder order;
+
+  /** Whether the filter applies to an element of a list and not to a document. */
+  private final boolean isForElement;
+
+  private FilterParser(QueryContext context, boolean isForElement) {
+    this.context = context;
+    this.order = context.equality();
+    this.isForElement = isForElement;
+  }
+
+  public static Filter parse(Value.MapValue filter, QueryContext context) {
+    return new FilterParser(context, false).parse(filter, 1);
+  }
+
+  private Filter parse(Value.MapValue filter, int depth) {
     requireDepth(depth);
     List<Filter> parts = new ArrayList<>();
     filter
         .entries()
         .forEach(
             (key, operand) -> {
-              if (!key.equals(COMMENT)) {
+              if (!key.equals(COMMENT) && !key.equals(EXPR)) {
                 parts.add(parseClause(key, operand, depth));
               }
             });
+    // An expression is tested last, so that the other conditions can exclude invalid operands.
+    Value expression = filter.entries().get(EXPR);
+    if (expression != null) {
+      if (isForElement) {
+        throw new InvalidQueryException(
+            "$expr applies only to a whole document; use $filter inside $expr to test elements");
+      }
+      parts.add(ApiBridge.newFilter(Condition.expression(expression, context)));
+    }
     return parts.isEmpty() ? Filter.all() : ApiBridge.joinFilters(parts, Condition::and);
   }
 
@@ -74,7 +112,7 @@ public final class FilterParser {
     }
   }
 
-  private static Filter parseClause(String key, Value operand, int depth) {
+  private Filter parseClause(String key, Value operand, int depth) {
     return switch (key) {
       case "$and" -> ApiBridge.joinFilters(filters(key, operand, depth), Condition::and);
       case "$or" -> ApiBridge.joinFilters(filters(key, operand, depth), Condition::or);
@@ -96,14 +134,17 @@ public final class FilterParser {
 
   private static Filter textSearch(Map<String, Value> options) {
     Value search = options.get("$search");
-    if (search == null || options.size() > 1) {
+    Map<String, Value> others = new HashMap<>(options);
+    others.remove("$search");
+    if (search == null || !TEXT_OPTIONS.entrySet().containsAll(others.entrySet())) {
       throw new InvalidQueryException(
-          "$text takes {\"$search\": \"words\"} and nothing else, got " + options.keySet());
+          "$text takes {\"$search\": \"words\"}; a search has no $language, and ignores case and accents; got "
+              + options.keySet());
     }
     return Filter.text(text("$search", search));
   }
 
-  private static List<Filter> filters(String operator, Value operand, int depth) {
+  private List<Filter> filters(String operator, Value operand, int depth) {
     List<Value> values = list(operator, operand);
     if (values.isEmpty()) {
       throw new InvalidQueryException(operator + " takes at least one filter");
@@ -112,13 +153,14 @@ public final class FilterParser {
   }
 
   /** Parses the condition on a field, which is either a value or a map of operators. */
-  private static Condition.FieldCondition field(String path, Value operand, int depth) {
+  private Condition.FieldCondition field(String path, Value operand, int depth) {
     requireDepth(depth);
     if (!isOperatorMap(path, operand)) {
       return TextPattern.literal(path, operand)
           .map(Condition::anyOf)
           .orElseGet(
-              () -> Condition.compare(Comparison.EQ, OperandValidator.require(path, operand)));
+              () ->
+                  Condition.compare(Comparison.EQ, OperandValidator.require(path, operand), order));
     }
     Map<String, Value> operators = ((Value.MapValue) operand).entries();
     if (operators.containsKey("$options")) {
@@ -134,7 +176,7 @@ public final class FilterParser {
   }
 
   /** Parses a map of operators that contains {@code $options}, which modifies {@code $regex}. */
-  private static Condition.FieldCondition withOptions(
+  private Condition.FieldCondition withOptions(
       String path, Map<String, Value> operators, int depth) {
     Value options = operators.remove("$options");
     Value pattern = operators.remove("$regex");
@@ -165,8 +207,7 @@ public final class FilterParser {
     return operators > 0;
   }
 
-  private static Condition.FieldCondition operator(
-      String path, String key, Value operand, int depth) {
+  private Condition.FieldCondition operator(String path, String key, Value operand, int depth) {
     if (key.equals("$all") && isElemMatchList(operand)) {
       return Condition.all(
           list(key, operand).stream().map(one -> field(path, one, depth + 1)).toList());
@@ -176,10 +217,10 @@ public final class FilterParser {
     }
     Comparison comparison = COMPARISONS.get(key);
     if (comparison != null) {
-      return Condition.compare(comparison, operand);
+      return Condition.compare(comparison, operand, order);
     }
     return switch (key) {
-      case "$ne" -> Condition.not(Condition.compare(Comparison.EQ, operand));
+      case "$ne" -> Condition.not(Condition.compare(Comparison.EQ, operand, order));
       case "$in" -> in(path, list(key, operand));
       case "$nin" -> Condition.not(in(path, list(key, operand)));
       case "$exists" -> Condition.exists(parseBoolean(key, operand));
@@ -206,11 +247,11 @@ public final class FilterParser {
   /**
    * Parses the operands of {@code $in} or {@code $nin}. Some operands may be regular expressions.
    */
-  private static Condition.FieldCondition in(String path, List<Value> operands) {
+  private Condition.FieldCondition in(String path, List<Value> operands) {
     Condition.requireCount(operands);
     List<Predicate<Value>> patterns =
         operands.stream().flatMap(one -> TextPattern.literal(path, one).stream()).toList();
-    Condition.FieldCondition values = Condition.in(operands);
+    Condition.FieldCondition values = Condition.in(operands, order);
     return patterns.isEmpty()
         ? values
         : Condition.elementCondition(
@@ -219,7 +260,7 @@ public final class FilterParser {
                     || patterns.stream().anyMatch(one -> Condition.anyOf(one).matches(found)));
   }
 
-  private static Condition.FieldCondition negated(String path, Value operand, int depth) {
+  private Condition.FieldCondition negated(String path, Value operand, int depth) {
     if (!isOperatorMap(path, operand) && TextPattern.literal(path, operand).isEmpty()) {
       throw new InvalidQueryException("at '" + path + "': $not takes a map of operators");
     }
@@ -249,13 +290,12 @@ public final class FilterParser {
                         && map.entries().keySet().equals(Set.of("$elemMatch")));
   }
 
-  private static Condition.FieldCondition allOf(List<Value> operands) {
+  private Condition.FieldCondition allOf(List<Value> operands) {
     Condition.requireCount(operands);
-    return operands.isEmpty() ? found -> false : Condition.containsAll(operands);
+    return operands.isEmpty() ? found -> false : Condition.containsAll(operands, order);
   }
 
-  private static Condition.FieldCondition elemMatch(
-      String path, Value.MapValue operand, int depth) {
+  private Condition.FieldCondition elemMatch(String path, Value.MapValue operand, int depth) {
     Predicate<Value> test = elementTest(path, operand, depth);
     return Condition.elementCondition(Condition.list(values -> values.stream().anyMatch(test)));
   }
@@ -264,26 +304,26 @@ public final class FilterParser {
    * Parses a condition on the elements of a list. The operand is a map of operators, a filter for
    * elements that are maps, or a literal value.
    */
-  public static Predicate<Value> elementTest(Value operand) {
+  public static Predicate<Value> elementTest(Value operand, QueryContext context) {
     if (operand instanceof Value.MapValue map && !TypedValue.isTyped(map)) {
-      return elementTest("element", map, 1);
+      return new FilterParser(context, true).elementTest("element", map, 1);
     }
     OperandValidator.requireElement(operand);
     return value -> DocumentOrder.equal(value, operand);
   }
 
-  private static Predicate<Value> elementTest(String path, Value.MapValue operand, int depth) {
+  private Predicate<Value> elementTest(String path, Value.MapValue operand, int depth) {
     boolean isLogical = operand.entries().keySet().stream().anyMatch(FilterParser::isLogical);
     if (!isLogical && isOperatorMap(path, operand)) {
       Condition.FieldCondition field = field(path, operand, depth);
       return value -> field.matches(new PathValues(List.of(value), false));
     }
-    Filter filter = parse(operand, depth);
+    Filter filter = new FilterParser(context, true).parse(operand, depth);
     return value -> PathValues.isObject(value) && ApiBridge.condition(filter).matches(value);
   }
 
   private static boolean isLogical(String key) {
-    return key.equals("$and") || key.equals("$or") || key.equals("$nor");
+    return key.equals(EXPR) || key.equals("$and") || key.equals("$or") || key.equals("$nor");
   }
 
   /** Parses a boolean operand. A number is true unless the number is 0. */

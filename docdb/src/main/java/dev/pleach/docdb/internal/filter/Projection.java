@@ -1,38 +1,40 @@
 package dev.pleach.docdb.internal.filter;
 
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.Update;
+import dev.pleach.docdb.internal.expression.ArrayOperators;
+import dev.pleach.docdb.internal.expression.Evaluation;
+import dev.pleach.docdb.internal.expression.ExpressionParser;
+import dev.pleach.docdb.internal.expression.LogicOperators;
+import dev.pleach.docdb.internal.expression.Numbers;
+import dev.pleach.docdb.internal.expression.Operand;
+import dev.pleach.docdb.internal.expression.QueryContext;
+import dev.pleach.docdb.internal.expression.Row;
+import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
-import dev.pleach.docdb.internal.value.JsonText;
-import dev.pleach.docdb.internal.value.TypedValue;
+import dev.pleach.docdb.internal.value.Missing;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
- * Selects the fields of a document that a query returns. A projection includes all fields or only
- * some paths, and can also exclude paths. Immutable.
+ * Selects and computes the fields that a query or a {@code $project} stage returns. Immutable.
+ *
+ * @param selected the flags and expressions, each with its path as the subject
+ * @param isStage false if the list operators of a find are allowed
  */
-public final class Projection {
-  public static final Projection ALL = new Projection(List.of(), List.of());
+public record Projection(List<Operand> selected, List<FieldPath> excluded, boolean isStage) {
+  public static final Projection ALL = new Projection(List.of(), List.of(), false);
 
-  private static final List<String> ID = List.of(Document.ID);
+  private static final FieldPath ID = FieldPath.parse(Document.ID);
+  private static final String POSITIONAL = ".$";
 
-  /** The included paths, or an empty list if all fields are included. */
-  private final List<List<String>> included;
-
-  private final List<List<String>> excluded;
-
-  private Projection(List<List<String>> included, List<List<String>> excluded) {
-    this.included = included;
-    this.excluded = excluded;
-    if (included.size() + excluded.size() > Update.PATHS_MAX) {
+  public Projection {
+    if (selected.size() + excluded.size() > Update.PATHS_MAX) {
       throw new InvalidQueryException("a projection has at most " + Update.PATHS_MAX + " paths");
     }
   }
@@ -42,117 +44,169 @@ public final class Projection {
    * previously included paths.
    */
   public Projection only(String... paths) {
-    List<List<String>> parsed = new ArrayList<>(List.of(ID));
-    parsed.addAll(parse(paths));
-    return new Projection(parsed, excluded);
+    List<Operand> flags = new ArrayList<>(List.of(new Operand(Document.ID, Value.of(true))));
+    Arrays.stream(paths).forEach(path -> flags.add(new Operand(path, Value.of(true))));
+    return new Projection(flags, excluded, isStage);
   }
 
   public Projection without(String... paths) {
-    List<List<String>> extended = new ArrayList<>(excluded);
-    extended.addAll(parse(paths));
-    return new Projection(included, extended);
+    List<FieldPath> extended = new ArrayList<>(excluded);
+    Arrays.stream(paths).forEach(path -> extended.add(FieldPath.parse(path)));
+    return new Projection(selected, extended, isStage);
   }
 
-  private static List<List<String>> parse(String... paths) {
-    return Arrays.stream(paths).map(path -> FieldPath.parse(path).parts()).toList();
-  }
-
-  /** Parses a document that maps paths to 1 (include) or 0 (exclude). */
   public static Projection parse(Document document) {
-    List<String> includedPaths = new ArrayList<>();
-    List<String> excludedPaths = new ArrayList<>();
-    document
-        .fields()
-        .forEach(
-            (path, value) -> (isIncluded(path, value) ? includedPaths : excludedPaths).add(path));
-    boolean isMixed = !includedPaths.isEmpty() && !excludedPaths.isEmpty();
-    if (isMixed && !excludedPaths.equals(ID) && !includedPaths.equals(ID)) {
+    return parse(FieldTree.flatten("", document.toValue()), false);
+  }
+
+  public static Projection parseStage(Operand source) {
+    if (source.map().entries().isEmpty()) {
+      throw source.invalid("at least one path, such as {\"title\": 1}");
+    }
+    return parse(FieldTree.flattenDisjoint(source), true);
+  }
+
+  private static Projection parse(List<Operand> leaves, boolean isStage) {
+    List<Operand> selected = new ArrayList<>();
+    List<FieldPath> excluded = new ArrayList<>();
+    for (Operand leaf : leaves) {
+      if (leaf.value().equals(Document.EMPTY.toValue())) {
+        throw new InvalidQueryException(
+            "at '"
+                + leaf.subject()
+                + "': a projection takes at least one path, such as {\"title\": 1}");
+      }
+      if (isFlag(leaf) && !LogicOperators.isTrue(leaf.value())) {
+        excluded.add(FieldPath.parse(leaf.subject()));
+      } else {
+        selected.add(leaf);
+      }
+    }
+    boolean excludesFields = excluded.stream().anyMatch(path -> !path.equals(ID));
+    selected.removeIf(leaf -> excludesFields && isFlag(leaf) && leaf.subject().equals(Document.ID));
+    Projection projection = new Projection(selected, excluded, isStage);
+    if (excludesFields && projection.isInclusion()) {
       throw new InvalidQueryException(
           "a projection cannot mix included and excluded fields, except for _id; got both "
-              + includedPaths
+              + selected.stream().map(Operand::subject).toList()
               + " and "
-              + excludedPaths);
+              + excluded);
     }
-    Projection all = ALL.without(excludedPaths.toArray(String[]::new));
-    return includedPaths.isEmpty() || (isMixed && includedPaths.equals(ID))
-        ? all
-        : all.only(includedPaths.toArray(String[]::new));
+    return projection;
   }
 
-  private static boolean isIncluded(String path, Value value) {
-    if (value instanceof Value.Bool bool) {
-      return bool.value();
-    }
-    if (value instanceof Value.Int number) {
-      return number.big().signum() != 0;
-    }
-    throw new InvalidQueryException(
-        "at '" + path + "': a projection takes 1 or 0, got " + JsonText.abbreviated(value));
+  private static boolean isFlag(Operand leaf) {
+    return leaf.value() instanceof Value.Bool || Numbers.isNumber(leaf.value());
   }
 
-  public Document apply(Document document) {
-    if (included.isEmpty() && excluded.isEmpty()) {
-      return document;
-    }
-    Value value = exclude(document.toValue(), excluded);
-    Optional<Value> rest = included.isEmpty() ? Optional.of(value) : include(value, included);
-    return rest.map(map -> ApiBridge.mergedDocument((Value.MapValue) map)).orElse(Document.EMPTY);
+  private boolean isSlice(Operand leaf) {
+    return !isStage
+        && leaf.optional("$slice")
+            .filter(slice -> slice.oneOrMany().stream().allMatch(Projection::isFlag))
+            .isPresent();
   }
 
-  /** Removes the values at the given paths. In a list, the paths are removed from each map. */
-  private static Value exclude(Value value, List<List<String>> paths) {
-    if (paths.isEmpty()) {
+  private boolean isElemMatch(Operand leaf) {
+    return !isStage && leaf.get("$elemMatch").isPresent();
+  }
+
+  /** Returns true if the fields that this projection does not name are omitted. */
+  public boolean isInclusion() {
+    boolean excludesFields = excluded.stream().anyMatch(path -> !path.equals(ID));
+    return selected.stream()
+        .anyMatch(
+            leaf ->
+                SortOrder.isScore(leaf.value())
+                    ? isStage && !excludesFields
+                    : isElemMatch(leaf) ? !excludesFields : !isSlice(leaf));
+  }
+
+  /** Returns true if this projection may read the text score. */
+  public boolean hasExpressions() {
+    return !selected.stream().allMatch(Projection::isFlag);
+  }
+
+  /**
+   * Compiles this projection.
+   *
+   * @param filter selects the element of a positional path
+   */
+  public UnaryOperator<Row> bind(QueryContext context, Condition filter) {
+    FieldTree removals = new FieldTree(true);
+    excluded.forEach(path -> removals.put(path, false, (value, evaluation) -> Missing.VALUE));
+    FieldTree selection = new FieldTree(!isInclusion());
+    if (isInclusion()
+        && selected.stream().noneMatch(leaf -> leaf.subject().startsWith(Document.ID + "."))) {
+      selection.put(ID, false, (value, evaluation) -> value);
+    }
+    selected.forEach(leaf -> add(selection, leaf, context, filter));
+    return row -> {
+      Evaluation evaluation = new Evaluation(context, row);
+      return row.with(removals.transform(selection.transform(row.value(), evaluation), evaluation));
+    };
+  }
+
+  private void add(FieldTree tree, Operand leaf, QueryContext context, Condition filter) {
+    String name = leaf.subject();
+    if (isFlag(leaf) && name.endsWith(POSITIONAL)) {
+      FieldPath path = FieldPath.parse(name.substring(0, name.length() - POSITIONAL.length()));
+      tree.put(path, false, (value, evaluation) -> matchedElement(value, path, filter, evaluation));
+    } else if (isFlag(leaf)) {
+      tree.put(FieldPath.parse(name), false, (value, evaluation) -> value);
+    } else if (isSlice(leaf)) {
+      tree.put(FieldPath.parse(name), false, slice(leaf.onlyField("one operator")));
+    } else if (isElemMatch(leaf)) {
+      Predicate<Value> test =
+          FilterParser.elementTest(leaf.onlyField("one operator").map(), context);
+      tree.put(FieldPath.parse(name), false, (value, evaluation) -> firstMatch(value, test));
+    } else {
+      tree.compute(FieldPath.parse(name), new ExpressionParser(context).parse(leaf));
+    }
+  }
+
+  private static FieldTree.Action slice(Operand slice) {
+    List<Operand> bounds = slice.oneOrMany();
+    if (slice.value() instanceof Value.ListValue && bounds.size() != 2) {
+      throw slice.invalid("a count, or a start and a count");
+    }
+    long first = bounds.get(0).offset();
+    long start = bounds.size() == 2 ? first : Math.min(first, 0);
+    long count = bounds.size() == 2 ? bounds.get(1).atLeast(1) : Math.abs(first);
+    return (value, evaluation) ->
+        value instanceof Value.ListValue list
+            ? Value.of(ArrayOperators.slice(list.values(), start, count))
+            : value;
+  }
+
+  private static Value firstMatch(Value value, Predicate<Value> test) {
+    return value instanceof Value.ListValue list
+        ? list.values().stream()
+            .filter(test)
+            .findFirst()
+            .map(element -> Value.of(List.of(element)))
+            .orElse(Missing.VALUE)
+        : Missing.VALUE;
+  }
+
+  private static Value matchedElement(
+      Value value, FieldPath path, Condition filter, Evaluation evaluation) {
+    if (!(value instanceof Value.ListValue) && path.valueIn(evaluation.row().value()).isPresent()) {
       return value;
     }
-    if (value instanceof Value.ListValue list) {
-      return Value.of(list.values().stream().map(item -> exclude(item, paths)).toList());
+    List<Condition.ElementCondition> conditions =
+        filter.elementConditions().stream().filter(one -> one.appliesToElementsOf(path)).toList();
+    Value match =
+        firstMatch(
+            value,
+            element ->
+                conditions.stream()
+                    .allMatch(one -> one.matchesReplacement(path, Value.of(List.of(element)))));
+    if (conditions.isEmpty() || Missing.is(match)) {
+      throw evaluation.error(
+          "'"
+              + path
+              + ".$' needs a list at that path with one element that matches the filter; use $elemMatch in the filter");
     }
-    if (!(value instanceof Value.MapValue map) || TypedValue.isTyped(value)) {
-      return value;
-    }
-    Map<String, Value> rest = new LinkedHashMap<>();
-    map.entries()
-        .forEach(
-            (key, part) -> {
-              List<List<String>> subPaths = subPaths(key, paths);
-              if (subPaths.stream().noneMatch(List::isEmpty)) {
-                rest.put(key, exclude(part, subPaths));
-              }
-            });
-    return Value.of(rest);
-  }
-
-  /** Retains only the values at the given paths. In a list, the paths are applied to each map. */
-  private static Optional<Value> include(Value value, List<List<String>> paths) {
-    if (paths.stream().anyMatch(List::isEmpty)) {
-      return Optional.of(value);
-    }
-    if (value instanceof Value.ListValue list) {
-      return Optional.of(
-          Value.of(list.values().stream().flatMap(item -> include(item, paths).stream()).toList()));
-    }
-    return value instanceof Value.MapValue map && !TypedValue.isTyped(value)
-        ? Optional.of(includeFields(map, paths))
-        : Optional.empty();
-  }
-
-  private static Value includeFields(Value.MapValue map, List<List<String>> paths) {
-    Map<String, Value> included = new LinkedHashMap<>();
-    map.entries()
-        .forEach(
-            (key, value) -> {
-              List<List<String>> subPaths = subPaths(key, paths);
-              if (!subPaths.isEmpty()) {
-                include(value, subPaths).ifPresent(part -> included.put(key, part));
-              }
-            });
-    return Value.of(included);
-  }
-
-  private static List<List<String>> subPaths(String key, List<List<String>> paths) {
-    return paths.stream()
-        .filter(path -> path.get(0).equals(key))
-        .map(path -> path.subList(1, path.size()))
-        .toList();
+    return match;
   }
 }

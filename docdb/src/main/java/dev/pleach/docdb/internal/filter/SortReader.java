@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.filter;
 
 import dev.pleach.docdb.InvalidJsonException;
 import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.mapping.JsonReader;
 import java.io.IOException;
 
@@ -16,13 +17,17 @@ public final class SortReader {
     Sort sort = Sort.BY_ID;
     while (reader.next()) {
       String path = reader.name();
+      if (reader.next() && reader.isObject() && SortOrder.isScore(reader.value(0))) {
+        sort = sort.thenByTextScore();
+        continue;
+      }
       sort = direction(reader, path) > 0 ? sort.thenAscending(path) : sort.thenDescending(path);
     }
     return sort;
   }
 
   private static int direction(JsonReader reader, String path) throws IOException {
-    boolean isInt = reader.next() && reader.isInteger();
+    boolean isInt = reader.isInteger();
     String text = reader.text();
     if (!isInt || !(text.equals("1") || text.equals("-1"))) {
       throw new InvalidJsonException("at '" + path + "': a direction must be 1 or -1, got " + text);

@@ -69,7 +69,7 @@ public final class DocumentEraser {
   }
 
   public long erase(Filter filter) {
-    List<Value> ids = new ArrayList<>(access.ids(indexes.bindTextSearch(filter)));
+    List<Value> ids = new ArrayList<>(access.ids(indexes.bind(filter)));
     ids.addAll(deletedIds(filter));
     return erase(ids);
   }
@@ -91,7 +91,7 @@ public final class DocumentEraser {
             id ->
                 executor
                     .await(new DocumentHistory(scope, replica, id)::lastVisibleState)
-                    .filter(indexes.bindTextSearch(filter)::matches)
+                    .filter(indexes.bind(filter)::matches)
                     .isPresent())
         .toList();
   }
@@ -144,7 +144,7 @@ public final class DocumentEraser {
   public long purgeHistory(Filter filter) {
     Map<DocumentId, Value> ids = new HashMap<>();
     List<DocumentName> names = new ArrayList<>();
-    for (Value id : access.ids(indexes.bindTextSearch(filter))) {
+    for (Value id : access.ids(indexes.bind(filter))) {
       ids.put(scope.idMapper().currentName(id).documentId(), id);
       names.add(scope.idMapper().originalName(id));
     }

@@ -12,6 +12,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidJsonException;
 import dev.pleach.docdb.Json;
 import dev.pleach.docdb.internal.value.ExtendedJson;
+import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -190,6 +191,6 @@ public final class JsonReader {
       parser.nextToken();
       entries.put(ValueConverter.requireText(key), value(parser, depth));
     }
-    return ExtendedJson.read(entries).orElseGet(() -> Value.of(entries));
+    return ExtendedJson.read(entries).orElseGet(() -> Fields.of(entries));
   }
 }

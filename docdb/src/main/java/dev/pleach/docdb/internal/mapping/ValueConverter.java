@@ -8,6 +8,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.ExtendedJson;
+import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
@@ -127,7 +128,7 @@ public final class ValueConverter {
       return ofList(collection, context.nested());
     }
     if (object instanceof Map<?, ?> map) {
-      return ofMap(map, context.nested());
+      return ofMap(map, map instanceof LinkedHashMap, context.nested());
     }
     if (object.getClass().isArray() && !(object instanceof byte[])) {
       return ofArray(object, context.nested());
@@ -212,7 +213,7 @@ public final class ValueConverter {
   }
 
   private static Value ofFields(Object object, Context context) {
-    return ofMap(ObjectType.of(object.getClass()).read(object), context);
+    return ofMap(ObjectType.of(object.getClass()).read(object), false, context);
   }
 
   /**
@@ -273,7 +274,7 @@ public final class ValueConverter {
     return Value.of(values);
   }
 
-  private static Value ofMap(Map<?, ?> map, Context context) {
+  private static Value ofMap(Map<?, ?> map, boolean hasKnownOrder, Context context) {
     Map<String, Value> entries = new LinkedHashMap<>();
     map.forEach(
         (key, item) -> {
@@ -282,7 +283,7 @@ public final class ValueConverter {
           }
           entries.put(requireText(name), ofNamed(name, item, context));
         });
-    return typed(entries).orElseGet(() -> Value.of(entries));
+    return typed(entries).orElseGet(() -> Fields.of(entries, hasKnownOrder));
   }
 
   /**
@@ -304,7 +305,11 @@ public final class ValueConverter {
       case INT -> requireInt64((Value.Int) value);
       case FLOAT -> TypedValue.ofDouble(((Value.Float64) value).value());
       case LIST -> ofList(((Value.ListValue) value).values(), context.nested());
-      case MAP -> ofMap(((Value.MapValue) value).entries(), context.nested());
+      case MAP -> {
+        Value.MapValue map = (Value.MapValue) value;
+        boolean hasOrder = map.writtenOrder().isPresent();
+        yield ofMap(hasOrder ? Fields.copy(map) : map.entries(), hasOrder, context.nested());
+      }
       default -> value;
     };
   }

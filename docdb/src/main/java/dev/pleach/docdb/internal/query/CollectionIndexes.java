@@ -8,6 +8,7 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Index;
 import dev.pleach.docdb.IndexStatus;
 import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.CollectionView;
 import dev.pleach.docdb.internal.store.MetadataRecords;
@@ -15,6 +16,7 @@ import dev.pleach.docdb.internal.store.RowCursor;
 import dev.pleach.docdb.internal.store.RowValue;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.KeyRange;
+import dev.pleach.port.WallClock;
 import dev.pleach.replica.Replica;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,10 +41,12 @@ public final class CollectionIndexes {
 
   private final CollectionScope scope;
   private final Replica replica;
+  private final WallClock clock;
   private final AtomicLong dropCount = new AtomicLong();
   private final Map<String, OpenIndex> byName = new ConcurrentSkipListMap<>();
 
-  public CollectionIndexes(CollectionScope scope, Replica replica) {
+  public CollectionIndexes(CollectionScope scope, Replica replica, WallClock clock) {
+    this.clock = clock;
     this.scope = scope;
     this.replica = replica;
   }
@@ -204,9 +208,13 @@ public final class CollectionIndexes {
 
   /**
    * Returns a filter whose text searches apply to the field paths of the text index, whether or not
-   * the index is ready.
+   * the index is ready. Expressions that have no time yet get the current time.
    */
-  public Filter bindTextSearch(Filter filter) {
+  public Filter bind(Filter unbound) {
+    Filter filter =
+        ApiBridge.condition(unbound).needsContext()
+            ? ApiBridge.bind(unbound, QueryContext.at(clock.millis()))
+            : unbound;
     OpenIndex text = byName.get(TEXT_INDEX_KEY);
     return text == null
         ? filter

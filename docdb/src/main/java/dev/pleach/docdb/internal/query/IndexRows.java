@@ -14,6 +14,7 @@ import dev.pleach.docdb.internal.store.PrimaryIndex;
 import dev.pleach.docdb.internal.store.RowValue;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.docdb.internal.value.QueryOrder;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.ViewOfView;
 import dev.pleach.replica.ViewRow;
@@ -141,7 +142,7 @@ final class IndexRows implements ViewOfView {
       return List.of(key(SINGLE, parts));
     }
     hasLists = true;
-    Set<Value> elements = Condition.elements(found.get(0));
+    Set<Value> elements = Condition.elements(found.get(0), QueryOrder.SIMPLE);
     return elements.size() > ELEMENTS_MAX
         ? List.of(key(OVERSIZED_LIST, List.of(id)))
         : elements.stream()

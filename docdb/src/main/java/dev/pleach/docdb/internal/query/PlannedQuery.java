@@ -7,19 +7,20 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Index;
 import dev.pleach.docdb.QueryPlan;
 import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.filter.WordSearch;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.RowCursor;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
+import dev.pleach.docdb.internal.value.SortBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.stream.Stream;
@@ -36,12 +37,6 @@ public final class PlannedQuery {
    * the rows.
    */
   private static final int SELECTIVE_ROWS_MAX = 1_000;
-
-  /**
-   * Up to this many results are selected with a heap during the scan. For more results, all
-   * matching documents are sorted.
-   */
-  private static final int HEAP_SIZE_MAX = 10_000;
 
   private final Filter filter;
   private final Sort sort;
@@ -154,10 +149,12 @@ public final class PlannedQuery {
           ? inAnyOrder()
           : stream(accessPath.inOrder(sort, limit)).filter(filter::matches);
     }
-    Stream<Document> found = inAnyOrder();
-    return limit <= HEAP_SIZE_MAX
-        ? smallest(found, (int) limit, ApiBridge.order(sort).comparator()).stream()
-        : found.sorted(ApiBridge.order(sort).comparator());
+    SortOrder order = ApiBridge.order(sort);
+    SortBuffer<SortOrder.KeyedRow> buffer = order.buffer(limit);
+    inAnyOrder()
+        .forEach(
+            document -> buffer.add(order.withKeys(order.metadata().apply(document.toValue()))));
+    return buffer.sorted().stream().map(found -> found.row().toDocument());
   }
 
   /** Returns the matching documents in the order in which they are found. */
@@ -181,23 +178,6 @@ public final class PlannedQuery {
       return AccessPath.overDocuments(scope.rows(), Map.of()).rowCount(Long.MAX_VALUE);
     }
     return create(scope, indexes, filter, Sort.BY_ID, Long.MAX_VALUE).inAnyOrder().count();
-  }
-
-  private static List<Document> smallest(
-      Stream<Document> found, int count, Comparator<Document> order) {
-    PriorityQueue<Document> heap = new PriorityQueue<>(order.reversed());
-    found.forEach(
-        document -> {
-          if (heap.size() < count) {
-            heap.add(document);
-          } else if (count > 0 && order.compare(document, heap.element()) < 0) {
-            heap.remove();
-            heap.add(document);
-          }
-        });
-    List<Document> sorted = new ArrayList<>(heap);
-    sorted.sort(order);
-    return sorted;
   }
 
   public static Stream<Document> stream(Iterator<Document> documents) {

@@ -91,7 +91,7 @@ public final class CollectionEvaluator implements FilterEvaluator {
       this.filter = filter;
     }
 
-    /** A document on which a filter exceeds a limit counts as matching, so that none is missed. */
+    /** A document on which an expression fails counts as matching, so that none is missed. */
     boolean test(Document document) {
       try {
         return filter.matches(document);

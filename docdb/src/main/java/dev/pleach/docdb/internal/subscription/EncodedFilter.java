@@ -6,6 +6,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.filter.FilterParser;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.value.DocumentIds;
@@ -16,6 +17,9 @@ import java.util.Optional;
 
 /** Converts between filters and their DAG-CBOR bytes, which are stored and sent to peers. */
 public final class EncodedFilter {
+  /** The step budget of an expression, which is small because peers run a filter at each write. */
+  private static final long STEPS_MAX = 100_000;
+
   private EncodedFilter() {}
 
   /**
@@ -41,7 +45,7 @@ public final class EncodedFilter {
 
   /** Parses untrusted bytes, or throws an {@link InvalidQueryException}. */
   static Filter parse(Value.ByteString bytes) {
-    return FilterParser.parse(decode(bytes), 1);
+    return FilterParser.parse(decode(bytes), QueryContext.deterministic(STEPS_MAX));
   }
 
   /**

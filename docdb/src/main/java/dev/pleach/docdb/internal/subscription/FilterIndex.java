@@ -6,6 +6,7 @@ import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.docdb.internal.value.QueryOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -112,7 +113,7 @@ final class FilterIndex<T> {
     Set<T> found = new LinkedHashSet<>(unindexed);
     byPath.forEach(
         (path, index) -> {
-          Set<Value> values = Condition.elements(PathValues.of(path, document));
+          Set<Value> values = Condition.elements(PathValues.of(path, document), QueryOrder.SIMPLE);
           for (Value value : values) {
             byte[] key = OrderedKey.of(value);
             found.addAll(index.points().getOrDefault(Value.of(key), Set.of()));

@@ -4,6 +4,8 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.re2j.Pattern;
 import dev.pleach.re2j.PatternSyntaxException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -39,6 +41,48 @@ public final class TextPattern {
    * @param options any of the option characters {@code imsx}
    */
   public static Predicate<Value> of(String path, String pattern, String options) {
+    return toPredicate(compile(path, pattern, options));
+  }
+
+  /**
+   * One match of a pattern.
+   *
+   * @param start the position of the match in UTF-16 code units
+   * @param captures the string of each group, or null for a group that did not match
+   */
+  public record Match(int start, String text, List<Value> captures) {}
+
+  /** Finds the matches of one pattern. Thread-safe. */
+  public interface Searcher {
+    /** Passes each match to a visitor, until the visitor returns false. */
+    void search(String text, Predicate<Match> visitor);
+  }
+
+  /** Compiles a pattern like {@link #of}, for a caller that needs the matched strings. */
+  public static Searcher searcher(String path, String pattern, String options) {
+    Pattern compiled = compile(path, pattern, options);
+    return (text, visitor) -> {
+      var matcher = compiled.matcher(text);
+      boolean wantsMore = true;
+      int from = 0;
+      while (wantsMore && matcher.find(from)) {
+        List<Value> captures = new ArrayList<>();
+        for (int group = 1; group <= matcher.groupCount(); group++) {
+          String captured = matcher.group(group);
+          captures.add(captured == null ? Value.NULL : Value.of(captured));
+        }
+        from = matcher.end();
+        if (from == matcher.start() && from < text.length()) {
+          from = text.offsetByCodePoints(from, 1);
+        }
+        wantsMore =
+            visitor.test(new Match(matcher.start(), matcher.group(), captures))
+                && from < text.length();
+      }
+    };
+  }
+
+  private static Pattern compile(String path, String pattern, String options) {
     int flags = 0;
     for (int option : options.chars().toArray()) {
       Integer flag = FLAGS.get(option);
@@ -51,8 +95,8 @@ public final class TextPattern {
     String stripped = options.indexOf('x') < 0 ? pattern : PatternTokens.withoutSpace(pattern);
     requireStatesWithinLimit(path, stripped);
     boolean isMultiline = (flags & Pattern.MULTILINE) != 0;
-    return toPredicate(
-        compile(path, isMultiline ? stripped : PatternTokens.withMongoEndAnchors(stripped), flags));
+    return compile(
+        path, isMultiline ? stripped : PatternTokens.withMongoEndAnchors(stripped), flags);
   }
 
   /**

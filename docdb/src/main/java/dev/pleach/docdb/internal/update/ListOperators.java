@@ -2,11 +2,13 @@ package dev.pleach.docdb.internal.update;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidQueryException;
-import dev.pleach.docdb.internal.filter.ElementOrder;
+import dev.pleach.docdb.internal.expression.QueryContext;
+import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.filter.FilterParser;
 import dev.pleach.docdb.internal.filter.OperandValidator;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.JsonText;
+import dev.pleach.docdb.internal.value.QueryOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -38,7 +40,7 @@ final class ListOperators {
     if (sort == null) {
       return target -> pushAt(target, added, position, slice);
     }
-    Comparator<Value> order = ElementOrder.parse(sort);
+    Comparator<Value> order = SortOrder.ofElements(sort, QueryOrder.SIMPLE);
     return target ->
         new SortedPush(target)
             .add(added, insertionIndex(position, target.list("$push").size()), order, slice);
@@ -109,7 +111,7 @@ final class ListOperators {
   }
 
   static UpdateAction pull(Value operand) {
-    Predicate<Value> test = FilterParser.elementTest(operand);
+    Predicate<Value> test = FilterParser.elementTest(operand, QueryContext.UNBOUND);
     return target -> removeAll(target, "$pull", test);
   }
 

@@ -13,11 +13,11 @@ public enum Comparison {
   LT,
   LTE;
 
-  public boolean test(Value value, Value operand) {
+  public boolean test(Value value, Value operand, QueryOrder values) {
     if (DocumentOrder.bracket(value) != DocumentOrder.bracket(operand)) {
       return false;
     }
-    int order = DocumentOrder.INSTANCE.compare(value, operand);
+    int order = values.compare(value, operand);
     return switch (this) {
       case EQ -> order == 0;
       case GT -> order > 0;

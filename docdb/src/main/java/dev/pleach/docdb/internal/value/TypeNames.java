@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
@@ -72,7 +73,8 @@ public final class TypeNames {
     return value -> accepted.contains(of(value));
   }
 
-  private static String of(Value value) {
+  /** Returns the name of the type of a value. */
+  public static String of(Value value) {
     return switch (value.kind()) {
       case NULL -> "null";
       case BOOL -> "bool";

@@ -31,7 +31,7 @@ public final class TypeNumbers {
   private TypeNumbers() {}
 
   /** Returns the type name for a known numeric code, and returns any other value unchanged. */
-  static Value toName(Value type) {
+  public static Value toName(Value type) {
     String name =
         type instanceof Value.Int number && number.isInt64() ? NAMES.get(number.int64()) : null;
     return name == null ? type : Value.of(name);

@@ -4,6 +4,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.ResultChange;
 import dev.pleach.docdb.ResultListener;
 import dev.pleach.docdb.Watch;
@@ -89,7 +90,14 @@ final class LiveResult implements Watch {
     @Override
     public void changed(
         Value id, Optional<Document> before, Optional<Document> after, boolean isLocal) {
-      recordChange(id, before, after);
+      try {
+        recordChange(id, before, after);
+      } catch (InvalidQueryException e) {
+        onListenerThread(
+            () -> {
+              throw e;
+            });
+      }
     }
 
     @Override

@@ -4,7 +4,6 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Sort;
-import dev.pleach.docdb.internal.filter.Projection;
 import dev.pleach.docdb.internal.value.Counts;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Caches the first documents that match a query, in sort order. The window contains the skipped
@@ -31,7 +31,7 @@ public final class ResultWindow {
 
   private final Predicate<Document> isIncluded;
   private final Comparator<Document> order;
-  private final Projection projection;
+  private final UnaryOperator<Document> projection;
   private final long skip;
   private final long needed;
   private final long capacity;
@@ -53,7 +53,11 @@ public final class ResultWindow {
    * @param isIncluded returns false for a matching document that the result must omit
    */
   public ResultWindow(
-      Predicate<Document> isIncluded, Sort sort, long skip, long limit, Projection projection) {
+      Predicate<Document> isIncluded,
+      Sort sort,
+      long skip,
+      long limit,
+      UnaryOperator<Document> projection) {
     this.isIncluded = isIncluded;
     this.order = ApiBridge.order(sort).comparator();
     this.projection = projection;

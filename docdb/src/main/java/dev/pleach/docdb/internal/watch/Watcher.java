@@ -5,6 +5,7 @@ import dev.pleach.docdb.ChangeEvent;
 import dev.pleach.docdb.ChangeListener;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InvalidQueryException;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -43,8 +44,20 @@ final class Watcher {
 
   /** Queues an event for a changed document, if the change is visible through the filter. */
   void changed(Value id, Optional<Document> before, Optional<Document> after, boolean isLocal) {
-    ChangeEvents.of(id, before.filter(filter::matches), after.filter(filter::matches), isLocal)
+    ChangeEvents.of(id, before.filter(this::matches), after.filter(this::matches), isLocal)
         .ifPresent(this::add);
+  }
+
+  /** A listener cannot receive a failure, so an expression that fails does not match. */
+  private boolean matches(Document document) {
+    try {
+      return filter.matches(document);
+    } catch (InvalidQueryException e) {
+      // The message is omitted, because it contains values that may be confidential.
+      LOG.warn(
+          "a watch omits a document on which its $expr fails; run the filter as a query to see the cause");
+      return false;
+    }
   }
 
   void close() {

@@ -216,7 +216,7 @@ public final class CollectionWriter {
 
   /** Changes the first matching document in sort order. */
   public CompletionStage<SingleResult> changeOne(Filter filter, Sort sort, Change change) {
-    Optional<Value> id = access.firstId(indexes.bindTextSearch(filter), sort);
+    Optional<Value> id = access.firstId(indexes.bind(filter), sort);
     if (id.isEmpty()) {
       return CompletableFuture.completedFuture(SingleResult.NO_MATCH);
     }
@@ -240,10 +240,11 @@ public final class CollectionWriter {
   }
 
   /** Changes every document that matches, in one atomic batch. */
-  public CompletionStage<UpdateResult> changeAll(Filter filter, Change change) {
+  public CompletionStage<UpdateResult> changeAll(Filter unboundFilter, Change change) {
+    Filter filter = indexes.bind(unboundFilter);
     List<DocumentEdit> edits = new ArrayList<>();
     List<Outcome> outcomes = new ArrayList<>();
-    List<Value> ids = access.ids(indexes.bindTextSearch(filter));
+    List<Value> ids = access.ids(filter);
     CommitLimit.requireWithinLimit(ids.size(), 1);
     for (Value id : ids) {
       Outcome outcome = new Outcome(false);
@@ -284,7 +285,7 @@ public final class CollectionWriter {
   }
 
   private DocumentEdit edit(Value id, Filter filter, Change change, Outcome outcome) {
-    Target target = new Target(id, indexes.bindTextSearch(filter), change);
+    Target target = new Target(id, indexes.bind(filter), change);
     return editOf(id, (editor, state) -> changeIfMatched(editor, state, target, outcome));
   }
 
@@ -421,7 +422,7 @@ public final class CollectionWriter {
             (editor, state) -> {
               if (state.exists()) {
                 changeIfMatched(
-                    editor, state, new Target(id, indexes.bindTextSearch(filter), change), outcome);
+                    editor, state, new Target(id, indexes.bind(filter), change), outcome);
                 if (!outcome.matched) {
                   throw ApiBridge.newDuplicateIdException(scope.name(), id);
                 }

@@ -34,12 +34,12 @@ public final class UpdateRunner {
   }
 
   public UpdateCall newCall(Filter filter, Update update, UpdateOptions options) {
-    return new UpdateCall(update, filter, options, clock);
+    return new UpdateCall(update, filter, options, clock, schema::withUnknownFields);
   }
 
   public CompletionStage<CollectionWriter.SingleResult> updateOne(
       Filter unboundFilter, Sort sort, Update update, UpdateOptions options) {
-    Filter filter = indexes.bindTextSearch(unboundFilter);
+    Filter filter = indexes.bind(unboundFilter);
     UpdateCall call = newCall(filter, update, options);
     return upsertIfUnmatched(
         writer.changeOne(filter, sort, call), options, () -> upsert(filter, call));
@@ -51,7 +51,7 @@ public final class UpdateRunner {
 
   public CompletionStage<CollectionWriter.SingleResult> replace(
       Filter unboundFilter, Sort sort, Document document, UpdateOptions options) {
-    Filter filter = indexes.bindTextSearch(unboundFilter);
+    Filter filter = indexes.bind(unboundFilter);
     CollectionWriter.Change replacement = replacement(document);
     return upsertIfUnmatched(
         writer.changeOne(filter, sort, replacement),

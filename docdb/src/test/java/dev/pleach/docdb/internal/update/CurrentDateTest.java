@@ -21,7 +21,11 @@ class CurrentDateTest {
   private static void write(SimulatedReplica copy, long millis) {
     UpdateCall call =
         new UpdateCall(
-            Update.currentDate("at"), Filter.all(), UpdateOptions.defaults(), () -> millis);
+            Update.currentDate("at"),
+            Filter.all(),
+            UpdateOptions.defaults(),
+            () -> millis,
+            (old, replacement) -> replacement);
     copy.write(Document.EMPTY, call);
   }
 

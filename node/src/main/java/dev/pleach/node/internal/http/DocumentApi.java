@@ -3,6 +3,7 @@ package dev.pleach.node.internal.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.docdb.Aggregation;
+import dev.pleach.docdb.Collation;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.DeleteResult;
 import dev.pleach.docdb.Document;
@@ -20,9 +21,7 @@ import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -103,10 +102,9 @@ final class DocumentApi {
   }
 
   private void find(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    Find find = collection(in).find(filter(in));
+    Find find = collection(in).find(filter(in)).collation(collation(in));
     if (in.has("sort")) {
-      Sort sort = Sort.parse(in.path("sort").toString());
-      find = find.sort(language(in).map(sort::in).orElse(sort));
+      find = find.sort(Sort.parse(in.path("sort").toString()));
     }
     if (in.has("skip")) {
       find = find.skip(integerArgument(in, "skip"));
@@ -115,7 +113,12 @@ final class DocumentApi {
       find = find.limit(integerArgument(in, "limit"));
     }
     List<String> fields = AdminApi.stringList(in, "fields");
-    if (!fields.isEmpty()) {
+    if (in.has("projection")) {
+      if (!fields.isEmpty()) {
+        throw new Failures.BadInputException("use either 'fields' or 'projection', not both");
+      }
+      find = find.projection(document(in, "projection"));
+    } else if (!fields.isEmpty()) {
       find = projected(find, fields);
     }
     if (in.path("explain").asBoolean()) {
@@ -132,7 +135,7 @@ final class DocumentApi {
       throw new Failures.BadInputException("'stages' is required and must be a JSON array");
     }
     Aggregation plain = collection(in).aggregate(Stage.parseAll(in.path("stages").toString()));
-    Aggregation aggregation = language(in).map(plain::sortingIn).orElse(plain);
+    Aggregation aggregation = plain.collation(collation(in));
     if (in.path("explain").asBoolean()) {
       out.send(Json.node("plan", aggregation.explain().toString()));
       return;
@@ -142,29 +145,8 @@ final class DocumentApi {
     }
   }
 
-  /**
-   * Parses {@code "collation": {"locale": "de"}}. Also accepts MongoDB's forms: {@code de_AT}, and
-   * {@code simple} for no collation.
-   */
-  private static Optional<Locale> language(JsonNode in) {
-    JsonNode collation = in.path("collation");
-    if (collation.isMissingNode()) {
-      return Optional.empty();
-    }
-    String tag = collation.path("locale").asText();
-    Locale language = Locale.forLanguageTag(tag.replace('_', '-'));
-    boolean isKnown =
-        tag.equals("simple")
-            || (!language.getLanguage().isEmpty()
-                && Stream.of(Locale.getAvailableLocales())
-                    .anyMatch(one -> one.getLanguage().equals(language.getLanguage())));
-    if (!isKnown || collation.size() != 1) {
-      throw new Failures.BadInputException(
-          "a collation must contain only a locale, which is a language code such as de or"
-              + " sv; got "
-              + collation);
-    }
-    return tag.equals("simple") ? Optional.empty() : Optional.of(language);
+  private static Collation collation(JsonNode in) {
+    return in.has("collation") ? Collation.parse(document(in, "collation")) : Collation.SIMPLE;
   }
 
   /** Applies a projection. A leading minus excludes a field. */
@@ -197,7 +179,10 @@ final class DocumentApi {
 
   private void update(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Filter filter = Filter.parse(document(in, "filter"));
-    Update update = Update.parse(document(in, "update"));
+    Update update =
+        in.path("update").isArray()
+            ? Update.pipeline(Stage.parseAll(in.path("update").toString()))
+            : Update.parse(document(in, "update"));
     Collection collection = collection(in);
     boolean isMany = in.path("many").asBoolean();
     if (isMany && in.path("upsert").asBoolean()) {

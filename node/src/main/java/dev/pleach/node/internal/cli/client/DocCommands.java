@@ -29,12 +29,22 @@ final class DocCommands extends CommandGroup {
   private static final String FILTER = "filter";
   private static final String PATH_HELP = "A field, such as a.b or list.0.";
   private static final String COLLATION_HELP =
-      "Sorts strings by the rules of a language, such as de or sv. Default: sorts by"
-          + " code points.";
+      "Compares strings by the rules of a language, such as de or sv. JSON adds options:"
+          + " {\"locale\": \"en\", \"strength\": 2, \"numericOrdering\": true} ignores case, and"
+          + " sorts 2 before 10. Default: compares code points.";
   private static final String SEARCH_HELP =
       "Finds only documents that contain all these words, ignoring case and accents."
           + " wal* matches any word that starts with wal, and -roof excludes documents that"
           + " contain roof.";
+  private static final String PROJECTION_HELP =
+      "Selects and computes fields, such as {\"city\": \"$address.city\", \"notes\":"
+          + " {\"$slice\": -1}}.";
+  private static final String SORT_HELP =
+      "Sorts by these fields, such as age or -age,name. A leading - sorts in"
+          + " descending order. JSON is also accepted: {\"age\": -1, \"name\": 1}.";
+  private static final String FIELDS_HELP =
+      "Prints only these fields and the _id, such as name,address.city. With a"
+          + " leading -, prints all fields except these: -name,-address.";
   private static final String UPSERT_HELP =
       "If no document matches, inserts a document with the fields of the filter and"
           + " the given fields.";
@@ -62,17 +72,14 @@ final class DocCommands extends CommandGroup {
               defaultValue = "{}",
               description = JsonArguments.FILTER_HELP)
           String filter,
-      @Option(
-              names = "--sort",
-              paramLabel = "FIELDS",
-              description =
-                  "Sorts by these fields, such as age or -age,name. A leading - sorts in"
-                      + " descending order. JSON is also accepted: {\"age\": -1, \"name\": 1}.")
+      @Option(names = "--sort", paramLabel = "FIELDS", description = SORT_HELP)
           @Nullable String sort,
       @Option(names = "--collation", paramLabel = "LANGUAGE", description = COLLATION_HELP)
           @Nullable String language,
       @Option(names = "--search", paramLabel = "WORDS", description = SEARCH_HELP)
           @Nullable String search,
+      @Option(names = "--rank", description = "Prints the best matches of --search first.")
+          boolean isRanked,
       @Option(
               names = "--skip",
               paramLabel = "COUNT",
@@ -83,14 +90,10 @@ final class DocCommands extends CommandGroup {
               paramLabel = "COUNT",
               description = "The maximum number of documents to print.")
           @Nullable Long limit,
-      @Option(
-              names = "--fields",
-              paramLabel = "FIELDS",
-              split = ",",
-              description =
-                  "Prints only these fields and the _id, such as name,address.city. With a"
-                      + " leading -, prints all fields except these: -name,-address.")
+      @Option(names = "--fields", paramLabel = "FIELDS", split = ",", description = FIELDS_HELP)
           @Nullable List<String> fields,
+      @Option(names = "--projection", paramLabel = "JSON", description = PROJECTION_HELP)
+          @Nullable String projection,
       @Option(
               names = "--explain",
               description = "Prints the query plan, including the index that the query would use.")
@@ -105,8 +108,11 @@ final class DocCommands extends CommandGroup {
     if (isExplained) {
       arguments.put("explain", true);
     }
-    if (sort != null) {
-      arguments.set("sort", sort(sort));
+    ObjectNode order =
+        isRanked ? Json.node("$score", Json.node("$meta", "textScore")) : Json.node();
+    arguments.set("sort", sort == null ? order : order.setAll((ObjectNode) sort(sort)));
+    if (projection != null) {
+      arguments.set("projection", JsonArguments.read("the projection", projection));
     }
     if (skip != null) {
       arguments.put("skip", skip);
@@ -121,14 +127,21 @@ final class DocCommands extends CommandGroup {
   }
 
   private static ObjectNode withCollation(ObjectNode arguments, @Nullable String language) {
-    return language == null ? arguments : arguments.set("collation", Json.node("locale", language));
+    if (language == null) {
+      return arguments;
+    }
+    return arguments.set(
+        "collation",
+        language.strip().startsWith("{")
+            ? Json.parse("--collation", language)
+            : Json.node("locale", language));
   }
 
   @Command(
       name = "aggregate",
       description = {
-        "Groups, sums and joins documents with MongoDB's pipeline stages: $match $group"
-            + " $lookup $unwind $sort $skip $limit $project $count.",
+        "Groups, sums and joins documents with MongoDB's pipeline stages and expressions."
+            + " docs/AGGREGATION.md lists them.",
         "For example: '[{\"$group\": {\"_id\": \"$flat\", \"total\": {\"$sum\": \"$cost\"}}}]'"
       })
   void aggregate(
@@ -193,7 +206,7 @@ final class DocCommands extends CommandGroup {
       description = {
         "Updates the documents that match a filter.",
         "Pass the filter and the update as two arguments, or as one object {\"filter\":"
-            + " ..., \"update\": ...}."
+            + " ..., \"update\": ...}. An array of stages as the update computes fields."
       })
   void update(
       @Parameters(paramLabel = "COLLECTION") String collection,
@@ -210,9 +223,10 @@ final class DocCommands extends CommandGroup {
     JsonNode filter = isPair ? first : first.path(FILTER);
     JsonNode update =
         isPair ? JsonArguments.read("the update", jsons.get(1)) : first.path("update");
-    if (!filter.isObject() || !update.isObject()) {
+    if (!filter.isObject() || !update.isContainerNode()) {
       throw new Failures.BadInputException(
-          "an update needs a filter and an update, both JSON objects");
+          "an update needs a filter and an update, both JSON objects; the update may also be"
+              + " an array of stages");
     }
     ObjectNode arguments =
         Json.node(COLLECTION, collection, FILTER, filter, "update", update, "many", many);

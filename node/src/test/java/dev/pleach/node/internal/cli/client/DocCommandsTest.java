@@ -97,6 +97,36 @@ class DocCommandsTest {
     assertThat(client("index", "drop", plants, "t", "--text").exitCode()).isZero();
   }
 
+  @Test
+  void expressions_inAnUpdateAndAFind_computeFields() {
+    values(
+        "insert",
+        "[{'_id': 1, 't': 'a red rose', 'n': 2}, {'_id': 2, 't': 'Red', 'n': 3}]"
+            .replace('\'', '"'));
+    values(
+        "update",
+        "{}",
+        "[{'$set': {'m': {'$multiply': ['$n', '$n']}}}]".replace('\'', '"'),
+        "--many");
+    assertThat(
+            ids(values("find", "--search", "red", "--rank", "--projection", "{\"_id\": \"$m\"}")))
+        .containsExactly("9", "4");
+    assertThat(
+            ids(
+                values(
+                    "find",
+                    "{\"t\": \"RED\"}",
+                    "--collation",
+                    "{\"locale\": \"en\", \"strength\": 2}")))
+        .containsExactly("2");
+    var failed =
+        doc(
+            "aggregate",
+            "[{'$set': {'q': {'$divide': [1, {'$subtract': ['$n', 3]}]}}}]".replace('\'', '"'));
+    assertThat(failed.exitCode()).isNotZero();
+    assertThat(failed.messages()).contains("_id 2", "division by zero");
+  }
+
   private static List<String> ids(List<JsonNode> documents) {
     return documents.stream().map(document -> document.path("_id").asText()).toList();
   }

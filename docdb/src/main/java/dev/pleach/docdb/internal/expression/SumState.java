@@ -1,49 +1,55 @@
-package dev.pleach.docdb.internal.aggregate;
+package dev.pleach.docdb.internal.expression;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.math.BigDecimal;
 import java.math.MathContext;
-import java.util.Optional;
 
 /**
- * Computes the sum or the mean of numbers, and ignores values that are not numbers. Only the final
- * result is rounded.
+ * Computes the sum or the mean of numbers, and ignores values that are not numbers. The numbers are
+ * added exactly, so their order does not affect the result.
  */
 final class SumState implements AccumulatorState {
   private final boolean isMean;
   private long count;
   private BigDecimal exactSum = BigDecimal.ZERO;
   private BigDecimal floatSum = BigDecimal.ZERO;
-  private boolean hasFloat;
-  private boolean hasDecimal;
+  private long floats;
+  private long decimals;
 
   SumState(boolean isMean) {
     this.isMean = isMean;
   }
 
   @Override
-  public void add(Optional<Value> value) {
-    value.ifPresent(one -> TypedValue.number(one).ifPresent(number -> add(one.kind(), number)));
+  public void add(Value value) {
+    TypedValue.number(value).ifPresent(number -> add(value.kind(), number, 1));
   }
 
-  private void add(Value.Kind kind, BigDecimal number) {
-    count++;
+  @Override
+  public boolean removeFirst(Value value) {
+    TypedValue.number(value).ifPresent(number -> add(value.kind(), number.negate(), -1));
+    return true;
+  }
+
+  private void add(Value.Kind kind, BigDecimal number, int countDelta) {
+    count += countDelta;
     if (kind == Value.Kind.FLOAT) {
-      hasFloat = true;
+      floats += countDelta;
       floatSum = floatSum.add(number);
     } else {
-      hasDecimal |= kind != Value.Kind.INT;
+      decimals += kind == Value.Kind.INT ? 0 : countDelta;
       exactSum = exactSum.add(number);
     }
   }
 
   @Override
   public Value result() {
+    boolean hasFloat = floats > 0;
     if (isMean && count == 0) {
       return Value.NULL;
     }
-    if (hasDecimal) {
+    if (decimals > 0) {
       return decimal(sumOrMean(hasFloat ? exactSum.add(asPrinted(floatSum)) : exactSum));
     }
     if (!isMean && !hasFloat) {
@@ -51,9 +57,11 @@ final class SumState implements AccumulatorState {
           ? Value.of(exactSum.longValueExact())
           : decimal(exactSum);
     }
-    BigDecimal result = sumOrMean(exactSum.add(floatSum));
-    double nearest = result.doubleValue();
-    return Double.isFinite(nearest) ? TypedValue.ofDouble(nearest) : decimal(result);
+    BigDecimal sum = exactSum.add(floatSum);
+    // MongoDB rounds the sum before it divides, which matters if the mean is then rounded to cents.
+    double nearest = isMean ? sum.doubleValue() / count : sum.doubleValue();
+    nearest = Double.isFinite(nearest) ? nearest : sumOrMean(sum).doubleValue();
+    return Double.isFinite(nearest) ? TypedValue.ofDouble(nearest) : decimal(sumOrMean(sum));
   }
 
   private BigDecimal sumOrMean(BigDecimal sum) {

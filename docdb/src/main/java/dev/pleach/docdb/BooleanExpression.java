@@ -1,0 +1,38 @@
+package dev.pleach.docdb;
+
+import dev.pleach.dag.Value;
+
+/**
+ * An {@link Expression} that is a condition. False, null, a missing value and zero count as false.
+ * Immutable and thread-safe.
+ */
+public final class BooleanExpression extends Expression {
+  BooleanExpression(Value source) {
+    super(source);
+  }
+
+  /** Returns whether both conditions are true. */
+  public BooleanExpression and(BooleanExpression other) {
+    return call("$and", this, other).asBoolean();
+  }
+
+  /** Returns whether at least one condition is true. */
+  public BooleanExpression or(BooleanExpression other) {
+    return call("$or", this, other).asBoolean();
+  }
+
+  /** Returns the negation. */
+  public BooleanExpression not() {
+    return call("$not", this).asBoolean();
+  }
+
+  /** Returns one of two values. Only the selected value is evaluated. */
+  public Expression cond(Object ifTrue, Object ifFalse) {
+    return call("$cond", this, ifTrue, ifFalse);
+  }
+
+  @Override
+  public BooleanExpression ifNull(Object fallback) {
+    return super.ifNull(fallback).asBoolean();
+  }
+}

@@ -1,0 +1,36 @@
+package dev.pleach.docdb;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * An {@link Aggregation} that returns objects. A report must not lose rows, so a result that cannot
+ * be converted causes an {@link InvalidDocumentException}. Immutable and thread-safe.
+ *
+ * @param <T> the class of the objects
+ */
+public final class TypedAggregation<T> {
+  private final Aggregation aggregation;
+  private final Mapping<T> mapping;
+
+  TypedAggregation(Aggregation aggregation, Mapping<T> mapping) {
+    this.aggregation = aggregation;
+    this.mapping = mapping;
+  }
+
+  /** Runs the pipeline and returns all resulting objects. */
+  public List<T> toList() {
+    return aggregation.toList().stream().map(mapping::toObject).toList();
+  }
+
+  /** Runs the pipeline and returns the first object, or empty if there is none. */
+  public Optional<T> first() {
+    return aggregation.first().map(mapping::toObject);
+  }
+
+  /** Runs the pipeline and returns the objects as a stream. See {@link Aggregation#stream}. */
+  public Stream<T> stream() {
+    return aggregation.stream().map(mapping::toObject);
+  }
+}

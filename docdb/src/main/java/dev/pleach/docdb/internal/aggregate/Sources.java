@@ -1,0 +1,31 @@
+package dev.pleach.docdb.internal.aggregate;
+
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.QueryOrder;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * The collections that one run of a pipeline reads. Not thread-safe.
+ *
+ * @param input the collection whose documents enter the pipeline
+ * @param byName returns a collection of the database
+ * @param joins caches the joined collections, so that a nested pipeline does not read a collection
+ *     again for each outer document
+ */
+public record Sources(
+    Collection input,
+    Function<String, Collection> byName,
+    Map<List<String>, JoinedCollection> joins) {
+  Sources withInput(String collection) {
+    return new Sources(byName.apply(collection), byName, joins);
+  }
+
+  JoinedCollection join(String collection, FieldPath path, QueryOrder equality) {
+    return joins.computeIfAbsent(
+        List.of(collection, path.toString()),
+        key -> new JoinedCollection(byName.apply(collection), path, equality));
+  }
+}

@@ -1,0 +1,2 @@
+/** Compiles and evaluates expressions, accumulators and sort orders. */
+package dev.pleach.docdb.internal.expression;
