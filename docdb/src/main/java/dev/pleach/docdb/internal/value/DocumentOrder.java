@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.value;
 
+import dev.pleach.crdt.DecimalCodec;
 import dev.pleach.crdt.ValueOrder;
 import dev.pleach.dag.Value;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.value;
 
+import dev.pleach.crdt.DecimalCodec;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidDocumentException;
 import java.math.BigDecimal;
@@ -177,7 +178,11 @@ public final class TypedValue {
    *     MongoDB supports
    */
   public static Value decimal(BigDecimal decimal) {
-    return of(DECIMAL, DecimalCodec.encode(decimal));
+    try {
+      return of(DECIMAL, DecimalCodec.encode(decimal));
+    } catch (IllegalArgumentException e) {
+      throw new InvalidDocumentException(String.valueOf(e.getMessage()));
+    }
   }
 
   /**

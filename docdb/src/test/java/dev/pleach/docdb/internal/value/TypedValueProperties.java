@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.crdt.DecimalCodec;
 import dev.pleach.crdt.ValueOrder;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;

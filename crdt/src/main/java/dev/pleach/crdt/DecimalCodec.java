@@ -1,8 +1,8 @@
-package dev.pleach.docdb.internal.value;
+package dev.pleach.crdt;
 
 import dev.pleach.dag.Backports;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.InvalidDocumentException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.List;
@@ -24,7 +24,10 @@ import java.util.List;
  * <p>Items 2 to 4 are multiplied by the sign. For example, 12.50 is {@code [1, 2,
  * 12500000000000000, 0, 2]}. The encoding covers all finite values of IEEE 754 decimal128, which
  * MongoDB uses, except -0.
+ *
+ * @hidden
  */
+@InternalApi
 public final class DecimalCodec {
   public static final int DIGITS_MAX = 34;
   public static final int SCALE_MIN = -6111;
@@ -45,14 +48,14 @@ public final class DecimalCodec {
   /**
    * Encodes a decimal.
    *
-   * @throws InvalidDocumentException if the decimal has too many digits or its exponent is out of
+   * @throws IllegalArgumentException if the decimal has too many digits or its exponent is out of
    *     range
    */
-  static Value encode(BigDecimal decimal) {
+  public static Value encode(BigDecimal decimal) {
     if (decimal.precision() > DIGITS_MAX
         || decimal.scale() < SCALE_MIN
         || decimal.scale() > SCALE_MAX) {
-      throw new InvalidDocumentException(
+      throw new IllegalArgumentException(
           "a decimal of "
               + decimal.precision()
               + " digits with "
@@ -78,7 +81,7 @@ public final class DecimalCodec {
   }
 
   /** Returns true if a value is a valid encoding of a decimal. */
-  static boolean isValid(Value content) {
+  public static boolean isValid(Value content) {
     if (!(content instanceof Value.ListValue list) || list.values().size() != PARTS) {
       return false;
     }
@@ -120,7 +123,7 @@ public final class DecimalCodec {
   }
 
   /** Decodes a decimal from a value for which {@link #isValid} returns true. */
-  static BigDecimal decode(Value content) {
+  public static BigDecimal decode(Value content) {
     long sign = part(content, SIGN);
     int scale = (int) part(content, SCALE);
     if (sign == 0) {
@@ -135,7 +138,7 @@ public final class DecimalCodec {
   }
 
   /** Compares two encoded decimals by numeric value. */
-  static int compare(Value left, Value right) {
+  public static int compare(Value left, Value right) {
     int order = 0;
     for (int i = 0; i < SCALE && order == 0; i++) {
       order = Long.compare(part(left, i), part(right, i));
