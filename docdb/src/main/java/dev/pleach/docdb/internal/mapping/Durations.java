@@ -14,7 +14,7 @@ final class Durations {
 
   private Durations() {}
 
-  /** Returns an integer if possible, because {@code $inc} rejects decimals. */
+  /** Returns an integer if possible, and a decimal otherwise. */
   static Value toValue(Duration duration) {
     BigDecimal millis =
         BigDecimal.valueOf(duration.getSeconds(), -3)
