@@ -1,5 +1,6 @@
 package dev.pleach.crdt;
 
+import dev.pleach.crdt.internal.container.DecimalIncrements;
 import dev.pleach.dag.Value;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -124,5 +125,13 @@ public final class ContainerRef {
   public String toString() {
     String step = key.map(Object::toString).orElse("") + element.map(Object::toString).orElse("");
     return parent.map(p -> p + "/" + step + ":" + type).orElse("root");
+  }
+
+  /** Returns the container of the decimal increments in the same map key or list element. */
+  ContainerRef decimalIncrements() {
+    ContainerRef owner = parent().orElseThrow();
+    return key().isPresent()
+        ? owner.child(key().orElseThrow(), DecimalIncrements.TYPE)
+        : owner.child(element().orElseThrow(), DecimalIncrements.TYPE);
   }
 }

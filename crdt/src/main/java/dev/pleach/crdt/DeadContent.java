@@ -1,7 +1,9 @@
 package dev.pleach.crdt;
 
+import dev.pleach.crdt.internal.container.DecimalIncrements;
 import dev.pleach.crdt.internal.container.LiveContent;
 import dev.pleach.crdt.internal.container.Numbers;
+import dev.pleach.crdt.internal.container.Slot;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
@@ -94,7 +96,7 @@ public final class DeadContent {
   private void addNeededNames(Set<Value> needed, Op run) {
     boolean isKnown = true;
     for (ContainerRef at = run.container(); at.parent().isPresent(); at = at.parent().get()) {
-      isKnown &= ContainerType.of(at.type()).isPresent();
+      isKnown &= Slot.supports(at.type());
       if (at.key().isPresent() && !isMapKey(at.parent().get(), at.key().get())) {
         needed.add(at.key().get());
       }
@@ -163,6 +165,7 @@ public final class DeadContent {
           case OpKind.ADD ->
               onlyIf(
                   isNumber
+                      || (container.type() == DecimalIncrements.TYPE && Decimals.isDecimal(value))
                       || (hasType(container, ContainerType.COUNTER) && value instanceof Value.Int),
                   value);
           case OpKind.INSERT, OpKind.INSERT_ONCE, OpKind.SET_AT ->

@@ -315,9 +315,11 @@ public final class DocumentEditor {
   }
 
   /**
-   * Adds to a number. A missing number is treated as 0.
+   * Adds to a number. A missing number is treated as 0. The result is a decimal if the number or
+   * the delta is a decimal.
    *
-   * @param delta an integer or float
+   * @param delta an integer, a float or, except at the root, a decimal in the form of
+   *     docs/spec/documents.md
    */
   public DocumentEditor increment(Path path, Value delta) {
     new NumberEdit(block, path).increment(delta);
@@ -387,6 +389,16 @@ public final class DocumentEditor {
     block.requireRange(path, index, 0, list.size());
     valueEdit().insert(path, list, index, values, Op::insert);
     return this;
+  }
+
+  /**
+   * Appends nulls to a list along the path until the list has the element that the path names.
+   *
+   * @param nullsMax the maximum number of nulls to append before the named element
+   * @return true if the last step of the path is a list element
+   */
+  public boolean padLists(Path path, int nullsMax) {
+    return valueEdit().padLists(path, nullsMax);
   }
 
   /** Deletes elements from a list. */

@@ -107,8 +107,9 @@ public final class DocumentState {
       return snapshot().get(path);
     }
     Path rest = new Path(path.steps().subList(1, path.steps().size()));
-    return root.visibleChild(path.steps().get(0))
-        .flatMap(field -> new DocumentSnapshot(field.node(), true).get(rest));
+    return root.visibleSlot(path.steps().get(0))
+        .flatMap(slot -> slot.node(causality))
+        .flatMap(field -> new DocumentSnapshot(field.visible(), true).get(rest));
   }
 
   Causality causality() {

@@ -76,6 +76,7 @@ abstract sealed class Draft
   /** A location that contains containers, such as a map key or a list element. */
   abstract static class Location {
     final List<Draft> candidates = new ArrayList<>();
+    boolean hasDecimalIncrements;
     private final Function<ContainerType, ContainerRef> refs;
     private final LongFunction<OpRef> opRefs;
 
@@ -87,7 +88,10 @@ abstract sealed class Draft
         Function<ContainerType, ContainerRef> refs, List<Node> nodes, LongFunction<OpRef> opRefs) {
       this.refs = refs;
       this.opRefs = opRefs;
-      nodes.forEach(node -> candidates.add(of(refs.apply(node.type()), node, opRefs)));
+      for (Node node : nodes) {
+        candidates.add(of(refs.apply(node.type()), node, opRefs));
+        hasDecimalIncrements |= node.hasDecimalIncrements();
+      }
     }
 
     final ContainerRef ref(ContainerType type) {

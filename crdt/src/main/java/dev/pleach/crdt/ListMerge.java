@@ -302,6 +302,9 @@ final class ListMerge {
     if (after instanceof Node.OfRegister register) {
       return register.text().isPresent() && before.value() instanceof Value.Text;
     }
+    if (after.hasDecimalIncrements()) {
+      return before.isNumber();
+    }
     Set<Object> parts = parts(before);
     return after.type() == before.type()
         ? parts.size() < 2 || similarity(parts, parts(after)) > 0

@@ -15,16 +15,24 @@ final class NumberEdit {
   }
 
   void increment(Value delta) {
-    BigDecimal exact =
-        Numbers.exact(block.normalize(path, delta))
-            .orElseThrow(() -> block.fail(path, "the increment is not a number"));
+    if (!Decimals.isNumber(block.normalize(path, delta))) {
+      throw block.fail(path, "the increment is not a number");
+    }
     if (path.isRoot()) {
+      if (Decimals.isDecimal(delta)) {
+        throw block.fail(path, "a decimal cannot be added to the root; use a field of a map");
+      }
       block.requireType(path, block.root, ContainerType.NUMBER);
       block.emit(path, Op.value(OpKind.ADD, block.root.ref, Numbers.normalize(delta)));
       return;
     }
     Draft.Location place = block.resolve(path);
     Draft visible = place.winner();
+    if (Decimals.isDecimal(delta)
+        || (visible instanceof Draft.OfLeaf leaf && Decimals.isDecimal(leaf.value))) {
+      addDecimal(place, Decimals.toOperand(Numbers.normalize(delta)).orElseThrow());
+      return;
+    }
     if (visible != null
         && visible.type == ContainerType.COUNTER
         && delta instanceof Value.Int integer) {
@@ -37,9 +45,25 @@ final class NumberEdit {
     }
     ContainerRef ref = block.ref(path, place, ContainerType.NUMBER);
     block.emit(path, Op.value(OpKind.ADD, ref, Numbers.normalize(delta)));
+    BigDecimal exact = Numbers.exact(delta).orElseThrow();
     BigDecimal before = visible instanceof Draft.OfLeaf leaf ? leaf.number() : BigDecimal.ZERO;
     place.setWinner(
         new Draft.OfLeaf(ContainerType.NUMBER, ref, Numbers.toValue(before.add(exact))));
+  }
+
+  private void addDecimal(Draft.Location place, BigDecimal delta) {
+    Draft visible = place.winner();
+    BigDecimal sum = delta;
+    if (visible instanceof Draft.OfLeaf leaf && Decimals.isNumber(leaf.value)) {
+      sum = Decimals.toOperand(leaf.value).orElseThrow().add(delta);
+    } else if (visible != null) {
+      throw block.fail(path, "a " + visible.type + " cannot be incremented");
+    }
+    ContainerType type = visible == null ? ContainerType.NUMBER : visible.type;
+    ContainerRef base = block.ref(path, place, type);
+    block.emit(path, Op.value(OpKind.ADD, base.decimalIncrements(), Decimals.toValue(delta)));
+    place.setWinner(new Draft.OfLeaf(type, base, Decimals.toValue(sum)));
+    place.hasDecimalIncrements = true;
   }
 
   /**

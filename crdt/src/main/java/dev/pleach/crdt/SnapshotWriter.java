@@ -47,7 +47,7 @@ final class SnapshotWriter {
   private final boolean isIdempotent;
 
   /** The listener that is notified of each op that sets a number. */
-  private final BiConsumer<OpId, Node.OfNumber> numberListener;
+  private final BiConsumer<OpId, Node> numberListener;
 
   /**
    * True if the originals may become visible again, which happens if a concurrent edit overrides
@@ -59,15 +59,14 @@ final class SnapshotWriter {
     this(out, isIdempotent, (op, number) -> {});
   }
 
-  SnapshotWriter(
-      OpWriter out, boolean isIdempotent, BiConsumer<OpId, Node.OfNumber> numberListener) {
+  SnapshotWriter(OpWriter out, boolean isIdempotent, BiConsumer<OpId, Node> numberListener) {
     this(out, isIdempotent, numberListener, false);
   }
 
   private SnapshotWriter(
       OpWriter out,
       boolean isIdempotent,
-      BiConsumer<OpId, Node.OfNumber> numberListener,
+      BiConsumer<OpId, Node> numberListener,
       boolean mayOriginalsReappear) {
     this.mayOriginalsReappear = mayOriginalsReappear;
     this.out = out;
@@ -85,7 +84,7 @@ final class SnapshotWriter {
    * that location.
    */
   void put(Function<ContainerType, Target> place, Node node) {
-    Target target = place.apply(node.type());
+    Target target = place.apply(typeOfCopy(node));
     if (isIdempotent && node instanceof Node.OfCounter) {
       place.apply(ContainerType.NUMBER).emitValue(OpKind.SET, node.value());
     } else if (isIdempotent
@@ -96,6 +95,11 @@ final class SnapshotWriter {
     } else {
       fill(target, node);
     }
+  }
+
+  /** Returns the container type of a copy. Only a register can be set to a decimal. */
+  private static ContainerType typeOfCopy(Node node) {
+    return node.hasDecimalIncrements() ? ContainerType.REGISTER : node.type();
   }
 
   void fill(Target target, Node node) {
@@ -117,8 +121,11 @@ final class SnapshotWriter {
         target.emitPlain(OpKind.MAKE);
       }
       set.members().forEach(member -> target.emitValue(OpKind.ADD, member));
-    } else if (node instanceof Node.OfNumber number) {
-      numberListener.accept(target.emitValue(OpKind.SET, node.value()), number);
+    } else if (node.isNumber()) {
+      numberListener.accept(target.emitValue(OpKind.SET, node.value()), node);
+      if (node.hasDecimalIncrements() && node.type() == ContainerType.NUMBER) {
+        addZero(target, node.value());
+      }
     } else if (node.value() instanceof Value.Text string) {
       writeString(target, string.value(), node.spans());
     } else {
@@ -141,6 +148,29 @@ final class SnapshotWriter {
       Value part = isCounter ? new Node.OfCounter(rest).value() : Numbers.toValue(rest);
       last = target.emitValue(OpKind.ADD, part);
       rest = rest.subtract(Numbers.exact(part).orElseThrow());
+    } while (rest.signum() != 0);
+    return last;
+  }
+
+  /**
+   * Adds zero to a decimal that replaces a number, so that concurrent increments of the number are
+   * added to the decimal.
+   */
+  static void addZero(Target target, Value decimal) {
+    addDecimal(target, BigDecimal.valueOf(0, Decimals.toOperand(decimal).orElseThrow().scale()));
+  }
+
+  /**
+   * Works like {@link #add}, but writes decimal increments to the map key or list element of the
+   * target.
+   */
+  static OpId addDecimal(Target target, BigDecimal sum) {
+    BigDecimal rest = sum;
+    OpId last;
+    do {
+      Value part = Decimals.toValue(rest);
+      last = target.emit(ref -> Op.value(OpKind.ADD, ref.decimalIncrements(), part));
+      rest = rest.subtract(Decimals.toOperand(part).orElseThrow());
     } while (rest.signum() != 0);
     return last;
   }
@@ -260,8 +290,8 @@ final class SnapshotWriter {
     for (int i = 0; i < nodes.size(); i++) {
       Node node = nodes.get(i);
       OpId element = elements.get(i);
-      Target target = list.child(() -> element, node.type());
-      if (node.type() == ContainerType.REGISTER && node.value().equals(values.get(i))) {
+      Target target = list.child(() -> element, typeOfCopy(node));
+      if (typeOfCopy(node) == ContainerType.REGISTER && node.value().equals(values.get(i))) {
         writeMarks(target.child(() -> element, ContainerType.TEXT), node.spans());
       } else {
         fill(target, node);
@@ -277,7 +307,7 @@ final class SnapshotWriter {
     List<Value> values = new ArrayList<>(nodes.size());
     int remainingBytes = RUN_BYTES_MAX;
     for (Node node : nodes) {
-      Value value = node.type() == ContainerType.REGISTER ? node.value() : Value.NULL;
+      Value value = typeOfCopy(node) == ContainerType.REGISTER ? node.value() : Value.NULL;
       int extraBytes = OpWriter.size(value) - 1;
       values.add(extraBytes <= remainingBytes ? value : Value.NULL);
       remainingBytes -= extraBytes <= remainingBytes ? extraBytes : 0;

@@ -64,6 +64,14 @@ sealed class ThreeWayMerge permits UndoMerge {
       return targets.apply(type);
     }
 
+    OpId addDecimal(BigDecimal delta) {
+      return SnapshotWriter.addDecimal(target(ContainerType.NUMBER), delta);
+    }
+
+    void clearDecimalIncrements() {
+      target(ContainerType.NUMBER).emit(ref -> Op.plain(OpKind.CLEAR, ref.decimalIncrements()));
+    }
+
     Optional<Node> node(ContainerType type) {
       return nodes.stream().filter(node -> node.type() == type).findFirst();
     }
@@ -88,7 +96,9 @@ sealed class ThreeWayMerge permits UndoMerge {
   void mergeLocation(Location place, @Nullable Node base, Node local) {
     ContainerType type = local.type();
     boolean isNew = base == null || base.type() != type;
-    if (type == ContainerType.NUMBER || type == ContainerType.COUNTER) {
+    if (needsDecimalArithmetic(place, base, local)) {
+      mergeDecimal(place, base, local);
+    } else if (type == ContainerType.NUMBER || type == ContainerType.COUNTER) {
       mergeNumber(place, base, local);
     } else if (base != null && !isNew && isEditedAsText(local)) {
       mergeText(place, base, local);
@@ -125,6 +135,12 @@ sealed class ThreeWayMerge permits UndoMerge {
 
   void replace(Location place, Node local) {
     place.nodes().forEach(node -> place.target(node.type()).emitPlain(OpKind.CLEAR));
+    if (place.nodes().stream().anyMatch(Node::hasDecimalIncrements)) {
+      place.clearDecimalIncrements();
+      if (place.node(ContainerType.NUMBER).isEmpty()) {
+        place.target(ContainerType.NUMBER).emitPlain(OpKind.CLEAR);
+      }
+    }
     snapshotWriter.put(place::target, local);
   }
 
@@ -180,6 +196,50 @@ sealed class ThreeWayMerge permits UndoMerge {
       new TextMerge(base, local, Node.empty(ContainerType.TEXT))
           .write(register.child(() -> written[0], ContainerType.TEXT));
     }
+  }
+
+  private static boolean needsDecimalArithmetic(Location place, @Nullable Node base, Node local) {
+    return local.hasDecimalIncrements()
+        || (local.isNumber() && base != null && base.hasDecimalIncrements())
+        || (local instanceof Node.OfNumber
+            && !place.nodes().isEmpty()
+            && place.nodes().get(0).isDecimal());
+  }
+
+  private void mergeDecimal(Location place, @Nullable Node base, Node local) {
+    if (base == null ? local.write() != 0 : !isIncremented(place, base, local)) {
+      if (base == null || !isSame(base, local)) {
+        replace(place, local);
+      }
+    } else if (base == null) {
+      place.addDecimal(decimal(local));
+    } else if (!isSame(base, local) || decimal(base).compareTo(decimal(local)) != 0) {
+      place.addDecimal(decimal(local).subtract(decimal(base)));
+    }
+  }
+
+  /** Returns true if both nodes are numbers that differ only in their increments. */
+  static boolean isIncremented(Location place, Node before, Node after) {
+    // A list element stores its number as a plain value until the first increment.
+    boolean isConverted =
+        place.isElement() && isPlainNumber(before) && after.type() == ContainerType.NUMBER;
+    return isConverted
+        || (before.isNumber()
+            && after.isNumber()
+            && before.type() == after.type()
+            && before.write() == after.write());
+  }
+
+  /**
+   * Returns the number of a node as an operand of decimal arithmetic, or 0 if there is no number.
+   */
+  static BigDecimal decimal(Node node) {
+    return node.hasDecimalIncrements() ? exact(node) : visibleDecimal(node);
+  }
+
+  /** Works like {@link #decimal}, but returns the value that readers see, with all increments. */
+  static BigDecimal visibleDecimal(Node node) {
+    return Decimals.toOperand(node.value()).orElse(BigDecimal.ZERO);
   }
 
   private void mergeNumber(Location place, @Nullable Node base, Node local) {

@@ -10,6 +10,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 
 /**
  * Relates the current state of a document to the step that is being undone. A step is a run of
@@ -86,8 +87,24 @@ final class UndoContext {
   Optional<Boolean> hasIncrementOfStep(Node number) {
     return pathOf(number)
         .flatMap(state::visibleContainer)
-        .filter(container -> container.node() instanceof Node.OfNumber)
-        .map(container -> container.hasIncrement(this::isIncrementOfStep));
+        .filter(container -> container.node().isNumber())
+        .map(
+            container ->
+                container.hasIncrement(this::isIncrementOfStep)
+                    || hasDecimalIncrement(number, this::isIncrementOfStep));
+  }
+
+  /** Returns true if a currently visible number includes a decimal increment whose op matches. */
+  boolean hasDecimalIncrement(Node number, LongPredicate ops) {
+    return number.hasDecimalIncrements()
+        && pathOf(number)
+            .flatMap(
+                path ->
+                    state
+                        .visibleContainer(path.parent())
+                        .flatMap(parent -> parent.visibleSlot(path.last())))
+            .filter(slot -> slot.hasDecimalIncrement(ops))
+            .isPresent();
   }
 
   private boolean isIncrementOfStep(long op) {

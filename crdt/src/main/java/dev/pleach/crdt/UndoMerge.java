@@ -7,7 +7,10 @@ import dev.pleach.dag.Value;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +52,7 @@ final class UndoMerge extends ThreeWayMerge {
           new Location(type -> out.root(), List.of(current.root()), false),
           after.root(),
           before.root());
-    } else if (isSame(after.root(), current.root()) && current.conflicts().isEmpty()) {
+    } else if (isUnchanged(after.root(), current.root()) && current.conflicts().isEmpty()) {
       out.root().emitPlain(OpKind.CLEAR);
     }
   }
@@ -100,7 +103,9 @@ final class UndoMerge extends ThreeWayMerge {
     Node current = place.nodes().isEmpty() ? null : place.nodes().get(0);
     if (after == null && repeatsIncrement(place, before, current)) {
       context.restoredIncrements.add(
-          SnapshotWriter.add(place.target(ContainerType.NUMBER), exact(before), false));
+          before.isDecimal() || (current != null && current.isDecimal())
+              ? place.addDecimal(decimal(before))
+              : SnapshotWriter.add(place.target(ContainerType.NUMBER), exact(before), false));
     } else if (current == null) {
       if (after == null) {
         replace(place, before);
@@ -126,12 +131,20 @@ final class UndoMerge extends ThreeWayMerge {
     return isRedo
         && !place.isElement()
         && isSumOrCopyOfSum(before)
-        && (current == null ? exact(before).signum() != 0 : isSumOrCopyOfSum(current));
+        && (current == null ? decimal(before).signum() != 0 : isSumOrCopyOfSum(current));
   }
 
   /** Returns true if no write has set the number, other than a write that has restored a sum. */
   private boolean isSumOrCopyOfSum(Node node) {
-    return node instanceof Node.OfNumber number && context.original(number.write()) == 0;
+    return hasBaseWrite(node) && context.original(node.write()) == 0;
+  }
+
+  /**
+   * Returns true for a number whose {@link Node#write} identifies the value that increments are
+   * added to.
+   */
+  private static boolean hasBaseWrite(Node node) {
+    return node instanceof Node.OfNumber || node.write() != 0;
   }
 
   private static boolean isSumOfIncrements(Node node) {
@@ -144,11 +157,8 @@ final class UndoMerge extends ThreeWayMerge {
 
   /** Returns true if the step edited the existing value instead of replacing it. */
   private static boolean isEdited(Location place, Node before, Node after) {
-    if (after instanceof Node.OfNumber number) {
-      // A list element stores its number as a plain value until the first increment.
-      return before instanceof Node.OfNumber old
-          ? old.write() == number.write()
-          : place.isElement() && isPlainNumber(before);
+    if (after instanceof Node.OfNumber || before.hasDecimalIncrements()) {
+      return isIncremented(place, before, after);
     }
     if (before instanceof Node.OfRegister old && after instanceof Node.OfRegister string) {
       return string.text().isPresent() && old.writtenBy() == string.writtenBy();
@@ -172,6 +182,18 @@ final class UndoMerge extends ThreeWayMerge {
   private void restore(Location place, Node after, Node before, Node current) {
     if (isUntouched(after, current)) {
       replace(place, runnerUp(place).orElse(before));
+    } else if (before.isDecimal() || after.isDecimal() || current.isDecimal()) {
+      if (before.isNumber() && hasSameBaseWrite(after, current)) {
+        Value restored =
+            Decimals.toValue(
+                visibleDecimal(before)
+                    .add(visibleDecimal(current))
+                    .subtract(visibleDecimal(after)));
+        replace(place, new Node.OfRegister(List.of(restored), -1, Map.of(), before.write()));
+        if (current.type() == ContainerType.NUMBER) {
+          SnapshotWriter.addZero(place.target(ContainerType.REGISTER), restored);
+        }
+      }
     } else if (before instanceof Node.OfNumber old && hasSameBaseWrite(after, current)) {
       BigDecimal withRemoteIncrements = exact(old).add(exact(current)).subtract(exact(after));
       replace(place, new Node.OfNumber(List.of(withRemoteIncrements), old.write()));
@@ -182,7 +204,33 @@ final class UndoMerge extends ThreeWayMerge {
     if (current instanceof Node.OfRegister value && value.writtenBy() >= 0) {
       return isSame(after, current) && !context.isUnseenRemoteOp(value.writtenBy());
     }
-    return isSame(after, current);
+    return isUnchanged(after, current);
+  }
+
+  /**
+   * Compares like {@link #isSame}, but ignores the trailing zeros that undone decimal increments
+   * leave.
+   */
+  private static boolean isUnchanged(Node after, Node current) {
+    if (isSame(after, current)) {
+      return true;
+    }
+    if (after instanceof Node.OfMap old && current instanceof Node.OfMap map) {
+      return old.slots().keySet().equals(map.slots().keySet())
+          && areUnchanged(List.copyOf(old.slots().values()), List.copyOf(map.slots().values()));
+    }
+    if (after instanceof Node.OfList old && current instanceof Node.OfList list) {
+      return areUnchanged(old.slots(), list.slots());
+    }
+    return after.isNumber()
+        && current.hasDecimalIncrements()
+        && visibleDecimal(after).compareTo(visibleDecimal(current)) == 0;
+  }
+
+  private static boolean areUnchanged(List<Node.Slot> after, List<Node.Slot> current) {
+    return after.size() == current.size()
+        && IntStream.range(0, after.size())
+            .allMatch(i -> isUnchanged(after.get(i).visible(), current.get(i).visible()));
   }
 
   /**
@@ -190,9 +238,9 @@ final class UndoMerge extends ThreeWayMerge {
    * it.
    */
   private boolean hasSameBaseWrite(Node after, Node current) {
-    return after instanceof Node.OfNumber afterStep
-        && current instanceof Node.OfNumber number
-        && context.original(afterStep.write()) == context.original(number.write());
+    return hasBaseWrite(after)
+        && hasBaseWrite(current)
+        && context.original(after.write()) == context.original(current.write());
   }
 
   /**
@@ -209,7 +257,7 @@ final class UndoMerge extends ThreeWayMerge {
   private void revertContent(Location place, Node after, Node before, Node current) {
     if (after.value() instanceof Value.Text) {
       revertText(place, after, before, current);
-    } else if (after instanceof Node.OfNumber || after instanceof Node.OfCounter) {
+    } else if (after.isNumber()) {
       subtract(place, after, before, current);
     } else if (after.type() == current.type()) {
       mergeContent(place.target(current.type()), after, before, current);
@@ -220,7 +268,16 @@ final class UndoMerge extends ThreeWayMerge {
 
   private void subtract(Location place, Node after, Node before, Node current) {
     boolean isCounter = after instanceof Node.OfCounter && current instanceof Node.OfCounter;
-    if (exact(before).compareTo(exact(after)) == 0) {
+    boolean isDecimal =
+        before.isDecimal()
+            || after.isDecimal()
+            || (current.isDecimal() && current.type() != after.type());
+    Function<Node, BigDecimal> amount = isDecimal ? ThreeWayMerge::decimal : ThreeWayMerge::exact;
+    if (hasOnlyDecimalIncrementsOfStep(after, before, current)) {
+      place.clearDecimalIncrements(); // A subtraction would not restore the type and the scale.
+      return;
+    }
+    if (amount.apply(before).compareTo(amount.apply(after)) == 0) {
       return;
     }
     // An increment also counts on top of a concurrent write. A restored write contains increments
@@ -229,11 +286,30 @@ final class UndoMerge extends ThreeWayMerge {
         context.hasIncrementOfStep(current).filter(counts -> counts || isSumOfIncrements(current));
     if (isLive.orElseGet(() -> isCounter || hasSameBaseWrite(after, current))) {
       // A restored number has the rounded value that was visible.
-      BigDecimal from = exact(isSame(after, current) ? current : after);
-      SnapshotWriter.add(place.target(current.type()), exact(before).subtract(from), isCounter);
+      BigDecimal delta =
+          amount
+              .apply(before)
+              .subtract(amount.apply(!isDecimal && isSame(after, current) ? current : after));
+      if (isDecimal) {
+        place.addDecimal(delta);
+      } else {
+        SnapshotWriter.add(place.target(current.type()), delta, isCounter);
+      }
     } else if (isLive.isEmpty() && isUntouched(after, current)) {
       replace(place, before);
     }
+  }
+
+  /** Returns true if removing all decimal increments reverts the step and nothing else. */
+  private boolean hasOnlyDecimalIncrementsOfStep(Node after, Node before, Node current) {
+    Node.DecimalSum sum = current instanceof Node.OfNumber number ? number.sum() : null;
+    return sum != null
+        && !before.hasDecimalIncrements()
+        && current.write() != 0
+        && hasSameBaseWrite(after, current)
+        && sum.base().equals(before.value())
+        && isUnchanged(after, current)
+        && !context.hasDecimalIncrement(current, context::isUnseenRemoteOp);
   }
 
   private void revertText(Location place, Node after, Node before, Node current) {

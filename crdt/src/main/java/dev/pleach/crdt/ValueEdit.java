@@ -1,10 +1,14 @@
 package dev.pleach.crdt;
 
+import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.container.Numbers;
 import dev.pleach.dag.Value;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Predicate;
 
 /** Writes the ops that store a value, including its nested content, at a location in a document. */
@@ -31,6 +35,9 @@ final class ValueEdit {
    * @param kind the kind of bound, or {@link OpKind#SET} for a plain write
    */
   void writeBound(Path path, Draft.Location location, Value value, int kind) {
+    if (location.hasDecimalIncrements) {
+      clearDecimalSum(path, location);
+    }
     ContainerType type = block.type(value);
     boolean nested = type == ContainerType.MAP || type == ContainerType.LIST;
     if (nested) {
@@ -54,6 +61,23 @@ final class ValueEdit {
         clearLocation(path, location);
       }
       writeLeaf(path, location, type, block.normalize(path, value), kind);
+    }
+  }
+
+  /**
+   * Removes decimal increments and their base value. A bound would otherwise be compared with the
+   * base value.
+   */
+  private void clearDecimalSum(Path path, Draft.Location location) {
+    clearLocation(path, location);
+    if (location instanceof Draft.Element) {
+      block.clearRegister(path, location);
+      ContainerRef number = location.ref(ContainerType.NUMBER);
+      if (!block.isCleared(number)) {
+        block.emit(path, Op.plain(OpKind.CLEAR, number));
+      }
+      block.emit(path, Op.plain(OpKind.CLEAR, number.decimalIncrements()));
+      location.hasDecimalIncrements = false;
     }
   }
 
@@ -113,6 +137,7 @@ final class ValueEdit {
     if (!key.isEmpty()) {
       block.emit(path, Op.value(OpKind.REMOVE, key.map.ref, Value.of(key.key)));
       key.candidates.clear();
+      key.hasDecimalIncrements = false;
     }
   }
 
@@ -144,6 +169,45 @@ final class ValueEdit {
         write(path, list.element(index + i), values.get(i));
       }
     }
+  }
+
+  /** Implements {@link DocumentEditor#padLists}. */
+  boolean padLists(Path path, int nullsMax) {
+    boolean isElement = false;
+    for (int i = 0; i < path.steps().size(); i++) {
+      OptionalInt index = Node.OfList.index(path.steps().get(i));
+      isElement = false;
+      if (index.isPresent()
+          && visibleAt(new Path(path.steps().subList(0, i))).orElse(null)
+              instanceof Draft.OfList list) {
+        isElement = true;
+        int gap = index.getAsInt() - list.size();
+        if (gap > nullsMax) {
+          throw block.fail(
+              path,
+              "index "
+                  + index.getAsInt()
+                  + " would pad the list with "
+                  + gap
+                  + " nulls, but the limit is "
+                  + nullsMax
+                  + "; append the value, or use an object instead of the list");
+        }
+        insert(
+            path,
+            list,
+            list.size(),
+            Collections.nCopies(Math.max(0, gap + 1), Value.NULL),
+            Op::insert);
+      }
+    }
+    return isElement;
+  }
+
+  private Optional<Draft> visibleAt(Path path) {
+    return path.isRoot()
+        ? Optional.of(block.root)
+        : block.resolveExisting(path).flatMap(place -> Optional.ofNullable(place.winner()));
   }
 
   private boolean isContainer(Value value) {

@@ -9,6 +9,7 @@ import dev.pleach.dag.Hex;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.MalformedException;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -79,6 +80,18 @@ class PurgeTest {
     purge();
     assertThat(purged).isEmpty();
     assertThat(merge().get(at("stock"))).contains(Value.of(104));
+  }
+
+  @Test
+  void purge_ofDecimalIncrements_blanksOnlyTheRemovedIncrement() {
+    Value step = Decimals.toValue(new BigDecimal("0.25"));
+    Block removed = alice.edit(e -> e.increment(at("sum"), step));
+    bob.pull(alice).edit(e -> e.increment(at("sum"), step));
+    alice.edit(e -> e.set(at("sum"), Value.of(7)).increment(at("sum"), step));
+    purge();
+    assertThat(purged).containsOnlyKeys(removed.cid());
+    assertThat(storedBytes(removed)).doesNotContain("$decimal");
+    assertThat(merge().get(at("sum"))).contains(Decimals.toValue(new BigDecimal("7.50")));
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.pleach.crdt;
 import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.container.TreeItem;
 import dev.pleach.dag.Value;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,7 @@ final class RandomEdits {
   }
 
   private static void shape(Map<String, String> shape, String path, Node node) {
-    shape.put(path, node.type() + " " + node.spans());
+    shape.put(path, (node.isDecimal() ? "DECIMAL" : node.type()) + " " + node.spans());
     if (node instanceof Node.OfMap map) {
       map.slots().forEach((key, slot) -> shape(shape, path + "." + key, slot.visible()));
     } else if (node instanceof Node.OfList list) {
@@ -101,6 +102,8 @@ final class RandomEdits {
       case NUMBER -> {
         if (random.nextInt(4) == 0) {
           editor.set(path, Value.of(random.nextInt(9)));
+        } else if (!path.isRoot() && random.nextInt(3) == 0) {
+          editor.increment(path, decimal());
         } else {
           editor.increment(path, pick(List.of(Value.of(2), Value.of(0.1), Value.of(1e30))));
         }
@@ -108,8 +111,8 @@ final class RandomEdits {
       default -> {
         if (node.value() instanceof Value.Text text) {
           editText(editor, path, text.value().codePointCount(0, text.value().length()));
-        } else if (node.value() instanceof Value.Int) {
-          editor.increment(path, Value.of(1));
+        } else if (node.value() instanceof Value.Int || node.isDecimal()) {
+          editor.increment(path, random.nextBoolean() ? Value.of(1) : decimal());
         } else {
           editor.set(path, value(0));
         }
@@ -190,5 +193,9 @@ final class RandomEdits {
       case 5, 6 -> Value.of(List.of(value(nesting - 1), value(nesting - 1)));
       default -> Value.of(Map.of("a", value(nesting - 1), "b", value(nesting - 1)));
     };
+  }
+
+  private Value decimal() {
+    return Decimals.toValue(BigDecimal.valueOf(1 + random.nextInt(999), random.nextInt(3)));
   }
 }

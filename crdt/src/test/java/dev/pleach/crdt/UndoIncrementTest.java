@@ -3,6 +3,7 @@ package dev.pleach.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
+import java.math.BigDecimal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;
@@ -62,6 +63,11 @@ class UndoIncrementTest {
   void undoAndRedo_betweenIncrementsOfAPeer_preserveTheSum(@ForAll long seed) {
     Random random = new Random(seed);
     SharedNumber number = new SharedNumber(random.nextBoolean() ? "tips" : "till.tips");
+    number.mixesDecimals = random.nextBoolean();
+    if (random.nextBoolean()) {
+      Value zero = random.nextBoolean() ? Value.of(0) : Decimals.toValue(BigDecimal.ZERO);
+      number.editOnPeer(editor -> editor.treatAsScalar(Decimals::isDecimal).set(number.path, zero));
+    }
     Deque<Integer> done = new ArrayDeque<>();
     Deque<Integer> undone = new ArrayDeque<>();
     long ofPeer = 0;
@@ -100,6 +106,7 @@ class UndoIncrementTest {
     private final Deque<Reversible> undoSteps = new ArrayDeque<>();
     private final Deque<Reversible> redoSteps = new ArrayDeque<>();
     private final Path path;
+    private boolean mixesDecimals;
 
     SharedNumber(String path) {
       this.path = Path.parse(path);
@@ -107,11 +114,23 @@ class UndoIncrementTest {
     }
 
     long value() {
-      return local.snapshot().get(path).map(value -> ((Value.Int) value).int64()).orElse(0L);
+      return local
+          .snapshot()
+          .get(path)
+          .flatMap(Decimals::toOperand)
+          .map(BigDecimal::longValueExact)
+          .orElse(0L);
+    }
+
+    private Value operand(long amount) {
+      int scale = mixesDecimals ? Math.floorMod(amount + local.blocks.size(), 3) : 0;
+      return scale == 0
+          ? Value.of(amount)
+          : Decimals.toValue(BigDecimal.valueOf(amount).setScale(scale));
     }
 
     SharedNumber increment(long amount) {
-      return edit(editor -> editor.increment(path, Value.of(amount)));
+      return edit(editor -> editor.increment(path, operand(amount)));
     }
 
     SharedNumber remove() {
@@ -119,7 +138,7 @@ class UndoIncrementTest {
     }
 
     SharedNumber incrementOnPeer(long amount) {
-      return editOnPeer(editor -> editor.increment(path, Value.of(amount)));
+      return editOnPeer(editor -> editor.increment(path, operand(amount)));
     }
 
     SharedNumber removeOnPeer() {

@@ -3,6 +3,7 @@ package dev.pleach.crdt;
 import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.container.TreeItem;
 import dev.pleach.dag.Value;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -56,6 +57,8 @@ final class UniqueEdits {
     Set<Integer> items = new HashSet<>();
     if (value instanceof Value.Text text) {
       text.value().codePoints().filter(UniqueEdits::isLetter).forEach(items::add);
+    } else if (Decimals.isDecimal(value)) {
+      items.addAll(itemsOf(Value.of(Decimals.toOperand(value).orElseThrow().longValue())));
     } else if (value instanceof Value.Int number && number.int64() >> 32 > 0) {
       items.add((int) -(number.int64() >> 32));
     } else if (value instanceof Value.ListValue list) {
@@ -122,7 +125,10 @@ final class UniqueEdits {
         if (random.nextInt(3) == 0) {
           write(editor, path, number());
         } else {
-          editor.increment(path, Value.of(1 + random.nextInt(9)));
+          int step = 1 + random.nextInt(9);
+          boolean isDecimal = step % 3 == 0 && !path.isRoot();
+          editor.increment(
+              path, isDecimal ? Decimals.toValue(BigDecimal.valueOf(step, 1)) : Value.of(step));
         }
       }
       default -> editScalar(editor, path, node);

@@ -2,7 +2,6 @@ package dev.pleach.docdb;
 
 import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.Value;
 import java.util.Optional;
@@ -133,16 +132,5 @@ class TypedValueMergeTest {
       assertThat(reopened.findOne(json("{'sum':{'$gt':12,'$lt':{'$numberDecimal':'12.51'}}}")))
           .hasValue(document);
     }
-  }
-
-  @Test
-  void incAndMul_decimal_throwAndNameRemedy() {
-    alice.write(json("{'f':{'$numberDecimal':'1.5'}}"), (editor, now, seen) -> {});
-    assertThatThrownBy(() -> update(alice, "{'$inc':{'f':1}}"))
-        .isInstanceOf(InvalidQueryException.class)
-        .hasMessageContaining("$set the result");
-    assertThatThrownBy(() -> update(alice, "{'$mul':{'g':{'$numberDecimal':'1.5'}}}"))
-        .isInstanceOf(InvalidQueryException.class)
-        .hasMessageContaining("$set the result");
   }
 }

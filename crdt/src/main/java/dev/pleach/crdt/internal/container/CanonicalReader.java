@@ -61,9 +61,10 @@ public final class CanonicalReader {
   private static Node node(Value value) {
     List<Value> tagged = list(value);
     Value content = tagged.get(1);
-    int number = Math.toIntExact(exactNumber(tagged.get(0)).longValueExact());
-    ContainerType type =
-        ContainerType.of(number).orElseThrow(() -> new UnknownContentException(tagged.get(0)));
+    if (tagged.get(0).equals(Value.of((long) DecimalIncrements.TYPE))) {
+      return decimalSum(list(content));
+    }
+    ContainerType type = type(tagged.get(0));
     List<Value> extra = tagged.size() > 2 ? list(tagged.get(2)) : List.of();
     return switch (type) {
       case MAP -> map(content, extra);
@@ -76,6 +77,16 @@ public final class CanonicalReader {
       case SET -> new Node.OfSet(list(content));
       case TREE -> tree(list(content));
     };
+  }
+
+  private static ContainerType type(Value value) {
+    int number = Math.toIntExact(exactNumber(value).longValueExact());
+    return ContainerType.of(number).orElseThrow(() -> new UnknownContentException(value));
+  }
+
+  private static Node decimalSum(List<Value> parts) {
+    Node.DecimalSum sum = new Node.DecimalSum(type(parts.get(0)), parts.get(1), list(parts.get(3)));
+    return new Node.OfNumber(List.of(number(parts.get(2))), 0, sum);
   }
 
   /**

@@ -86,6 +86,16 @@ public abstract class Container {
     return type;
   }
 
+  /** Returns the type by which ops address this container. */
+  int typeNumber() {
+    return type.number();
+  }
+
+  /** Returns the op that set the visible value of a register or number, or -1 if there is none. */
+  long visibleWrite() {
+    return -1;
+  }
+
   /** Applies a run whose first op is {@code first}. */
   public final void apply(long first, Op run) {
     switch (run.kind()) {
@@ -221,6 +231,14 @@ public abstract class Container {
 
   /** Returns the visible child container at a path step, or an empty optional if there is none. */
   public Optional<Container> visibleChild(String step) {
+    return visibleSlot(step).flatMap(slot -> slot.first(causality));
+  }
+
+  /**
+   * Returns the slot of a map key or list element, or an empty optional if the slot is missing or
+   * hidden.
+   */
+  public Optional<Slot> visibleSlot(String step) {
     return Optional.empty();
   }
 

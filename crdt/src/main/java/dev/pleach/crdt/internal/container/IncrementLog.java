@@ -4,8 +4,10 @@ import dev.pleach.crdt.internal.graph.Causality;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
@@ -97,6 +99,24 @@ final class IncrementLog {
     BigDecimal total = BigDecimal.ZERO;
     for (ChainIncrements increments : byChain.values()) {
       total = total.add(increments.sumFrom(increments.firstNotDominatedBy(op, causality)));
+    }
+    return total;
+  }
+
+  /**
+   * Returns the sum of the increments that none of the ops dominates, or an empty optional if there
+   * is no such increment.
+   */
+  Optional<BigDecimal> totalNotDominatedByAny(List<Long> ops) {
+    Optional<BigDecimal> total = Optional.empty();
+    for (ChainIncrements increments : byChain.values()) {
+      int from = increments.first;
+      for (long op : ops) {
+        from = Math.max(from, increments.firstNotDominatedBy(op, causality));
+      }
+      if (from < increments.end) {
+        total = Optional.of(total.orElse(BigDecimal.ZERO).add(increments.sumFrom(from)));
+      }
     }
     return total;
   }

@@ -328,11 +328,11 @@ final class ListContainer extends SequenceContainer {
   }
 
   @Override
-  public Optional<Container> visibleChild(String step) {
+  public Optional<Slot> visibleSlot(String step) {
     OptionalInt index = Node.OfList.index(step);
     Node.OfList visible = (Node.OfList) node();
     return index.isPresent() && index.getAsInt() < visible.slots().size()
-        ? element(visible.id(index.getAsInt())).flatMap(element -> element.slot.first(causality))
+        ? element(visible.id(index.getAsInt())).map(element -> element.slot)
         : Optional.empty();
   }
 
@@ -345,8 +345,8 @@ final class ListContainer extends SequenceContainer {
     return ref.element()
         .flatMap(element -> causality.resolve(element, op))
         .flatMap(this::element)
-        .flatMap(
-            element -> ContainerType.of(ref.type()).map(type -> element.slot.child(type, this)));
+        .filter(element -> Slot.supports(ref.type()))
+        .map(element -> element.slot.child(ref.type(), this));
   }
 
   private Optional<Element> element(long insertion) {
@@ -412,7 +412,7 @@ final class ListContainer extends SequenceContainer {
 
     void write(long by, Op set) {
       if (!isDeleted) {
-        slot.child(ContainerType.REGISTER, list).apply(by, set);
+        slot.child(ContainerType.REGISTER.number(), list).apply(by, set);
       }
     }
 

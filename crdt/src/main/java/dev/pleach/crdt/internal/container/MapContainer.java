@@ -252,7 +252,7 @@ final class MapContainer extends Container {
     Set<String> hidden = new HashSet<>();
     slots.forEach(
         (key, slot) -> {
-          long greatest = slot.first(causality).map(Container::greatest).orElse(-1L);
+          long greatest = slot.greatestOfWinner(causality);
           if (greatest >= 0 && lost.contains(Causality.event(greatest))) {
             visible.remove(key);
             hidden.add(key);
@@ -284,9 +284,9 @@ final class MapContainer extends Container {
   }
 
   @Override
-  public Optional<Container> visibleChild(String step) {
+  public Optional<Slot> visibleSlot(String step) {
     return atomicWrites.size() < 2 || ((Node.OfMap) node()).slots().containsKey(step)
-        ? Optional.ofNullable(slots.get(step)).flatMap(slot -> slot.first(causality))
+        ? Optional.ofNullable(slots.get(step))
         : Optional.empty();
   }
 
@@ -297,8 +297,10 @@ final class MapContainer extends Container {
       return Optional.empty();
     }
     markChanged(place.key);
-    return ContainerType.of(ref.type())
-        .map(type -> place.slots.computeIfAbsent(place.key, k -> new Slot()).child(type, this));
+    return Slot.supports(ref.type())
+        ? Optional.of(
+            place.slots.computeIfAbsent(place.key, k -> new Slot()).child(ref.type(), this))
+        : Optional.empty();
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.pleach.crdt.internal.container;
 
 import com.google.common.collect.Maps;
 import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.Decimals;
 import dev.pleach.crdt.DocumentState;
 import dev.pleach.crdt.internal.sequence.Span;
 import dev.pleach.dag.Value;
@@ -28,6 +29,28 @@ public sealed interface Node {
 
   /** Returns the visible value. */
   Value value();
+
+  /** Returns true if the visible value is an integer, a float or a decimal. */
+  default boolean isNumber() {
+    return this instanceof OfNumber
+        || this instanceof OfCounter
+        || (this instanceof OfRegister && Decimals.isNumber(value()));
+  }
+
+  /** Returns true if the visible value is a decimal. */
+  default boolean isDecimal() {
+    return isNumber() && Decimals.isDecimal(value());
+  }
+
+  /** Returns true if the visible value includes decimal increments. */
+  default boolean hasDecimalIncrements() {
+    return this instanceof OfNumber number && number.sum() != null;
+  }
+
+  /** Returns the fingerprint of the op that set the visible number, or 0 if no such op is known. */
+  default long write() {
+    return 0;
+  }
 
   /**
    * Returns the marks of the visible text, or an empty list if the value is not a text or has no
@@ -367,10 +390,15 @@ public sealed interface Node {
    * @param values the values, by descending order key
    * @param writtenBy the op that set the first value, or -1 if there is none
    * @param edited the strings that have been edited as texts, by their index in {@code values}
+   * @param write the fingerprint of {@code writtenBy} if the first value is a number, otherwise 0
    */
-  record OfRegister(List<Value> values, long writtenBy, Map<Integer, OfText> edited)
+  record OfRegister(List<Value> values, long writtenBy, Map<Integer, OfText> edited, long write)
       implements Node {
     private static final OfText UNMARKED = new OfText("", List.of(), List.of());
+
+    public OfRegister(List<Value> values, long writtenBy, Map<Integer, OfText> edited) {
+      this(values, writtenBy, edited, 0);
+    }
 
     /**
      * Returns the visible string as a text, or an empty optional if the string has not been edited.
@@ -403,7 +431,7 @@ public sealed interface Node {
     public List<OfRegister> losers() {
       return values.stream()
           .skip(1)
-          .map(one -> new OfRegister(List.of(one), -1, Map.of()))
+          .map(one -> new OfRegister(List.of(one), -1, Map.of(), -1))
           .toList();
     }
 
@@ -421,36 +449,63 @@ public sealed interface Node {
   }
 
   /**
+   * The result of adding decimal increments to the values of a container.
+   *
+   * @param baseType the type of the container
+   * @param base the visible value without the increments, or the null value if there is none
+   * @param results the rounded visible value, followed by the conflicts
+   */
+  record DecimalSum(ContainerType baseType, Value base, List<Value> results) {}
+
+  /**
    * The snapshot of a number.
    *
    * @param values the visible value, followed by the values that would result if another concurrent
    *     write had won
    * @param write the fingerprint of the op that set the first value, or 0 if there is no such op or
    *     it is unknown
+   * @param sum null unless the number includes decimal increments, in which case {@code values} has
+   *     only the exact sum of the base value and the decimal increments
    */
-  record OfNumber(List<BigDecimal> values, long write) implements Node {
+  record OfNumber(List<BigDecimal> values, long write, @Nullable DecimalSum sum) implements Node {
+    public OfNumber(List<BigDecimal> values, long write) {
+      this(values, write, null);
+    }
+
     @Override
     public ContainerType type() {
-      return ContainerType.NUMBER;
+      return sum == null ? ContainerType.NUMBER : sum.baseType();
     }
 
     @Override
     public Value value() {
+      if (sum != null) {
+        return sum.results().get(0);
+      }
       return values.isEmpty() ? Value.of(0) : Numbers.toValue(values.get(0));
     }
 
     @Override
     public List<Value> conflicts() {
-      return values.stream().map(Numbers::toValue).toList();
+      return sum != null ? sum.results() : values.stream().map(Numbers::toValue).toList();
     }
 
     @Override
-    public List<OfNumber> losers() {
+    public List<? extends Node> losers() {
+      if (sum != null) {
+        return new OfRegister(sum.results(), -1, Map.of()).losers();
+      }
       return values.stream().skip(1).map(one -> new OfNumber(List.of(one), -1)).toList();
     }
 
     @Override
     public Value canonical() {
+      if (sum != null) {
+        Value exact = Value.of(values.get(0).toString());
+        List<Value> content =
+            List.of(Value.of((long) type().number()), sum.base(), exact, Value.of(sum.results()));
+        return Value.of(List.of(Value.of((long) DecimalIncrements.TYPE), Value.of(content)));
+      }
       return tagged(type(), Value.of(values.stream().map(Numbers::canonical).toList()));
     }
   }

@@ -4,6 +4,7 @@ import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.internal.graph.Causality;
+import dev.pleach.dag.Value;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -139,16 +140,32 @@ final class NumberContainer extends Container {
     return writes.content(write).add(adds.totalNotDominatedBy(writes.op(write)));
   }
 
+  /**
+   * Returns the sum of the increments that an op does not dominate, or an empty optional if there
+   * is no such increment.
+   */
+  Optional<Value> incrementsNotDominatedBy(long op) {
+    return adds.totalNotDominatedByAny(List.of(op)).map(Numbers::toValue);
+  }
+
+  /** Returns true if an increment that the write does not dominate has an op that matches. */
+  boolean hasIncrementOn(long write, LongPredicate ops) {
+    return adds.anyMatch(op -> ops.test(op) && (write < 0 || !causality.isPast(op, write)));
+  }
+
   @Override
-  public boolean hasIncrement(LongPredicate ops) {
+  long visibleWrite() {
     for (int i = 0; i < writes.size(); i++) {
-      long write = writes.op(i);
-      if (node() instanceof Node.OfNumber number
-          && number.write() == causality.fingerprint(write)) {
-        return adds.anyMatch(op -> ops.test(op) && !causality.isPast(op, write));
+      if (node().write() == causality.fingerprint(writes.op(i))) {
+        return writes.op(i);
       }
     }
-    return adds.anyMatch(ops);
+    return -1;
+  }
+
+  @Override
+  public boolean hasIncrement(LongPredicate ops) {
+    return hasIncrementOn(visibleWrite(), ops);
   }
 
   @Override

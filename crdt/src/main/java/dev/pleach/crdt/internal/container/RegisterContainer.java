@@ -2,6 +2,7 @@ package dev.pleach.crdt.internal.container;
 
 import dev.pleach.crdt.ContainerRef;
 import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.Decimals;
 import dev.pleach.crdt.DocumentState;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
@@ -206,7 +207,7 @@ public final class RegisterContainer extends Container {
     if (writes.size() == 1
         && writes.content(0) instanceof PlainValue only
         && isPresent(0)) { // the common case
-      return new Node.OfRegister(List.of(only.value()), writes.op(0), Map.of());
+      return nodeOf(List.of(only.value()), writes.op(0), Map.of());
     }
     List<Integer> ranked = rankedWrites();
     if (ranked.isEmpty()) {
@@ -221,8 +222,17 @@ public final class RegisterContainer extends Container {
     }
     long writtenBy =
         all.get(0) instanceof EditedString string ? string.writtenBy : writes.op(ranked.get(0));
-    return new Node.OfRegister(
-        all.stream().map(WriteContent::value).toList(), writtenBy, Map.copyOf(edited));
+    return nodeOf(all.stream().map(WriteContent::value).toList(), writtenBy, Map.copyOf(edited));
+  }
+
+  private Node nodeOf(List<Value> values, long writtenBy, Map<Integer, Node.OfText> edited) {
+    long write = Decimals.isNumber(values.get(0)) ? causality.fingerprint(writtenBy) : 0;
+    return new Node.OfRegister(values, writtenBy, edited, write);
+  }
+
+  @Override
+  long visibleWrite() {
+    return ((Node.OfRegister) node()).writtenBy();
   }
 
   @Override

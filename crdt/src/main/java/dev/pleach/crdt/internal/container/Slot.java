@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,13 +25,21 @@ public final class Slot {
     return copy;
   }
 
-  Container child(ContainerType type, Container parent) {
+  /** Returns true if this release knows the container type. */
+  public static boolean supports(int type) {
+    return type == DecimalIncrements.TYPE || ContainerType.of(type).isPresent();
+  }
+
+  Container child(int type, Container parent) {
     for (Container container : containers) {
-      if (container.type() == type) {
+      if (container.typeNumber() == type) {
         return container;
       }
     }
-    Container created = Container.create(type, parent.causality, parent);
+    Container created =
+        type == DecimalIncrements.TYPE
+            ? new DecimalIncrements(parent)
+            : Container.create(ContainerType.of(type).orElseThrow(), parent.causality, parent);
     containers.add(created);
     return created;
   }
@@ -53,10 +62,16 @@ public final class Slot {
    * Returns the snapshot of the slot, or an empty optional if nothing is visible. The same object
    * is returned until the slot changes.
    */
-  Optional<Node.Slot> node(Causality causality) {
+  public Optional<Node.Slot> node(Causality causality) {
     List<Container> ranked = ranked(causality);
+    DecimalIncrements increments = decimalIncrements();
     if (ranked.isEmpty()) {
       cachedSnapshot = null;
+    } else if (increments != null) {
+      List<Node> nodes = increments.addTo(ranked);
+      if (cachedSnapshot == null || !cachedSnapshot.candidates().equals(nodes)) {
+        cachedSnapshot = new Node.Slot(nodes);
+      }
     } else if (cachedSnapshot == null || !isSame(cachedSnapshot.candidates(), ranked)) {
       cachedSnapshot =
           new Node.Slot(
@@ -65,6 +80,33 @@ public final class Slot {
                   : ranked.stream().map(Container::node).toList());
     }
     return cachedSnapshot();
+  }
+
+  private @Nullable DecimalIncrements decimalIncrements() {
+    for (Container container : containers) {
+      if (container instanceof DecimalIncrements increments && increments.isVisible()) {
+        return increments;
+      }
+    }
+    return null;
+  }
+
+  /** Returns true if the visible number includes a decimal increment whose op matches. */
+  public boolean hasDecimalIncrement(LongPredicate ops) {
+    DecimalIncrements increments = decimalIncrements();
+    return increments != null && increments.hasIncrementOn(ranked(increments.causality), ops);
+  }
+
+  /**
+   * Returns the op of the visible value that has the greatest order key, or -1 if there is none.
+   */
+  long greatestOfWinner(Causality causality) {
+    Optional<Container> winner = first(causality);
+    long greatest = winner.map(Container::greatest).orElse(-1L);
+    DecimalIncrements increments = decimalIncrements();
+    return increments != null && winner.orElseThrow().node().isNumber()
+        ? increments.maxOp(greatest, increments.greatest())
+        : greatest;
   }
 
   /** Returns the most recently built snapshot of the slot. */
@@ -105,7 +147,7 @@ public final class Slot {
 
   /**
    * Returns the visible containers, by descending order key. Strings with purged characters are
-   * last.
+   * last, preceded by decimal increments.
    */
   List<Container> ranked(Causality causality) {
     if (containers.size() == 1) {
@@ -114,6 +156,7 @@ public final class Slot {
     List<Container> visible =
         new ArrayList<>(containers.stream().filter(Container::isVisible).toList());
     visible.sort((left, right) -> compare(left, right, causality));
+    visible.sort(Comparator.comparing(container -> container instanceof DecimalIncrements));
     if (causality.purges().omitsValues() && visible.stream().anyMatch(Slot::isCompleteValue)) {
       visible.sort(Comparator.comparing(Container::hasPurgedCharacters));
     }

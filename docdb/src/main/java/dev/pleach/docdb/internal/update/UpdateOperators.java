@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.update;
 
+import dev.pleach.crdt.Decimals;
 import dev.pleach.crdt.ValueOrder;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidQueryException;
@@ -7,7 +8,6 @@ import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.JsonText;
-import dev.pleach.docdb.internal.value.TypedValue;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Comparator;
@@ -26,6 +26,14 @@ final class UpdateOperators {
     requireNumber("$inc", operand);
     return target -> {
       requireNumberAt(target, "$inc");
+      Optional<Value> current = target.current();
+      if (current.isPresent() && hasDecimal(current.get(), operand)) {
+        BigDecimal delta = toOperand(operand);
+        requireInRange(target, "$inc", toOperand(current.get()).add(delta));
+        if (delta.signum() == 0 && Decimals.isDecimal(current.get())) {
+          return;
+        }
+      }
       target.increment(operand);
     };
   }
@@ -34,13 +42,43 @@ final class UpdateOperators {
     requireNumber("$mul", operand);
     return target -> {
       requireNumberAt(target, "$mul");
-      target.set(target.current().map(value -> product(target, value, operand)).orElse(ZERO));
+      Optional<Value> current = target.current();
+      Value product = product(target, current.orElse(ZERO), operand);
+      target.set(product);
+      if (Decimals.isDecimal(product)
+          && current.isPresent()
+          && !Decimals.isDecimal(current.get())) {
+        // Concurrent increments of the former number count only if the decimal has an increment.
+        target.increment(Decimals.toValue(BigDecimal.valueOf(0, toOperand(product).scale())));
+      }
     };
   }
 
   private static final Value ZERO = Value.of(0L);
 
+  private static boolean hasDecimal(Value left, Value right) {
+    return Decimals.isDecimal(left) || Decimals.isDecimal(right);
+  }
+
+  private static BigDecimal toOperand(Value number) {
+    return Decimals.toOperand(number).orElseThrow();
+  }
+
+  private static void requireInRange(UpdateTarget target, String operator, BigDecimal exact) {
+    if (Decimals.overflows(exact)) {
+      throw target.invalidUpdate(
+          operator + " overflows the range of decimals; the magnitude must stay below 1E+6145");
+    }
+  }
+
   private static Value product(UpdateTarget target, Value left, Value right) {
+    if (hasDecimal(left, right)) {
+      BigDecimal product = toOperand(left).multiply(toOperand(right));
+      requireInRange(target, "$mul", product);
+      // As in MongoDB, a decimal whose value does not change keeps its scale.
+      boolean isUnchanged = Decimals.isDecimal(left) && product.compareTo(toOperand(left)) == 0;
+      return isUnchanged ? left : Decimals.toValue(product);
+    }
     if (left instanceof Value.Int l && right instanceof Value.Int r) {
       BigInteger product = l.big().multiply(r.big());
       if (product.bitLength() > 63) {
@@ -98,34 +136,21 @@ final class UpdateOperators {
     };
   }
 
-  private static boolean isNumber(Value value) {
-    return value.kind() == Value.Kind.INT || value.kind() == Value.Kind.FLOAT;
-  }
-
   private static void requireNumber(String operator, Value operand) {
-    if (!isNumber(operand)) {
+    if (!Decimals.isNumber(operand)) {
       throw new InvalidQueryException(
-          operator + " takes a number, got " + JsonText.abbreviated(operand) + remedy(operand));
+          operator + " takes a number, got " + JsonText.abbreviated(operand));
     }
   }
 
   private static void requireNumberAt(UpdateTarget target, String operator) {
     target
         .current()
-        .filter(value -> !isNumber(value))
+        .filter(value -> !Decimals.isNumber(value))
         .ifPresent(
             value -> {
               throw target.invalidUpdate(
-                  operator
-                      + " needs a number, found "
-                      + JsonText.abbreviated(value)
-                      + remedy(value));
+                  operator + " needs a number, found " + JsonText.abbreviated(value));
             });
-  }
-
-  private static String remedy(Value value) {
-    return TypedValue.type(value) == TypedValue.Type.DECIMAL
-        ? "; arithmetic on decimals is not supported: $set the result, or count in whole cents"
-        : "";
   }
 }

@@ -22,6 +22,9 @@ import java.util.function.Function;
  * nothing is skipped. Must be used only on the engine thread.
  */
 public final class UpdateTarget {
+  /** The maximum number of nulls that a write beyond the end of a list appends before its value. */
+  private static final int PADDING_NULLS_MAX = 10_000;
+
   private final DocumentEditor editor;
   private final DocumentSnapshot snapshot;
   private final Value document;
@@ -109,7 +112,16 @@ public final class UpdateTarget {
     if (current().equals(Optional.of(value)) && snapshot.conflicts(path).size() < 2) {
       return;
     }
+    padLists();
     editor.set(path, value);
+  }
+
+  /**
+   * Pads a list with nulls if the path leads beyond the end of the list. Returns true if the path
+   * ends at a new list element.
+   */
+  private boolean padLists() {
+    return current().isEmpty() && editor.padLists(path, PADDING_NULLS_MAX);
   }
 
   /**
@@ -142,7 +154,9 @@ public final class UpdateTarget {
 
   /** Writes a value as a lower bound (direction 1) or as an upper bound (direction -1). */
   void setBound(Value value, int direction) {
-    if (direction > 0) {
+    if (padLists()) {
+      editor.set(path, value); // A bound would be compared with the null.
+    } else if (direction > 0) {
       editor.setAtLeast(path, value);
     } else {
       editor.setAtMost(path, value);
@@ -156,12 +170,15 @@ public final class UpdateTarget {
   }
 
   void increment(Value delta) {
-    if (!delta.equals(Value.of(0L)) || current().isEmpty()) {
+    if (padLists()) {
+      editor.set(path, delta);
+    } else if (!delta.equals(Value.of(0L)) || current().isEmpty()) {
       editor.increment(path, delta);
     }
   }
 
   void insert(int index, List<Value> values) {
+    padLists();
     if (current().isEmpty()) {
       editor.push(path, values);
     } else if (!values.isEmpty()) {
@@ -170,6 +187,7 @@ public final class UpdateTarget {
   }
 
   void push(List<Value> values) {
+    padLists();
     if (!values.isEmpty() || current().isEmpty()) {
       editor.push(path, values);
     }
@@ -179,6 +197,7 @@ public final class UpdateTarget {
    * Appends values that must occur only once, even if others append the same values concurrently.
    */
   void pushOnce(List<Value> values) {
+    padLists();
     if (!values.isEmpty() || current().isEmpty()) {
       editor.pushOnce(path, values);
     }
