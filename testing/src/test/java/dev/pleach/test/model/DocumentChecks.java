@@ -1,6 +1,7 @@
 package dev.pleach.test.model;
 
 import dev.pleach.docdb.Document;
+import java.math.BigDecimal;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -50,10 +51,10 @@ final class DocumentChecks {
         new HashSet<>(writes).size() == writes.size(),
         Invariant.EXACTLY_ONCE,
         () -> "a push was applied twice in " + document);
-    long sum = writes.stream().mapToLong(Write::amount).sum();
+    BigDecimal sum = writes.stream().map(Write::amount).reduce(BigDecimal.ZERO, BigDecimal::add);
 
     run.check(
-        document.int64("sum").orElse(0) == sum,
+        document.decimal("sum").orElse(BigDecimal.ZERO).compareTo(sum) == 0,
         Invariant.EXACTLY_ONCE,
         () -> "the increments of the logged writes add up to " + sum + " in " + document);
     if (!model.undone.contains(location) && !model.recreated.contains(location)) {

@@ -13,6 +13,7 @@ import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateResult;
 import dev.pleach.docdb.WriteResult;
 import dev.pleach.simulator.SeededRandom;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +64,16 @@ final class EditActions {
           "{'$pop': {'list': 1}}",
           "{'$move': {'list': {'$from': 0, '$to': 1}}}");
 
+  private static final List<String> DECIMAL_OPERATORS =
+      List.of(
+          "{'$set': {'v': N}}",
+          "{'$inc': {'v': N}}",
+          "{'$mul': {'v': N}}",
+          "{'$max': {'v': N}}",
+          "{'$push': {'list': N}}",
+          "{'$inc': {'list.0': N}}",
+          "{'$set': {'list.3': N}}");
+
   private EditActions() {}
 
   static Document newDocument(DocumentLocation location) {
@@ -76,7 +87,16 @@ final class EditActions {
   }
 
   static void applyOperator(Run run, SeededRandom random) {
-    String json = random.pick(OPERATORS).replace("N", "" + random.nextInt(4)).replace('\'', '"');
+    apply(run, random, random.pick(OPERATORS), "" + random.nextInt(4));
+  }
+
+  static void applyDecimalOperator(Run run, SeededRandom random) {
+    BigDecimal operand = BigDecimal.valueOf(random.nextInt(400) - 100, random.nextInt(3));
+    apply(run, random, random.pick(DECIMAL_OPERATORS), "{'$numberDecimal': '" + operand + "'}");
+  }
+
+  private static void apply(Run run, SeededRandom random, String template, String operand) {
+    String json = template.replace("N", operand).replace('\'', '"');
     update(run, random, "applies " + json, (write, seen) -> Update.parse(Document.parse(json)));
   }
 
@@ -178,7 +198,8 @@ final class EditActions {
             location,
             peer.database().scope(location.collection()).scopeId(),
             peer.find(location.collection()).orElseThrow().documentId(location.id()),
-            seen.text("last"));
+            seen.text("last"),
+            run.has(Feature.DECIMALS) ? (run.model.writes.size() + 1) % 4 : 0);
     run.model.writes.put(write.token(), write);
     return write;
   }
@@ -265,8 +286,7 @@ final class EditActions {
             + write.token());
     run.model.transactional.add(write);
     Filter account = Filter.eq("_id", DocumentLocation.ACCOUNT);
-    Update credit =
-        Update.combine(Update.inc("balance", write.amount()), Update.set("padding", padding));
+    Update credit = Update.combine(write.increment("balance", 1), Update.set("padding", padding));
     boolean[] matched = {false};
     commit(
         run,
@@ -277,7 +297,7 @@ final class EditActions {
                   .runInTransaction(
                       tx -> {
                         tx.collection(DocumentLocation.JOBS)
-                            .updateOne(account, Update.inc("balance", -write.amount()));
+                            .updateOne(account, write.increment("balance", -1));
                         tx.collection(DocumentLocation.NOTES).updateOne(account, credit);
                         Update update = write.with(Update.set("rank", rank));
                         Collection collection = tx.collection(location.collection());

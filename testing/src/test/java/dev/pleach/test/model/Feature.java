@@ -51,7 +51,9 @@ enum Feature {
   /** Deletes the database from a device, which then joins again. */
   DELETE_DATABASE,
   /** Reverts an earlier update of any device. */
-  REVERT;
+  REVERT,
+  /** Mixes decimals into the sums, the balances and the operators. */
+  DECIMALS;
 
   /** Parses names that are joined by {@code +}. */
   static Set<Feature> parse(String names) {

@@ -9,6 +9,7 @@ import dev.pleach.test.ScenarioFailure;
 import dev.pleach.test.TestDevice;
 import java.io.IOException;
 import java.io.InputStream;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -154,14 +155,14 @@ final class FinalChecks {
     if (!model.erasedScopes.isEmpty()) {
       return;
     }
-    List<Long> balances =
+    List<BigDecimal> balances =
         DocumentLocation.COLLECTIONS.stream()
             .map(
                 name ->
                     run.twin.read(
                         run.owner(), new DocumentLocation(name, DocumentLocation.ACCOUNT)))
             .flatMap(Optional::stream)
-            .map(account -> account.int64("balance").orElse(0))
+            .map(account -> account.decimal("balance").orElse(BigDecimal.ZERO))
             .toList();
     boolean areAllPresent = balances.size() == DocumentLocation.COLLECTIONS.size();
     // All devices may have dropped their copies, or the only complete copy may be lost or belong to
@@ -176,7 +177,10 @@ final class FinalChecks {
     run.check(
         !areAllPresent
             || model.hasLostData
-            || balances.stream().mapToLong(Long::longValue).sum() == expected,
+            || balances.stream()
+                    .reduce(BigDecimal.ZERO, BigDecimal::add)
+                    .compareTo(BigDecimal.valueOf(expected))
+                == 0,
         Invariant.ATOMICITY,
         () -> "the balances " + balances + " do not add up to " + expected);
   }

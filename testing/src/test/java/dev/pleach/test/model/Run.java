@@ -14,6 +14,7 @@ import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.NotAMemberException;
 import dev.pleach.docdb.PurgeIncompleteException;
 import dev.pleach.docdb.UnknownCollectionException;
+import dev.pleach.docdb.Update;
 import dev.pleach.port.StorageException;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.NotAllowedException;
@@ -24,6 +25,7 @@ import dev.pleach.test.ScenarioFailure;
 import dev.pleach.test.TestDevice;
 import dev.pleach.test.TestNetwork;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -106,9 +108,18 @@ final class Run {
       if (mayPurge()) {
         document = PurgeActions.withInitialValues(document);
       }
+      boolean isDecimal =
+          has(Feature.DECIMALS) && location.collection().equals(DocumentLocation.JOBS);
+      Number sum = isDecimal ? new BigDecimal("-1.00") : Long.valueOf(0);
       database
           .collection(location.collection())
-          .insertOne(has(Feature.MISSING_COUNTER) ? document : document.with("sum", 0));
+          .insertOne(has(Feature.MISSING_COUNTER) ? document : document.with("sum", sum));
+      if (isDecimal && !has(Feature.MISSING_COUNTER)) {
+        // A decimal without increments would conflict with a concurrent integer increment.
+        database
+            .collection(location.collection())
+            .updateOne(location.filter(), Update.inc("sum", 1));
+      }
     }
     join("bob", Role.ADMIN, "*");
     join("cat", Role.WRITE, has(Feature.PARTIAL_DEVICE) ? DocumentLocation.JOBS : "*");

@@ -3,6 +3,7 @@ package dev.pleach.test.model;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.Update;
+import java.math.BigDecimal;
 import java.util.Optional;
 
 /**
@@ -12,6 +13,7 @@ import java.util.Optional;
  *
  * @param document identifies the version of the document that the author saw, which erasing changes
  * @param replaced the token in {@code last} that the author saw
+ * @param scale the number of digits after the point of the amount, or 0 for an integer
  */
 record Write(
     int number,
@@ -19,7 +21,8 @@ record Write(
     DocumentLocation location,
     ScopeId scope,
     DocumentId document,
-    Optional<String> replaced) {
+    Optional<String> replaced,
+    int scale) {
   String token() {
     return "<write " + number + ">";
   }
@@ -30,8 +33,14 @@ record Write(
   }
 
   /** Returns an amount that makes a wrong sum very unlikely to match by accident. */
-  long amount() {
-    return (long) number * number * number + 1;
+  BigDecimal amount() {
+    return BigDecimal.valueOf((long) number * number * number + 1, scale);
+  }
+
+  /** Returns an update that adds (sign 1) or subtracts (sign -1) the amount. */
+  Update increment(String path, int sign) {
+    BigDecimal delta = amount().multiply(BigDecimal.valueOf(sign));
+    return scale == 0 ? Update.inc(path, delta.longValue()) : Update.inc(path, delta);
   }
 
   Update with(Update change) {
@@ -40,7 +49,7 @@ record Write(
 
   Update update() {
     return Update.combine(
-        Update.push("log", token()), Update.inc("sum", amount()), Update.set("last", token()));
+        Update.push("log", token()), increment("sum", 1), Update.set("last", token()));
   }
 
   @Override
