@@ -29,10 +29,6 @@ class ExpressionBuilderTest {
     node.close();
   }
 
-  private static Document json(String text) {
-    return Document.parse(text.replace('\'', '"'));
-  }
-
   @BeforeEach
   void insertOrders() {
     orders.insertMany(

@@ -2,8 +2,8 @@ package dev.pleach.benchmark.scenario;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.benchmark.support.CpuClock;
+import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.ScratchDirectory;
-import dev.pleach.dag.member.Device;
 import dev.pleach.docdb.Accumulator;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;

@@ -17,6 +17,7 @@ enum Action {
 
   APPLY_OPERATOR(10, EditActions::applyOperator, Feature.OPERATORS),
   APPLY_DECIMAL_OPERATOR(6, EditActions::applyDecimalOperator, Feature.DECIMALS),
+  APPLY_PIPELINE(10, EditActions::applyPipeline, Feature.EXPRESSIONS),
   DELETE_OR_INSERT(6, EditActions::deleteOrInsert, Feature.DELETE),
   EDIT_TEXT(8, EditActions::editText, Feature.TEXTS),
   EDIT_TREE(8, EditActions::editTree, Feature.TREES),

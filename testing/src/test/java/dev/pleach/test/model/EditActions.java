@@ -6,8 +6,11 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.DuplicateIdException;
+import dev.pleach.docdb.Expression;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.ListExpression;
 import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.Stage;
 import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateResult;
@@ -100,6 +103,27 @@ final class EditActions {
     update(run, random, "applies " + json, (write, seen) -> Update.parse(Document.parse(json)));
   }
 
+  /** Appends to the log with an expression, which must merge like a push. */
+  static void applyPipeline(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    DocumentLocation location = DocumentLocation.draw(random);
+    Optional<Document> seen = peer.read(location);
+    if (seen.flatMap(document -> document.list("log")).isEmpty()) {
+      // A pipeline sets a new list as a whole, which would conflict with concurrent pushes.
+      update(run, peer, location, "starts the log", (write, current) -> Update.set("rank", 0));
+      return;
+    }
+    Write write = track(run, peer, location, seen.orElseThrow(), Write.NO_AMOUNT);
+    run.log(peer + " applies a pipeline in " + location + " as " + write.token());
+    ListExpression token = Expression.literal(List.of(write.token())).asList();
+    Update update =
+        Update.pipeline(
+            Stage.set("log", Expression.list("log").concat(token)),
+            Stage.set("last", Expression.list("log").elementAt(-1)),
+            Stage.set("rank", Expression.list("log").size().mod(6)));
+    commitUpdate(run, peer, write, update);
+  }
+
   static void editText(Run run, SeededRandom random) {
     double position = random.nextDouble();
     boolean replaces = random.chance(0.3);
@@ -179,6 +203,11 @@ final class EditActions {
     Update tracked = write.with(change.apply(write, seen.orElseThrow()));
     Update update =
         run.mayPurge() ? Update.combine(tracked, PurgeActions.setSecret(run, write)) : tracked;
+    commitUpdate(run, peer, write, update);
+  }
+
+  private static void commitUpdate(Run run, Peer peer, Write write, Update update) {
+    DocumentLocation location = write.location();
     Collection collection = peer.find(location.collection()).orElseThrow();
     commit(
         run,
@@ -191,6 +220,12 @@ final class EditActions {
   }
 
   private static Write track(Run run, Peer peer, DocumentLocation location, Document seen) {
+    int scale = run.has(Feature.DECIMALS) ? (run.model.writes.size() + 1) % 4 : 0;
+    return track(run, peer, location, seen, scale);
+  }
+
+  private static Write track(
+      Run run, Peer peer, DocumentLocation location, Document seen, int scale) {
     Write write =
         new Write(
             run.model.writes.size() + 1,
@@ -199,7 +234,7 @@ final class EditActions {
             peer.database().scope(location.collection()).scopeId(),
             peer.find(location.collection()).orElseThrow().documentId(location.id()),
             seen.text("last"),
-            run.has(Feature.DECIMALS) ? (run.model.writes.size() + 1) % 4 : 0);
+            scale);
     run.model.writes.put(write.token(), write);
     return write;
   }

@@ -53,7 +53,9 @@ enum Feature {
   /** Reverts an earlier update of any device. */
   REVERT,
   /** Mixes decimals into the sums, the balances and the operators. */
-  DECIMALS;
+  DECIMALS,
+  /** Updates by pipelines, subscribes with expressions, and compares a report with a scan. */
+  EXPRESSIONS;
 
   /** Parses names that are joined by {@code +}. */
   static Set<Feature> parse(String names) {

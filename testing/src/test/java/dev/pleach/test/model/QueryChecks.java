@@ -1,12 +1,15 @@
 package dev.pleach.test.model;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.Accumulator;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Expression;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Index;
 import dev.pleach.docdb.Misfit;
 import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.Stage;
 import dev.pleach.simulator.SeededRandom;
 import java.time.Duration;
 import java.util.HashSet;
@@ -65,6 +68,9 @@ final class QueryChecks {
       if (run.has(Feature.INDEXES)) {
         compareIndexesWithScan(run, peer, collection);
       }
+      if (run.has(Feature.EXPRESSIONS)) {
+        compareReportWithScan(run, peer, collection);
+      }
       if (run.has(Feature.SCHEMAS)) {
         compareSchemaViolationsWithScan(run, peer, collection);
       }
@@ -83,6 +89,27 @@ final class QueryChecks {
           Invariant.INDEX_EQUALS_SCAN,
           () -> peer + " finds " + found + " instead of " + expected);
     }
+  }
+
+  private static void compareReportWithScan(Run run, Peer peer, Collection collection) {
+    Filter isRanked = Filter.gte("rank", 1);
+    Expression entries = Expression.list("log").ifNull(List.of()).size();
+    long found =
+        collection
+            .aggregate(Stage.match(isRanked), Stage.groupAll(Accumulator.sum("entries", entries)))
+            .first()
+            .orElse(Document.EMPTY)
+            .int64("entries")
+            .orElse(0);
+    long expected =
+        collection.find().toList().stream()
+            .filter(isRanked::matches)
+            .mapToLong(document -> document.list("log").orElse(List.of()).size())
+            .sum();
+    run.check(
+        found == expected,
+        Invariant.INDEX_EQUALS_SCAN,
+        () -> peer + " reports " + found + " log entries instead of " + expected);
   }
 
   private static void compareSchemaViolationsWithScan(Run run, Peer peer, Collection collection) {

@@ -2,6 +2,7 @@ package dev.pleach.test.model;
 
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Expression;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.RemoteResult;
 import dev.pleach.docdb.Subscriptions;
@@ -24,6 +25,12 @@ final class SubscriptionActions {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private SubscriptionActions() {}
+
+  private static Filter filter(Run run, int index) {
+    return run.has(Feature.EXPRESSIONS) && index < 2
+        ? Filter.expr(Expression.number("rank").mod(2).eq(index))
+        : FILTERS.get(index);
+  }
 
   static void change(Run run, SeededRandom random) {
     Peer peer = random.chance(0.5) ? run.peers.get(2) : run.drawPeer(random);
@@ -51,11 +58,11 @@ final class SubscriptionActions {
         }
         case 2 -> {
           run.log(peer + " syncs " + collection + " with " + other + " by filter " + filter);
-          subscriptions.setPeerFilter(other.device.peerId(), FILTERS.get(filter));
+          subscriptions.setPeerFilter(other.device.peerId(), filter(run, filter));
         }
         default -> {
           run.log(peer + " subscribes to " + collection + " with filter " + filter + " as " + name);
-          subscriptions.subscribe(name, FILTERS.get(filter));
+          subscriptions.subscribe(name, filter(run, filter));
         }
       }
     } finally {
@@ -84,7 +91,7 @@ final class SubscriptionActions {
       run.logResult(
           (isFetch
                   ? subscriptions.fetch(location.id(), TIMEOUT)
-                  : subscriptions.query(FILTERS.get(filter), TIMEOUT))
+                  : subscriptions.query(filter(run, filter), TIMEOUT))
               .coverage()
               .name());
     } finally {

@@ -13,7 +13,8 @@ import java.util.Optional;
  *
  * @param document identifies the version of the document that the author saw, which erasing changes
  * @param replaced the token in {@code last} that the author saw
- * @param scale the number of digits after the point of the amount, or 0 for an integer
+ * @param scale the number of digits after the point of the amount, 0 for an integer, or {@link
+ *     #NO_AMOUNT}
  */
 record Write(
     int number,
@@ -23,6 +24,9 @@ record Write(
     DocumentId document,
     Optional<String> replaced,
     int scale) {
+  /** The scale of a write that does not increment the sum. */
+  static final int NO_AMOUNT = -1;
+
   String token() {
     return "<write " + number + ">";
   }
@@ -34,7 +38,9 @@ record Write(
 
   /** Returns an amount that makes a wrong sum very unlikely to match by accident. */
   BigDecimal amount() {
-    return BigDecimal.valueOf((long) number * number * number + 1, scale);
+    return scale == NO_AMOUNT
+        ? BigDecimal.ZERO
+        : BigDecimal.valueOf((long) number * number * number + 1, scale);
   }
 
   /** Returns an update that adds (sign 1) or subtracts (sign -1) the amount. */
