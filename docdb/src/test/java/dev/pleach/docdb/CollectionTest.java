@@ -246,7 +246,7 @@ class CollectionTest {
         "{'$inc':{'text':1}} | number",
         "{'$push':{'text':1}} | list",
         "{'$set':{'text.b':1}} | text.b",
-        "{'$set':{'list.7':1}} | list.7",
+        "{'$set':{'list.70000':1}} | list.70000",
         "{'$pop':{'list':2}} | $pop",
         "{'$push':{'list':{'$each':[1],'$sort':2}}} | a sort takes",
         "{'$currentDate':{'a':{'$type':'timestamp'}}} | $currentDate",
