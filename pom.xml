@@ -686,6 +686,11 @@
             <doclint>all,-missing</doclint>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
+            <!-- Each process ends before the C2 compiler pays off. -->
+            <additionalJOptions>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+              <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
+            </additionalJOptions>
             <!-- The "Use" pages crash javadoc if a hidden method names a type of an internal package. -->
             <use>false</use>
             <detectJavaApiLink>false</detectJavaApiLink>

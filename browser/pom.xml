@@ -113,6 +113,8 @@
               <classpathScope>compile</classpathScope>
               <arguments>
                 <argument>-Xmx3g</argument>
+                <!-- Growing the heap would need many full collections. -->
+                <argument>-Xms2g</argument>
                 <!-- The process is too short-lived to benefit from the C2 compiler. -->
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-XX:+UseSerialGC</argument>
