@@ -3,8 +3,10 @@ package dev.pleach.docdb.internal.expression;
 import static dev.pleach.docdb.internal.expression.OperatorTable.ANY;
 import static dev.pleach.docdb.internal.expression.OperatorTable.nullIfAnyNull;
 
+import dev.pleach.crdt.DecimalCodec;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.TypedValue;
+import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.function.BinaryOperator;
@@ -146,7 +148,12 @@ final class ArithmeticOperators {
     long whole = Numbers.exactLong(exponent).orElse(Long.MAX_VALUE);
     if (Numbers.isDecimal(base) || Numbers.isDecimal(exponent)) {
       if (whole >= -EXACT_EXPONENT_MAX && whole <= EXACT_EXPONENT_MAX) {
-        return Numbers.of(Numbers.toDecimal(base).pow((int) whole, MathContext.DECIMAL128));
+        BigDecimal power = Numbers.toDecimal(base).pow((int) whole, MathContext.DECIMAL128);
+        // Rounding a tiny power to zero would take time proportional to its exponent.
+        return Numbers.of(
+            power.scale() > 2 * DecimalCodec.SCALE_MAX || power.signum() == 0
+                ? BigDecimal.ZERO
+                : power);
       }
     } else if (base instanceof Value.Int integer && whole >= 0 && whole < Long.SIZE) {
       return Numbers.of(integer.big().pow((int) whole));

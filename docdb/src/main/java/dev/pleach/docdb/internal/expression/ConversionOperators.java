@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.expression;
 
 import static dev.pleach.docdb.internal.expression.OperatorTable.nullIfAnyNull;
 
+import dev.pleach.crdt.DecimalCodec;
 import dev.pleach.dag.Hex;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidDocumentException;
@@ -150,7 +151,11 @@ final class ConversionOperators {
     if (value instanceof Value.Text text) {
       requireCharacters(text.value(), "+-0123456789.eE");
       try {
-        return new BigDecimal(text.value());
+        BigDecimal number = new BigDecimal(text.value());
+        if (Math.abs((long) number.scale()) > DecimalCodec.SCALE_MAX) {
+          throw unconvertible();
+        }
+        return number;
       } catch (NumberFormatException e) {
         throw unconvertible();
       }

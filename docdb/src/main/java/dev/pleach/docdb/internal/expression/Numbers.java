@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.expression;
 
+import dev.pleach.crdt.Decimals;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.math.BigDecimal;
@@ -16,8 +17,6 @@ import java.util.function.DoubleBinaryOperator;
  * overflow. A method throws {@link ArithmeticException} if its result is not finite.
  */
 public final class Numbers {
-  /** The digits of a float that MongoDB retains in a conversion to a decimal. */
-  private static final MathContext FLOAT_DIGITS = new MathContext(15, RoundingMode.HALF_EVEN);
 
   private Numbers() {}
 
@@ -57,13 +56,7 @@ public final class Numbers {
   }
 
   static BigDecimal toDecimal(Value number) {
-    if (!(number instanceof Value.Float64)) {
-      return exact(number);
-    }
-    BigDecimal rounded = exact(number).round(FLOAT_DIGITS);
-    return rounded.setScale(
-        rounded.scale() + FLOAT_DIGITS.getPrecision() - rounded.precision(),
-        RoundingMode.UNNECESSARY);
+    return Decimals.toOperand(number).orElseThrow();
   }
 
   public static Value of(double number) {
@@ -78,7 +71,10 @@ public final class Numbers {
   }
 
   static Value of(BigDecimal number) {
-    return TypedValue.decimal(number.round(MathContext.DECIMAL128));
+    if (Decimals.overflows(number)) {
+      throw new ArithmeticException("the result is beyond the range of decimals");
+    }
+    return Decimals.toValue(number);
   }
 
   public static Value add(Value left, Value right) {
