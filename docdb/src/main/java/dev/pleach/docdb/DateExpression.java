@@ -93,6 +93,10 @@ public final class DateExpression extends Expression {
 
   /** Returns this date as a string in a format of {@code $dateToString}, such as {@code %Y-%m}. */
   public StringExpression format(String format) {
+    if (!format.contains("%")) {
+      throw new InvalidQueryException(
+          "the format '" + format + "' has no specifier; write %Y-%m-%d instead of yyyy-MM-dd");
+    }
     return callNamed("$dateToString", List.of("date", "format", "timezone"), this, format, zone)
         .asString();
   }

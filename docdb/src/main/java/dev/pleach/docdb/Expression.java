@@ -24,8 +24,20 @@ import java.util.Map;
  *
  * <p>{@link #parse} accepts all operators of docs/AGGREGATION.md. Immutable and thread-safe.
  */
-public sealed class Expression
-    permits NumberExpression, StringExpression, DateExpression, BooleanExpression, ListExpression {
+public abstract sealed class Expression
+    permits Expression.Untyped,
+        NumberExpression,
+        StringExpression,
+        DateExpression,
+        BooleanExpression,
+        ListExpression {
+  /** An expression whose type is not declared. */
+  static final class Untyped extends Expression {
+    Untyped(Value source) {
+      super(source);
+    }
+  }
+
   private final Value source;
 
   Expression(Value source) {
@@ -41,12 +53,12 @@ public sealed class Expression
   public static Expression parse(String json) {
     Value source = Json.parse(json);
     var unused = new ExpressionParser(QueryContext.UNBOUND).parse(source);
-    return new Expression(source);
+    return new Untyped(source);
   }
 
   /** Returns the value at a dotted path. A path through a list gives a list of values. */
   public static Expression field(String path) {
-    return new Expression(Value.of("$" + FieldPath.parse(path)));
+    return new Untyped(Value.of("$" + FieldPath.parse(path)));
   }
 
   /** Returns the value at a path as a number. */
@@ -76,12 +88,12 @@ public sealed class Expression
 
   /** Returns a constant. */
   public static Expression literal(Object value) {
-    return new Expression(Fields.of("$literal", ValueConverter.of(value)));
+    return new Untyped(Fields.of("$literal", ValueConverter.of(value)));
   }
 
   /** Returns a variable of a lookup stage, or the whole document for the name ROOT. */
   public static Expression variable(String name) {
-    return new Expression(Value.of("$$" + name));
+    return new Untyped(Value.of("$$" + name));
   }
 
   /** Returns the time at which the query started. */
@@ -108,12 +120,12 @@ public sealed class Expression
     }
     Document map = Document.of(name, sourceOf(value), fields);
     map.fields().keySet().forEach(ExpressionParser::requireFieldName);
-    return new Expression(map.toValue());
+    return new Untyped(map.toValue());
   }
 
   /** Returns the value at a dotted path within this map. */
   public Expression get(String path) {
-    return new Expression(
+    return new Untyped(
         Fields.of(
             "$let",
             Fields.of(
@@ -220,12 +232,12 @@ public sealed class Expression
   }
 
   static Expression call(String operator, Object... arguments) {
-    return new Expression(
+    return new Untyped(
         Fields.of(operator, Value.of(Arrays.stream(arguments).map(Expression::sourceOf).toList())));
   }
 
   static Expression callNamed(String operator, List<String> names, Object... arguments) {
-    return new Expression(
+    return new Untyped(
         Fields.of(
             operator,
             Fields.of(

@@ -3,13 +3,10 @@ package dev.pleach.docdb;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.Fields;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** An {@link Expression} whose value is a list. Immutable and thread-safe. */
 public final class ListExpression extends Expression {
-  /** Numbers the variables, so that a nested function can read the element of an outer function. */
-  private static final AtomicLong VARIABLES = new AtomicLong();
 
   ListExpression(Value source) {
     super(source);
@@ -66,15 +63,14 @@ public final class ListExpression extends Expression {
   }
 
   /**
-   * Returns a computed value for each element. The function is called once, to build the
-   * expression.
+   * Returns a computed value for each element. The function is called only to build the expression.
    */
   public ListExpression map(Function<Expression, ? extends Expression> element) {
     return iterate("$map", "in", element);
   }
 
   /**
-   * Returns the elements that satisfy a condition. The function is called once, to build the
+   * Returns the elements that satisfy a condition. The function is called only to build the
    * expression.
    */
   public ListExpression filter(Function<Expression, BooleanExpression> condition) {
@@ -83,7 +79,9 @@ public final class ListExpression extends Expression {
 
   private ListExpression iterate(
       String operator, String option, Function<Expression, ? extends Expression> body) {
-    String name = "element" + VARIABLES.incrementAndGet();
+    // The name contains the number of nested loops, so that no nested variable can hide this one.
+    String name =
+        "element" + body.apply(variable("element")).toString().split("\"as\":", -1).length;
     return new ListExpression(
         Fields.of(
             operator,

@@ -109,7 +109,7 @@ public final class Stage implements StageLike {
             "two paths of a group map to the same field name: " + paths);
       }
     }
-    return group(new Expression(Expression.toValues(key)), fields);
+    return group(new Expression.Untyped(Expression.toValues(key)), fields);
   }
 
   /**

@@ -128,6 +128,14 @@ class ExpressionBuilderTest {
         Stage.limit(1));
   }
 
+  @Test
+  void builders_commonMistakes_nameTheRemedy() {
+    assertThatThrownBy(() -> date("at").format("yyyy-MM")).hasMessageContaining("%Y");
+    assertThatThrownBy(() -> Update.set("a", field("b"))).hasMessageContaining("Update.pipeline");
+    assertThatThrownBy(() -> Stage.groupAll(Accumulator.count("n").cumulative()))
+        .hasMessageContaining("$setWindowFields");
+  }
+
   private void assertValues(String expected, Expression value, Stage... stages) {
     List<Stage> all = new ArrayList<>(List.of(stages));
     all.add(Stage.project(Map.of("value", value)));

@@ -15,6 +15,7 @@ final class AmountColumnDetector {
   private Optional<Example> example = Optional.empty();
   private Optional<String> conflict = Optional.empty();
   private Optional<String> plainNumber = Optional.empty();
+  private Optional<String> firstText = Optional.empty();
   private boolean dependsOnStyle;
   private long amounts;
   private long texts;
@@ -22,6 +23,9 @@ final class AmountColumnDetector {
   /** Inspects a cell, and the amount that the cell contains. */
   void inspect(String cell, Optional<Amount> parsed, long line) {
     if (parsed.isEmpty()) {
+      if (firstText.isEmpty() && !cell.isBlank()) {
+        firstText = Optional.of(location(cell, line));
+      }
       if (Amount.resemblesAmount(cell)) {
         amounts++;
       } else if (!CellCodec.isPlaceholder(cell)) {
@@ -100,6 +104,11 @@ final class AmountColumnDetector {
     notes.add(
         "%s are imported as numbers, such as %s; %s keeps the column as written"
             .formatted(subject, amount.number(), OptionNames.text(column.name())));
+    firstText.ifPresent(
+        text ->
+            notes.add(
+                "other cells of '%s', such as %s, are not numbers, so sums ignore those cells"
+                    .formatted(column.name(), text)));
     return column.withAmounts(style.get());
   }
 }

@@ -53,7 +53,11 @@ final class DateParser {
       return Document.of(column, instant).fields().values().iterator().next();
     } catch (DateTimeException e) {
       throw new InvalidFileException(
-          "'" + cell + "' in '" + column + "' is not a date in the format that --date specifies");
+          "'"
+              + cell
+              + "' in '"
+              + column
+              + "' is not a date in the format that --date specifies; M and d also accept one digit, unlike MM and dd");
     }
   }
 }

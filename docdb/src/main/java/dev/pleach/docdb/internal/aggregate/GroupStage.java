@@ -60,6 +60,10 @@ record GroupStage(
     for (String name : Fields.names(accumulators)) {
       names.add(ExpressionParser.requireFieldName(name));
       Operand field = new Operand("a $group", accumulators).get(name);
+      if (field.get("window").isPresent()) {
+        throw new InvalidQueryException(
+            "'" + name + "' has a window, which needs a $setWindowFields stage");
+      }
       fields.add(
           Accumulators.parse(
               parser, field.onlyField("one operator, such as {\"$sum\": \"$cost\"}")));

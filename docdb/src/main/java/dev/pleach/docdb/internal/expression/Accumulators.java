@@ -93,7 +93,7 @@ public final class Accumulators {
   public static Accumulation parse(ExpressionParser parser, Operand call) {
     String name = call.subject();
     QueryContext context = parser.context();
-    if (call.value() instanceof Value.ListValue) {
+    if (call.value() instanceof Value.ListValue && Operand.names(NAMES).contains(name)) {
       throw call.invalid("one expression");
     }
     return switch (name) {
@@ -145,7 +145,7 @@ public final class Accumulators {
                   new LinkedHashMap<>(), Accumulators::merge, Fields::of);
       default ->
           throw new InvalidQueryException(
-              "unknown operator " + name + "; expected one of " + NAMES);
+              "unknown operator " + name + " for an accumulator; expected one of " + NAMES);
     };
   }
 

@@ -194,6 +194,7 @@ public final class ObjectReader {
             + JsonText.abbreviated(value)
             + " cannot be read as "
             + expectedType.getSimpleName()
+            + (TypedValue.number(value).isPresent() ? "; a BigDecimal can store every number" : "")
             + "; declare the field with the type Value, or exclude such documents with $type"
             + " in a filter");
   }

@@ -5,6 +5,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Expression;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.ExtendedJson;
@@ -196,6 +197,11 @@ public final class ValueConverter {
     }
     if (object instanceof UUID uuid) {
       return TypedValue.uuid(uuid);
+    }
+    if (object instanceof Expression) {
+      throw new InvalidDocumentException(
+          "an expression is not a value; use Filter.expr to compare fields, Update.pipeline to"
+              + " compute fields, or toValue() in the document of a stage");
     }
     if (object instanceof Attachment attachment) {
       return ApiBridge.toValue(attachment);

@@ -61,7 +61,8 @@ public final class DocumentLimits {
           "field name '"
               + excerpt(name)
               + "': a stored name must not be empty, begin with $ or contain a dot; operators"
-              + " belong in updates and filters");
+              + " belong in updates and filters, and an expression needs an update pipeline, which"
+              + " is an array of stages");
     }
     // A UTF-16 unit takes at most 3 bytes of UTF-8.
     if (name.length() > NAME_BYTES_MAX / 3) {

@@ -65,7 +65,10 @@ public record FieldPath(List<String> parts) {
       String part = parts.get(i);
       if (part.isEmpty() || (part.startsWith("$") && (i == 0 || !isPosition.test(part)))) {
         throw new InvalidQueryException(
-            "path '" + text + "': a part may neither be empty nor begin with $");
+            "path '"
+                + text
+                + "': a part may neither be empty nor begin with $"
+                + (text.startsWith("$") ? "; write the name of a field without the $" : ""));
       }
     }
     return new FieldPath(parts);

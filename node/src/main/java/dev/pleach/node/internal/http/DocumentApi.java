@@ -42,12 +42,13 @@ final class DocumentApi {
         "doc/import", this::importAll,
         "doc/find", this::find,
         "doc/aggregate", this::aggregate,
-        "doc/count",
-            (in, out) -> out.send(Json.node("count", collection(in).countDocuments(filter(in)))),
+        "doc/count", (in, out) -> out.send(Json.node("count", query(in).count())),
         "doc/distinct",
             (in, out) ->
                 out.sendEach(
-                    collection(in).distinct(AdminApi.requiredString(in, "path"), filter(in)),
+                    collection(in)
+                        .distinct(
+                            AdminApi.requiredString(in, "path"), filter(withoutCollation(in))),
                     value -> Json.parse("a value", dev.pleach.docdb.Json.write(value))),
         "doc/update", this::update,
         "doc/replace", this::replace,
@@ -66,7 +67,30 @@ final class DocumentApi {
     return Document.parse(value.toString());
   }
 
+  private Find query(JsonNode in) {
+    return collection(in).find(filter(in)).collation(collation(in));
+  }
+
+  /** Rejects an option of MongoDB, because ignoring the option would select other documents. */
+  private static void reject(JsonNode in, String option, String remedy) {
+    if (in.has(option)) {
+      throw new Failures.BadInputException(
+          "this call does not support '" + option + "'; " + remedy);
+    }
+  }
+
+  private static JsonNode withoutCollation(JsonNode in) {
+    reject(in, "collation", "use doc/find with the collation, and then filter by _id");
+    return in;
+  }
+
+  private static Filter filterOfWrite(JsonNode in) {
+    reject(in, "multi", "use 'many'");
+    return Filter.parse(document(withoutCollation(in), "filter"));
+  }
+
   private static Filter filter(JsonNode in) {
+    reject(in, "query", "use 'filter'");
     return Filter.parse(in.has("filter") ? document(in, "filter") : Document.EMPTY);
   }
 
@@ -102,7 +126,7 @@ final class DocumentApi {
   }
 
   private void find(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    Find find = collection(in).find(filter(in)).collation(collation(in));
+    Find find = query(in);
     if (in.has("sort")) {
       find = find.sort(Sort.parse(in.path("sort").toString()));
     }
@@ -178,7 +202,7 @@ final class DocumentApi {
   }
 
   private void update(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    Filter filter = Filter.parse(document(in, "filter"));
+    Filter filter = filterOfWrite(in);
     Update update =
         in.path("update").isArray()
             ? Update.pipeline(Stage.parseAll(in.path("update").toString()))
@@ -196,7 +220,7 @@ final class DocumentApi {
   }
 
   private void replace(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    Filter filter = Filter.parse(document(in, "filter"));
+    Filter filter = filterOfWrite(in);
     Document document = document(in, "document");
     out.send(json(collection(in).replaceOne(filter, document, options(in))));
   }
@@ -219,7 +243,7 @@ final class DocumentApi {
   }
 
   private void delete(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    Filter filter = Filter.parse(document(in, "filter"));
+    Filter filter = filterOfWrite(in);
     Collection collection = collection(in);
     DeleteResult result =
         in.path("many").asBoolean() ? collection.deleteMany(filter) : collection.deleteOne(filter);

@@ -153,7 +153,7 @@ final class DocCommands extends CommandGroup {
       @Option(names = "--explain", description = "Prints the query plan of the first stages.")
           boolean isExplained) {
     ObjectNode arguments =
-        Json.node(COLLECTION, collection, "stages", JsonArguments.read("the stages", stages));
+        Json.node(COLLECTION, collection, "stages", JsonArguments.read("the pipeline", stages));
     call("doc/aggregate", withCollation(arguments, language).put("explain", isExplained));
   }
 

@@ -127,6 +127,15 @@ class DocCommandsTest {
     assertThat(failed.messages()).contains("_id 2", "division by zero");
   }
 
+  @Test
+  void deleteOverHttp_optionThatWouldBeIgnored_isRefused() {
+    for (String option : List.of("collation", "multi")) {
+      var request = Json.node("collection", plants, "filter", Json.node(), option, true);
+      assertThatThrownBy(() -> node.client().call("doc/delete", request))
+          .hasMessageContaining(option);
+    }
+  }
+
   private static List<String> ids(List<JsonNode> documents) {
     return documents.stream().map(document -> document.path("_id").asText()).toList();
   }
