@@ -1,5 +1,5 @@
 import { Collection } from './collection.js'
-import { invalid } from './error.js'
+import { invalid, reportFailure } from './error.js'
 import { FLAG, LIST, NUMBER, TEXT, TIME, optionsOf } from './options.js'
 
 const DIAL_LOOKS = 60
@@ -24,7 +24,7 @@ export class Database {
 
   #call (call, args) { return this.#client.call(call, { ...args, database: this.address }) }
 
-  #observe (call, args, listen, failed = reportError) {
+  #observe (call, args, listen, failed = reportFailure) {
     return this.#client.observe(call, { ...args, database: this.address }, listen, failed)
   }
 
@@ -93,7 +93,7 @@ export class Database {
   }
 
   /** Shares values while this page is open, and calls `next` with the values of other pages and peers. */
-  shareValues (topic, values, next, failed = reportError) {
+  shareValues (topic, values, next, failed = reportFailure) {
     const args = { topic, values, database: this.address }
     let observation
     const stop = this.#client.observe('shareValues', args, name => {

@@ -26,3 +26,6 @@ export function describe (value) {
  * may not create a collection that it has not received, or it has left the collection after such an attempt.
  */
 export const isBeforeCollection = error => ['NotAMember', 'NotAllowed', 'UnknownScope'].includes(error.kind)
+
+/** Reports a failure for which the caller gave no callback. Node has no `reportError`. */
+export const reportFailure = error => globalThis.reportError ? globalThis.reportError(error) : console.error(error)

@@ -1,4 +1,4 @@
-import { describe, invalid, isBeforeCollection } from './error.js'
+import { describe, invalid, isBeforeCollection, reportFailure } from './error.js'
 import { write } from './values.js'
 
 const DIRECTIONS = { 1: 1, '-1': -1, asc: 1, ascending: 1, desc: -1, descending: -1 }
@@ -47,7 +47,7 @@ export class Find {
   async * [Symbol.asyncIterator] () { yield * await this.toArray() }
 
   /** Calls `next` with the result now and after each change. Returns a function that stops the observation. */
-  observe (next, failed = reportError) {
+  observe (next, failed = reportFailure) {
     return this.#client.observe('observe', this.#query, () => {
       let documents = []
       return parts => {

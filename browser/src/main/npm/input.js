@@ -1,4 +1,5 @@
 // Binds a text area or input to a text in a document, so that several users can edit the text at the same time.
+import { reportFailure } from './error.js'
 import { follow } from './text.js'
 
 /**
@@ -10,7 +11,7 @@ import { follow } from './text.js'
  *   keystroke, but an edit that this device is not allowed to write is reverted.
  * @returns {() => void} a function that removes the binding
  */
-export function bindInput (text, input, failed = reportError) {
+export function bindInput (text, input, failed = reportFailure) {
   let seen = input.value = '' // the version of the text that the user is editing
   let isStale = false
   let isBusy = false

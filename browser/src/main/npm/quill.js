@@ -1,4 +1,5 @@
 // Binds a Quill 2 editor to a text in a document, so that several users can edit the text at the same time.
+import { reportFailure } from './error.js'
 
 /**
  * Binds a collaborative text to an editor, and replaces the editor's contents. Images and other embeds cannot be part
@@ -11,7 +12,7 @@
  *   keystroke, but an edit that this device is not allowed to write is reverted.
  * @returns {() => void} a function that removes the binding
  */
-export function bindQuill (text, quill, failed = reportError) {
+export function bindQuill (text, quill, failed = reportFailure) {
   const Delta = quill.constructor.import('delta')
   const plain = delta => delta.ops.map(op => op.insert).join('')
   // The contents of an editor end with a line break. The stored text may lack it until a user types.

@@ -1,4 +1,4 @@
-import { isBeforeCollection } from './error.js'
+import { isBeforeCollection, reportFailure } from './error.js'
 
 const textOf = spans => spans.map(span => span.insert).join('')
 
@@ -44,7 +44,7 @@ export class Text {
   /**
    * Calls `next` with the text and its spans now and after each change. Returns a function that stops the observation.
    */
-  observe (next, failed = reportError) {
+  observe (next, failed = reportFailure) {
     const listen = () => spans => next(textOf(spans), spans)
     return this.#client.observe('observeText', this.#place, listen, failed, isBeforeCollection)
   }
