@@ -7,6 +7,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.attachment.AttachmentReference;
 import dev.pleach.docdb.internal.catalog.Catalogue;
+import dev.pleach.docdb.internal.executor.Waiter;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.filter.Condition;
@@ -19,7 +20,9 @@ import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
+import dev.pleach.replica.Coverage;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -32,8 +35,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Gives the internal packages of this module access to package-private members of the API classes.
- * Each method forwards to one member, which has the documentation.
+ * Gives the internal packages of this module, and the browser engine, access to package-private
+ * members of the API classes. Each method forwards to one member, which has the documentation.
  *
  * <p>This class is not part of the API. Applications must not use the class, and any release may
  * change or remove its methods.
@@ -215,6 +218,28 @@ public final class ApiBridge {
 
   public static String memberId(Cid member) {
     return Members.id(member);
+  }
+
+  // ---------------------------------------------------------------- calls of web pages
+
+  public static CompletionStage<HostedUser> hostAt(
+      Database database, String node, String token, Executor steps) {
+    return database.hostAt(node, token, Waiter.on(steps));
+  }
+
+  public static CompletionStage<Coverage> awaitComplete(
+      Subscriptions subscriptions, Duration timeout, Executor steps) {
+    return subscriptions.awaitComplete(timeout, Waiter.on(steps));
+  }
+
+  public static CompletionStage<RemoteResult> fetch(
+      Subscriptions subscriptions, Value id, Duration timeout, Executor steps) {
+    return subscriptions.fetch(id, timeout, Waiter.on(steps));
+  }
+
+  public static CompletionStage<RemoteResult> query(
+      Subscriptions subscriptions, Filter filter, Duration timeout, Executor steps) {
+    return subscriptions.query(filter, timeout, Waiter.on(steps));
   }
 
   // ---------------------------------------------------------------- exceptions

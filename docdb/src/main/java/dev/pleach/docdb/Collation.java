@@ -6,7 +6,6 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +37,6 @@ public final class Collation {
   private final boolean isNumeric;
   private final @Nullable Comparator<String> strings;
 
-  // The comparator is a parameter, so that SIMPLE does not depend on Collator, which TeaVM lacks.
   private Collation(
       Locale locale, Strength strength, boolean isNumeric, @Nullable Comparator<String> strings) {
     this.locale = locale;
@@ -110,16 +108,16 @@ public final class Collation {
     if (tag.equals("simple")) {
       return SIMPLE;
     }
-    Locale locale = Locale.forLanguageTag(tag.replace('_', '-'));
-    if (!tag.matches("[A-Za-z]{2,3}([_-][A-Za-z]{4})?([_-]([A-Za-z]{2}|[0-9]{3}))?")
-        || locale.getLanguage().isEmpty()
-        || Stream.of(Locale.getAvailableLocales())
-            .noneMatch(known -> known.getLanguage().equals(locale.getLanguage()))) {
+    Optional<Locale> locale =
+        tag.matches("[A-Za-z]{2,3}([_-][A-Za-z]{4})?([_-]([A-Za-z]{2}|[0-9]{3}))?")
+            ? CollationOrder.findLocale(tag.replace('_', '-'))
+            : Optional.empty();
+    if (locale.isEmpty()) {
       throw new InvalidQueryException(
           "a collation needs a locale, which is a language code such as de or de_AT, or simple; got "
               + collation);
     }
-    return of(locale);
+    return of(locale.get());
   }
 
   private Collation withOption(String option, Document collation) {

@@ -14,6 +14,7 @@ import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Tasks;
+import dev.pleach.docdb.internal.executor.Waiter;
 import dev.pleach.docdb.internal.history.BackupManager;
 import dev.pleach.docdb.internal.history.ConflictResolver;
 import dev.pleach.docdb.internal.history.ValidatedConflictHandler;
@@ -159,8 +160,12 @@ public final class Database {
    * @throws dev.pleach.port.TransportException if the node cannot be reached
    */
   public HostedUser hostAt(String node, String token) {
+    return Waiter.runBlocking(executor, waiter -> hostAt(node, token, waiter));
+  }
+
+  CompletionStage<HostedUser> hostAt(String node, String token, Waiter waiter) {
     return HostRequest.send(
-        replica, executor, this, new PeerAddress(node), token, Duration.ofSeconds(30));
+        replica, executor, waiter, this, new PeerAddress(node), token, Duration.ofSeconds(30));
   }
 
   /**

@@ -6,6 +6,8 @@ import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.executor.Tasks;
+import dev.pleach.docdb.internal.executor.Waiter;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.store.CollectionName;
@@ -175,12 +177,17 @@ public final class Subscriptions {
    *     timeout
    */
   public Coverage awaitComplete(Duration timeout) {
+    return Waiter.runBlocking(executor, waiter -> awaitComplete(timeout, waiter));
+  }
+
+  CompletionStage<Coverage> awaitComplete(Duration timeout, Waiter waiter) {
     return ask(
+            waiter,
             timeout,
             (scope, deadline) ->
                 replica.partialSync().request(scope.id(), DocumentSelection.NONE, deadline),
             local -> List.of())
-        .coverage();
+        .thenApply(RemoteResult::coverage);
   }
 
   /**
@@ -193,8 +200,13 @@ public final class Subscriptions {
    * CollectionState#HERE} answers locally.
    */
   public RemoteResult fetch(Object id, Duration timeout) {
+    return Waiter.runBlocking(executor, waiter -> fetch(id, timeout, waiter));
+  }
+
+  CompletionStage<RemoteResult> fetch(Object id, Duration timeout, Waiter waiter) {
     Value key = ValueConverter.ofNamed(Document.ID, id);
     return ask(
+        waiter,
         timeout,
         (scope, deadline) ->
             replica.partialSync().fetch(scope.idMapper().originalName(key), deadline),
@@ -214,8 +226,13 @@ public final class Subscriptions {
    *     limit of {@link #subscribe}
    */
   public RemoteResult query(FilterLike filter, Duration timeout) {
+    return Waiter.runBlocking(executor, waiter -> query(filter, timeout, waiter));
+  }
+
+  CompletionStage<RemoteResult> query(FilterLike filter, Duration timeout, Waiter waiter) {
     List<Value.ByteString> encoded = List.of(encode(filter));
     return ask(
+        waiter,
         timeout,
         (scope, deadline) ->
             replica
@@ -232,8 +249,11 @@ public final class Subscriptions {
     CompletionStage<PartialSync.Answer> send(CollectionScope scope, CompletionStage<Void> deadline);
   }
 
-  private RemoteResult ask(
-      Duration timeout, Request request, Function<LocalCollection, List<Document>> read) {
+  private CompletionStage<RemoteResult> ask(
+      Waiter waiter,
+      Duration timeout,
+      Request request,
+      Function<LocalCollection, List<Document>> read) {
     CompletableFuture<Void> deadline = new CompletableFuture<>();
     Duration bounded = timeout.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX : timeout;
     Scheduler.Cancellation timer =
@@ -241,44 +261,57 @@ public final class Subscriptions {
             .scheduler()
             .runAfter(
                 bounded.isNegative() ? Duration.ZERO : bounded, () -> deadline.complete(null));
-    try {
-      if (!awaitExistence(deadline)) {
-        return new RemoteResult(List.of(), Coverage.UNKNOWN_COLLECTION);
-      }
-      Catalogue catalogue = database.get().requireCatalogue();
-      if (!catalogue.isLocalCollection(collection)) {
-        change(record -> record.withPartial(true));
-      }
-      LocalCollection local = executor.await(() -> catalogue.open(collection));
-      if (catalogue.state(collection) != CollectionState.PARTIAL) {
-        executor.await(
-            () -> catalogue.whenArrived(collection).applyToEither(deadline, any -> true));
-        Coverage coverage = coverage();
-        return new RemoteResult(read.apply(local), coverage);
-      }
-      CompletionStage<PartialSync.Answer> answer = request.send(local.scope(), deadline);
-      try {
-        Coverage coverage = executor.await(() -> answer).coverage();
-        return new RemoteResult(read.apply(local), coverage);
-      } finally {
-        // Otherwise the caller's next query or update could still see the requested documents.
-        CompletionStage<Void> evicted = answer.thenCompose(answered -> answered.release().get());
-        executor.await(() -> evicted.applyToEither(deadline, any -> true));
-      }
-    } finally {
-      timer.cancel();
-      deadline.complete(null);
+    return waiter
+        .waitFor(Tasks.start(() -> whenExisting(deadline)))
+        .thenCompose(
+            exists ->
+                exists
+                    ? askPeers(waiter, deadline, request, read)
+                    : CompletableFuture.completedFuture(
+                        new RemoteResult(List.of(), Coverage.UNKNOWN_COLLECTION)))
+        .whenComplete(
+            (result, failure) -> {
+              timer.cancel();
+              deadline.complete(null);
+            });
+  }
+
+  private CompletionStage<RemoteResult> askPeers(
+      Waiter waiter,
+      CompletionStage<Void> deadline,
+      Request request,
+      Function<LocalCollection, List<Document>> read) {
+    Catalogue catalogue = database.get().requireCatalogue();
+    if (!catalogue.isLocalCollection(collection)) {
+      change(record -> record.withPartial(true));
     }
+    LocalCollection local = executor.await(() -> catalogue.open(collection));
+    if (catalogue.state(collection) != CollectionState.PARTIAL) {
+      return waiter
+          .waitFor(catalogue.whenArrived(collection).applyToEither(deadline, any -> true))
+          .thenApply(arrived -> coverage())
+          .thenApply(coverage -> new RemoteResult(read.apply(local), coverage));
+    }
+    CompletionStage<PartialSync.Answer> answer = request.send(local.scope(), deadline);
+    CompletionStage<RemoteResult> result =
+        waiter
+            .waitFor(answer)
+            .thenApply(answered -> new RemoteResult(read.apply(local), answered.coverage()));
+    // Without the eviction, the caller's next query or update could see the requested documents.
+    return result
+        .handle((found, failure) -> answer.thenCompose(answered -> answered.release().get()))
+        .thenCompose(evicted -> waiter.waitFor(evicted.applyToEither(deadline, any -> true)))
+        .thenCompose(evicted -> result);
   }
 
   /** A device that has just joined does not know the collections of the database yet. */
-  private boolean awaitExistence(CompletionStage<Void> deadline) {
+  private CompletionStage<Boolean> whenExisting(CompletionStage<Void> deadline) {
     JoinedDatabase joined = database.get();
     if (joined
         .catalogueIfReadable()
         .filter(catalogue -> catalogue.exists(collection))
         .isPresent()) {
-      return true;
+      return CompletableFuture.completedFuture(true);
     }
     CompletableFuture<Boolean> exists = new CompletableFuture<>();
     deadline.thenRun(() -> exists.complete(false));
@@ -286,7 +319,7 @@ public final class Subscriptions {
         joined
             .catalogue()
             .thenAccept(catalogue -> catalogue.completeWhenExisting(collection, exists));
-    return executor.await(() -> exists);
+    return exists;
   }
 
   private SubscriptionRecord stored() {

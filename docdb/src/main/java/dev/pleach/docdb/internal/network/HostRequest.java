@@ -9,7 +9,9 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.NotHostedException;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.executor.Waiter;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -21,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
@@ -39,9 +42,10 @@ public record HostRequest(String token, Invite invite) {
    * Sends a request to the node at an address, adds a replicator that keeps the node up to date
    * from then on, and waits until the node has stored the database.
    */
-  public static HostedUser send(
+  public static CompletionStage<HostedUser> send(
       Replica replica,
       EngineInvoker executor,
+      Waiter waiter,
       Database database,
       PeerAddress node,
       String token,
@@ -52,22 +56,39 @@ public record HostRequest(String token, Invite invite) {
           "a token has at most " + TOKEN_BYTES_MAX + " bytes, got " + length);
     }
 
-    PeerId peer = executor.await(() -> replica.connect(node));
-    byte[] request = new HostRequest(token, invite(database, peer)).encode();
-    Supplier<Response> ask =
-        () ->
-            executor
-                .await(() -> replica.requests().ask(peer, request, timeout))
-                .map(response -> decodeResponse(node, response))
-                .orElseThrow(
-                    () ->
-                        ApiBridge.newNotHostedException(
-                            node
-                                + " did not respond within "
-                                + timeout.toSeconds()
-                                + " s: the node does not host databases (--host-for),"
-                                + " or the connection was closed"));
-    HostedUser user = ask.get().user();
+    return waiter
+        .waitFor(replica.connect(node))
+        .thenCompose(
+            peer -> {
+              byte[] request = new HostRequest(token, invite(database, peer)).encode();
+              Supplier<CompletionStage<Response>> ask =
+                  () ->
+                      waiter
+                          .waitFor(replica.requests().ask(peer, request, timeout))
+                          .thenApply(
+                              response ->
+                                  decodeResponse(
+                                      node, response.orElseThrow(() -> noResponse(node, timeout))));
+              return ask.get()
+                  .thenCompose(
+                      accepted -> {
+                        addHost(replica, executor, database, node);
+                        return new HostUpload(replica, executor, waiter, peer, ask, timeout)
+                            .start(database.scopes(), accepted.user());
+                      });
+            });
+  }
+
+  private static NotHostedException noResponse(PeerAddress node, Duration timeout) {
+    return ApiBridge.newNotHostedException(
+        node
+            + " did not respond within "
+            + timeout.toSeconds()
+            + " s: the node does not host databases (--host-for), or the connection was closed");
+  }
+
+  private static void addHost(
+      Replica replica, EngineInvoker executor, Database database, PeerAddress node) {
     executor.await(() -> replica.addReplicator(node));
     Set<PeerAddress> hosts = new HashSet<>(hosts(replica, executor, database.id()));
     if (hosts.add(node)) {
@@ -75,7 +96,6 @@ public record HostRequest(String token, Invite invite) {
           () ->
               replica.putState(MetadataRecords.hosts(MetadataRecords.hosts(database.id()), hosts)));
     }
-    return new HostUpload(replica, executor, peer, ask).await(database.scopes(), user, timeout);
   }
 
   /** Returns the nodes that have accepted this device's request to host a database. */

@@ -5,6 +5,8 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.NotHostedException;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.executor.Tasks;
+import dev.pleach.docdb.internal.executor.Waiter;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.Replica;
@@ -12,6 +14,8 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Waits until a hosting node has stored a database. Must not be used on the engine thread. */
@@ -27,59 +31,94 @@ final class HostUpload {
   private final Replica replica;
   private final EngineInvoker executor;
   private final PeerId node;
-  private final Supplier<HostRequest.Response> repeatRequest;
+  private final Waiter waiter;
+  private final Supplier<CompletionStage<HostRequest.Response>> repeatRequest;
+  private final Duration timeout;
+  private final CompletableFuture<HostedUser> result = new CompletableFuture<>();
+  private final Set<ScopeId> pending = new HashSet<>();
+  private Duration idle = Duration.ZERO;
+  private long bytesAtProgress;
+  private int polls;
 
   HostUpload(
       Replica replica,
       EngineInvoker executor,
+      Waiter waiter,
       PeerId node,
-      Supplier<HostRequest.Response> repeatRequest) {
+      Supplier<CompletionStage<HostRequest.Response>> repeatRequest,
+      Duration timeout) {
     this.replica = replica;
     this.executor = executor;
+    this.waiter = waiter;
     this.node = node;
     this.repeatRequest = repeatRequest;
+    this.timeout = timeout;
   }
 
   /**
-   * Returns the usage after each scope has been in sync with the node and the node has fetched the
-   * attachments, or after the quota is exhausted.
+   * Completes with the usage after each scope has been in sync with the node and the node has
+   * fetched the attachments, or after the quota is exhausted. Fails with {@link NotHostedException}
+   * if the upload makes no progress within the timeout.
    *
    * @param usage the usage before the upload
-   * @throws NotHostedException if the upload makes no progress within the timeout
    */
-  HostedUser await(Set<ScopeId> scopes, HostedUser usage, Duration timeout) {
-    Set<ScopeId> pending = new HashSet<>(scopes);
-    HostRequest.Response latest = new HostRequest.Response(usage, false);
-    Duration idle = Duration.ZERO;
-    long bytesAtProgress = 0;
-    for (int polls = 1; !latest.user().isFull(); polls++) {
-      long usedBefore = latest.user().bytes();
-      boolean hasSynced =
-          pending.removeAll(executor.await(() -> replica.syncedScopes(node, Set.copyOf(pending))));
-      if ((hasSynced || polls == 1) && pending.isEmpty() || polls % POLLS_PER_REQUEST == 0) {
-        latest = refresh(latest.user());
-        if (pending.isEmpty() && !latest.isFetchingAttachments()) {
-          break;
-        }
-      }
-      long bytes = polls % POLLS_PER_REQUEST == 0 ? bytesSent() : bytesAtProgress;
-      idle = idle.plus(POLL_INTERVAL);
-      if (hasSynced
-          || latest.user().bytes() != usedBefore
-          || Math.abs(bytes - bytesAtProgress) > PROGRESS_BYTES_MIN) {
-        idle = Duration.ZERO;
-        bytesAtProgress = bytes;
-      } else if (idle.compareTo(timeout) > 0) {
-        throw ApiBridge.newNotHostedException(
-            "the node "
-                + node
-                + " has accepted the database, but has received nothing more for "
-                + timeout.toSeconds()
-                + " s; the upload continues in the background, so call again to wait for its end");
-      }
-      pause();
+  CompletionStage<HostedUser> start(Set<ScopeId> scopes, HostedUser usage) {
+    pending.addAll(scopes);
+    poll(usage);
+    return result;
+  }
+
+  private void poll(HostedUser usage) {
+    if (usage.isFull()) {
+      result.complete(usage);
+      return;
     }
-    return latest.user();
+    polls++;
+    boolean hasSynced =
+        pending.removeAll(executor.await(() -> replica.syncedScopes(node, Set.copyOf(pending))));
+    if (((hasSynced || polls == 1) && pending.isEmpty()) || polls % POLLS_PER_REQUEST == 0) {
+      continueAfter(
+          refresh(usage),
+          latest -> {
+            if (pending.isEmpty() && !latest.isFetchingAttachments()) {
+              result.complete(latest.user());
+            } else {
+              pollLater(latest.user(), hasSynced || latest.user().bytes() != usage.bytes());
+            }
+          });
+    } else {
+      pollLater(usage, hasSynced);
+    }
+  }
+
+  private void pollLater(HostedUser usage, boolean hasProgressed) {
+    long bytes = polls % POLLS_PER_REQUEST == 0 ? bytesSent() : bytesAtProgress;
+    idle = idle.plus(POLL_INTERVAL);
+    if (hasProgressed || Math.abs(bytes - bytesAtProgress) > PROGRESS_BYTES_MIN) {
+      idle = Duration.ZERO;
+      bytesAtProgress = bytes;
+    } else if (idle.compareTo(timeout) > 0) {
+      throw ApiBridge.newNotHostedException(
+          "the node "
+              + node
+              + " has accepted the database, but has received nothing more for "
+              + timeout.toSeconds()
+              + " s; the upload continues in the background, so call again to wait for its end");
+    }
+    CompletableFuture<HostedUser> elapsed = new CompletableFuture<>();
+    replica.scheduler().runAfter(POLL_INTERVAL, () -> elapsed.complete(usage));
+    continueAfter(waiter.waitFor(elapsed), this::poll);
+  }
+
+  private <T> void continueAfter(CompletionStage<T> stage, Consumer<T> step) {
+    stage
+        .thenAccept(step)
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                result.completeExceptionally(failure);
+              }
+            });
   }
 
   /** Returns the bytes that were sent to the node on the current connection. */
@@ -91,17 +130,15 @@ final class HostUpload {
   }
 
   /** A node may refuse a repeated request, for example because its tokens are valid only once. */
-  private HostRequest.Response refresh(HostedUser known) {
-    try {
-      return repeatRequest.get();
-    } catch (NotHostedException e) {
-      return new HostRequest.Response(known, false);
-    }
-  }
-
-  private void pause() {
-    CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
-    replica.scheduler().runAfter(POLL_INTERVAL, () -> elapsed.complete(true));
-    executor.await(() -> elapsed);
+  private CompletionStage<HostRequest.Response> refresh(HostedUser known) {
+    return repeatRequest
+        .get()
+        .exceptionally(
+            failure -> {
+              if (Tasks.unwrapped(failure) instanceof NotHostedException) {
+                return new HostRequest.Response(known, false);
+              }
+              throw Tasks.unwrapped(failure);
+            });
   }
 }

@@ -8,6 +8,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Compares strings by the rules of a language. Thread-safe.
@@ -42,6 +44,17 @@ public final class CollationOrder implements Comparator<String> {
           case SECONDARY -> Collator.SECONDARY;
           case TERTIARY, IDENTICAL -> Collator.TERTIARY;
         });
+  }
+
+  /** Returns the locale of a language tag, or empty if the runtime does not know the language. */
+  public static Optional<Locale> findLocale(String tag) {
+    Locale locale = Locale.forLanguageTag(tag);
+    String language = locale.getLanguage();
+    boolean isKnown =
+        !language.isEmpty()
+            && Stream.of(Locale.getAvailableLocales())
+                .anyMatch(known -> known.getLanguage().equals(language));
+    return isKnown ? Optional.of(locale) : Optional.empty();
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.internal.value.Counts;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -135,6 +136,7 @@ public final class ResultWindow {
    * false.
    */
   public List<Row> result() {
-    return rows.stream().limit(needed).skip(skip).toList();
+    List<Row> all = new ArrayList<>(rows);
+    return all.subList((int) Math.min(skip, all.size()), (int) Math.min(needed, all.size()));
   }
 }
