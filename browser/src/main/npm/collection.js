@@ -1,10 +1,10 @@
-import { describe, invalid } from './error.js'
-import { Find, orderOf } from './find.js'
+import { describe, invalid, isBeforeCollection, reportFailure } from './error.js'
+import { Find, Results, orderOf } from './find.js'
 import { ANY, FLAG, LIST, NUMBER, TEXT, driverOptionsOf, optionsOf } from './options.js'
 import { Text } from './text.js'
 import { filterOf } from './values.js'
 
-const nameOf = paths => paths.map(path => `${path}_1`).join('_')
+const nameOf = (paths, isText) => paths.map(path => `${path}_${isText ? 'text' : 1}`).join('_')
 
 /** Returns the paths of an index, given in any form that MongoDB's driver accepts. An index serves both directions. */
 function pathsOf (index) {
@@ -15,8 +15,14 @@ function pathsOf (index) {
   return order.map(([path]) => path)
 }
 
+/** Returns true for a definition such as { title: 'text', notes: 'text' }. */
+function isTextIndex (index) {
+  const kinds = Array.isArray(index) ? [] : Object.values(index ?? {})
+  return kinds.length > 0 && kinds.every(kind => kind === 'text')
+}
+
 const UPDATE = { upsert: FLAG, arrayFilters: LIST }
-const FIND = { sort: ANY, skip: NUMBER, limit: NUMBER, projection: ANY }
+const FIND = { sort: ANY, skip: NUMBER, limit: NUMBER, projection: ANY, collation: ANY }
 
 function findOneAndOptionsOf (call, given) {
   const { sort, returnDocument = 'before', ...options } =
@@ -70,10 +76,32 @@ export class Collection {
   async findOne (filter = {}, options) { return (await this.#find('findOne', filter, options).limit(1))[0] ?? null }
 
   async countDocuments (filter = {}, options) {
-    driverOptionsOf('countDocuments', options)
-    return this.#call('count', { filter: filterOf(filter) })
+    return this.#call('count', { ...driverOptionsOf('countDocuments', options, { collation: ANY }), filter: filterOf(filter) })
   }
 
+  aggregate (stages, given) {
+    const options = driverOptionsOf('aggregate', given, { collation: ANY })
+    if (!Array.isArray(stages)) throw invalid(`aggregate takes an array of stages, got ${describe(stages)}`)
+    stages.forEach(filterOf)
+    return new Results(() => this.#call('aggregate', { ...options, stages }))
+  }
+
+  watch (filter, next, failed = reportFailure) {
+    let hasStarted = false
+    const listen = () => ([type, _id, before, after, isLocal]) => {
+      if (type) next({ type, _id, before, after, isLocal })
+      else if (hasStarted) next({ type: 'restarted' })
+      else hasStarted = true
+    }
+    return this.#client.observe('watch', { filter: filterOf(filter), ...this.#place }, listen, failed, isBeforeCollection)
+  }
+
+  async awaitPeers (id, options) {
+    const { peers, timeout } = optionsOf('awaitPeers', options, { peers: NUMBER, timeout: NUMBER })
+    return this.#call('awaitPeers', { id, peers, timeoutMillis: timeout })
+  }
+
+  nextId () { return this.#call('nextId') }
   async estimatedDocumentCount () { return this.#call('count') }
 
   async distinct (path, filter = {}, options) {
@@ -151,21 +179,22 @@ export class Collection {
     if (driverOptionsOf('createIndex', options, { unique: FLAG }).unique) {
       throw invalid('unique indexes are not supported, because other devices may write the same value concurrently: put the unique value into the _id')
     }
-    const paths = pathsOf(index)
-    await this.#call('createIndex', { paths })
-    return nameOf(paths)
+    const isText = isTextIndex(index)
+    const paths = isText ? Object.keys(index) : pathsOf(index)
+    await this.#call('createIndex', { paths, isText })
+    return nameOf(paths, isText)
   }
 
   async indexes () {
-    return (await this.#call('indexes')).map(({ paths, isReady }) =>
-      ({ name: nameOf(paths), key: Object.fromEntries(paths.map(path => [path, 1])), isReady }))
+    return (await this.#call('indexes')).map(({ paths, isReady, isText }) =>
+      ({ name: nameOf(paths, isText), key: Object.fromEntries(paths.map(path => [path, isText ? 'text' : 1])), isReady }))
   }
 
   async dropIndex (name) {
     const indexes = await this.indexes()
     const index = indexes.find(one => one.name === name)
     if (!index) throw invalid(`there is no index ${describe(name)}, only: ${indexes.map(one => one.name).join(', ') || 'none'}`)
-    await this.#call('dropIndex', { paths: Object.keys(index.key) })
+    await this.#call('dropIndex', { paths: Object.keys(index.key), isText: isTextIndex(index.key) })
   }
 
   schema () { return this.#call('schema') }

@@ -1,6 +1,11 @@
+import { addressOf } from './address.js'
+import { backUp } from './backup.js'
 import { Collection } from './collection.js'
 import { invalid, reportFailure } from './error.js'
 import { FLAG, LIST, NUMBER, TEXT, TIME, optionsOf } from './options.js'
+import { Subscriptions } from './subscriptions.js'
+import { runTransaction } from './transaction.js'
+import { UndoManager } from './undo.js'
 
 const DIAL_LOOKS = 60
 const DIAL_LOOK_MILLIS = 50
@@ -52,6 +57,17 @@ export class Database {
     return this.#call('dropCollection', { ...optionsOf('dropCollection', options, { everywhere: FLAG, discardUnsent: FLAG }), collection: name })
   }
 
+  transaction (work) { return runTransaction(this.#client, this.address, work) }
+  subscriptions (name) { return new Subscriptions(this.#client, this.address, this.collection(name).collectionName) }
+  backup () { return backUp(this.#client, this.address) }
+  async hostAt (address, token) { return this.#call('hostAt', { address: addressOf(address), token }) }
+
+  undoManager (given) {
+    const options = optionsOf('undoManager', given, { collections: LIST, depth: NUMBER })
+    return new UndoManager(this.#client, { ...options, database: this.address })
+  }
+
+  async delete (options) { return this.#call('deleteDatabase', optionsOf('delete', options, { discardUnsent: FLAG })) }
   async leave (options) { return this.#call('leave', optionsOf('leave', options, { discardUnsent: FLAG })) }
 
   /**

@@ -20,17 +20,42 @@ export function orderOf (order, direction = 1) {
         ? order.map(one => typeof one === 'string' ? [one, 1] : one)
         : order instanceof Map ? [...order] : Object.entries(order ?? {})
   return write(Object.fromEntries(pairs.map(([path, way]) => {
+    if (way?.$meta) return [path, way]
     if (!(way in DIRECTIONS)) throw invalid(`'${path}' must be sorted by 1 or -1, got ${describe(way)}`)
     return [path, DIRECTIONS[way]]
   })))
 }
 
-/** A query, which runs when it is awaited, iterated or observed. */
-export class Find {
+/** A query or an aggregation, which runs each time it is awaited or iterated. */
+export class Results {
+  #run
+
+  constructor (run) { this.#run = run }
+
+  toArray () { return this.#run() }
+  then (resolve, reject) { return this.toArray().then(resolve, reject) }
+  catch (reject) { return this.toArray().catch(reject) }
+  finally (done) { return this.toArray().finally(done) }
+  async * [Symbol.asyncIterator] () { yield * await this.toArray() }
+}
+
+/** Builds a result from new documents and from ranges [from, count] of the previous result. */
+function applyDifference (previous, parts) {
+  const documents = []
+  for (const part of parts) {
+    if (!Array.isArray(part)) documents.push(part)
+    else for (let i = 0; i < part[1]; i++) documents.push(previous[part[0] + i])
+  }
+  return documents
+}
+
+/** A query, which can also be refined and observed. */
+export class Find extends Results {
   #client
   #query
 
   constructor (client, query) {
+    super(() => client.call('find', query))
     this.#client = client
     this.#query = query
   }
@@ -40,19 +65,16 @@ export class Find {
   skip (count) { return this.#with({ skip: count }) }
   limit (count) { return this.#with({ limit: count }) }
   project (paths) { return this.#with({ projection: paths }) }
-  toArray () { return this.#client.call('find', this.#query) }
+  collation (collation) { return this.#with({ collation }) }
   explain () { return this.#client.call('explain', this.#query) }
-  then (resolve, reject) { return this.toArray().then(resolve, reject) }
-
-  async * [Symbol.asyncIterator] () { yield * await this.toArray() }
 
   /** Calls `next` with the result now and after each change. Returns a function that stops the observation. */
   observe (next, failed = reportFailure) {
     return this.#client.observe('observe', this.#query, () => {
       let documents = []
       return parts => {
-        documents = parts.flatMap(part => Array.isArray(part) ? documents.slice(part[0], part[0] + part[1]) : [part])
-        next(documents)
+        documents = applyDifference(documents, parts)
+        next(documents.slice()) // a callback that sorts its array must not change the base of the next difference
       }
     }, failed, isBeforeCollection)
   }

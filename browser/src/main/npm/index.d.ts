@@ -99,6 +99,10 @@ export type Filter<T = any> = { [F in keyof T]?: Condition<T[F]> } & { [path: Pa
   $and?: readonly Filter<T>[]
   $or?: readonly Filter<T>[]
   $nor?: readonly Filter<T>[]
+  /** A condition that can compare fields with each other: `{ $gt: ['$spent', '$budget'] }`. */
+  $expr?: object
+  /** Finds documents that contain all words. `wal*` is a prefix, and `-roof` excludes a word. */
+  $text?: { $search: string }
 }
 
 type Fields<T> = { [F in keyof T]?: T[F] } & { [path: Path]: any }
@@ -116,8 +120,8 @@ export interface Update<T = any> {
   $max?: Fields<T>
   $currentDate?: FieldsOf<T, Date, true | { $type: 'date' }>
   /** Increments numbers. Concurrent increments add up. */
-  $inc?: FieldsOf<T, number | bigint, number | bigint>
-  $mul?: FieldsOf<T, number, number>
+  $inc?: FieldsOf<T, number | bigint | Decimal, number | bigint | Decimal>
+  $mul?: FieldsOf<T, number | Decimal, number | Decimal>
   $push?: Lists<T, { $each: readonly any[], $position?: number, $slice?: number, $sort?: 1 | -1 | object }>
   $addToSet?: Lists<T, { $each: readonly any[] }>
   $pull?: Lists<T, object>
@@ -133,7 +137,16 @@ export interface Update<T = any> {
 }
 
 export type Direction = 1 | -1 | 'asc' | 'desc' | 'ascending' | 'descending'
-export type Order = string | { [path: string]: Direction } | Map<string, Direction> | (string | [string, Direction])[]
+export type Order = string | { [path: string]: Direction | { $meta: 'textScore' } } | Map<string, Direction> | (string | [string, Direction])[]
+
+/** Aggregation stages, as in MongoDB. docs/AGGREGATION.md lists the stages and operators. */
+export type Pipeline = readonly object[]
+
+/** Selects fields with 1 or 0, or computes fields with expressions. */
+export interface Projection { [path: string]: 0 | 1 | boolean | string | object }
+
+/** Compares strings by the rules of a language. Strength 1 ignores accents and case, and strength 2 ignores case. */
+export interface Collation { locale: string, strength?: 1 | 2 | 3 | 4 | 5, numericOrdering?: boolean }
 
 export interface UpdateOptions {
   /** Inserts a document if none matches. */
@@ -157,8 +170,8 @@ export interface UpdateResult {
 
 export type Operation<T> =
   { insertOne: { document: OptionalId<T> } } |
-  { updateOne: { filter: Filter<T>, update: Update<T> } & UpdateOptions } |
-  { updateMany: { filter: Filter<T>, update: Update<T> } & UpdateOptions } |
+  { updateOne: { filter: Filter<T>, update: Update<T> | Pipeline } & UpdateOptions } |
+  { updateMany: { filter: Filter<T>, update: Update<T> | Pipeline } & UpdateOptions } |
   { replaceOne: { filter: Filter<T>, replacement: Replacement<T>, upsert?: boolean } } |
   { deleteOne: { filter: Filter<T> } } |
   { deleteMany: { filter: Filter<T> } }
@@ -168,16 +181,29 @@ export type Operation<T> =
 /** Stops an observation, a subscription or a binding. */
 export type Stop = () => void
 
+/** The documents of a query or an aggregation, which runs each time it is awaited. */
+export interface Results<T = any> extends Pick<Promise<T[]>, 'then' | 'catch' | 'finally'>, AsyncIterable<T> {
+  toArray (): Promise<T[]>
+}
+
+/**
+ * A change of a watched document. A document that starts or stops matching the filter is added or removed. After
+ * `restarted`, another tab runs the engine and changes may have been missed.
+ */
+export type Change<T> = { type: 'restarted' } |
+  { type: 'added' | 'changed' | 'removed', _id: WithId<T>['_id'], before: WithId<T> | null, after: WithId<T> | null, isLocal: boolean }
+
 /** A query, which runs when it is awaited. Each method that refines the query returns a new query. */
-export interface Find<T = any> extends PromiseLike<T[]>, AsyncIterable<T> {
+export interface Find<T = any> extends Results<T> {
   sort (order: Order, direction?: Direction): Find<T>
   skip (count: number): Find<T>
   limit (count: number): Find<T>
   /**
    * Selects fields. `{ title: 1 }` returns only this field and the `_id`, and `{ photo: 0 }` returns all other fields.
    */
-  project<P = any> (paths: { [path: string]: 0 | 1 | boolean }): Find<P>
-  toArray (): Promise<T[]>
+  project<P = any> (paths: Projection): Find<P>
+  /** Applies a collation to the filter and the sort. */
+  collation (collation: Collation): Find<T>
   /** Describes the query plan: the index that is used, or a full scan. */
   explain (): Promise<string>
   /**
@@ -216,15 +242,25 @@ export interface Collection<T = any> {
   /** Inserts the documents atomically. */
   insertMany (documents: readonly OptionalId<T>[]): Promise<{ insertedCount: number, insertedIds: { [place: number]: WithId<T>['_id'] } }>
   /** Returns a query. Unlike a cursor, the query can be awaited: `const all = await todos.find()`. */
-  find (filter?: Filter<T>, options?: { sort?: Order, skip?: number, limit?: number, projection?: { [path: string]: 0 | 1 | boolean } }): Find<WithId<T>>
-  findOne (filter?: Filter<T>, options?: { sort?: Order, skip?: number, projection?: { [path: string]: 0 | 1 | boolean } }): Promise<WithId<T> | null>
-  countDocuments (filter?: Filter<T>): Promise<number>
+  find (filter?: Filter<T>, options?: { sort?: Order, skip?: number, limit?: number, projection?: Projection, collation?: Collation }): Find<WithId<T>>
+  findOne (filter?: Filter<T>, options?: { sort?: Order, skip?: number, projection?: Projection, collation?: Collation }): Promise<WithId<T> | null>
+  aggregate<R = any> (stages: Pipeline, options?: { collation?: Collation }): Results<R>
+  /** Calls `next` for each later local or remote change of a matching document. */
+  watch (filter: Filter<T>, next: (change: Change<T>) => void, failed?: (error: PleachError) => void): Stop
+  /**
+   * Resolves to true when other peers, by default one, have stored the current state of a document. Resolves to false
+   * after the timeout in ms, by default 30,000.
+   */
+  awaitPeers (id: Id, options?: { peers?: number, timeout?: number }): Promise<boolean>
+  /** Returns an `_id` that sorts after the ids of this method in all documents on this device. */
+  nextId (): Promise<string>
+  countDocuments (filter?: Filter<T>, options?: { collation?: Collation }): Promise<number>
   estimatedDocumentCount (): Promise<number>
   distinct<F extends keyof WithId<T>> (path: F, filter?: Filter<T>): Promise<Element<WithId<T>[F]>[]>
   distinct (path: string, filter?: Filter<T>): Promise<any[]>
-  updateOne (filter: Filter<T>, update: Update<T>, options?: UpdateOptions): Promise<UpdateResult>
+  updateOne (filter: Filter<T>, update: Update<T> | Pipeline, options?: UpdateOptions): Promise<UpdateResult>
   /** Updates all matching documents atomically, like `deleteMany`. */
-  updateMany (filter: Filter<T>, update: Update<T>, options?: UpdateOptions): Promise<UpdateResult>
+  updateMany (filter: Filter<T>, update: Update<T> | Pipeline, options?: UpdateOptions): Promise<UpdateResult>
   /** Writes only the fields that differ, so concurrent changes to other fields are preserved. */
   replaceOne (filter: Filter<T>, replacement: Replacement<T>, options?: { upsert?: boolean }): Promise<UpdateResult>
   deleteOne (filter: Filter<T>): Promise<{ deletedCount: number }>
@@ -252,7 +288,7 @@ export interface Collection<T = any> {
   removeRetention (): Promise<void>
   /** Returns the retention of this collection on this device, or null if none is set. */
   retention (): Promise<{ seconds: number, smallValues: boolean } | null>
-  findOneAndUpdate (filter: Filter<T>, update: Update<T>, options?: FindOneAndOptions): Promise<WithId<T> | null>
+  findOneAndUpdate (filter: Filter<T>, update: Update<T> | Pipeline, options?: FindOneAndOptions): Promise<WithId<T> | null>
   findOneAndReplace (filter: Filter<T>, replacement: Replacement<T>, options?: FindOneAndOptions): Promise<WithId<T> | null>
   findOneAndDelete (filter: Filter<T>, options?: { sort?: Order }): Promise<WithId<T> | null>
   bulkWrite (operations: readonly Operation<T>[], options?: { ordered?: boolean }): Promise<{
@@ -266,9 +302,9 @@ export interface Collection<T = any> {
   }>
 
   /** Creates an index on this device, and returns its name. An index serves both directions, and is never unique. */
-  createIndex (index: Order): Promise<string>
+  createIndex (index: Order | { [path: string]: 'text' }): Promise<string>
   /** Returns all indexes except the index on `_id`. */
-  indexes (): Promise<{ name: string, key: { [path: string]: 1 }, isReady: boolean }[]>
+  indexes (): Promise<{ name: string, key: { [path: string]: 1 | 'text' }, isReady: boolean }[]>
   dropIndex (name: string): Promise<void>
 
   /** Returns the JSON Schema that this device applies to its own writes, or `{}` if there is none. */
@@ -376,6 +412,59 @@ export interface Member {
 /** The expiry time of an invite. Null means that the invite never expires. The default is in 7 days. */
 export interface Validity { expires?: Date | null }
 
+type WriteMethod = 'insertOne' | 'insertMany' | 'updateOne' | 'updateMany' | 'replaceOne' | 'deleteOne' | 'deleteMany'
+
+/** A collection in a transaction. All reads must precede the writes. A write is buffered, and has no result. */
+export type TransactionCollection<T = any> = Pick<Collection<T>, 'find' | 'findOne' | 'countDocuments' | 'distinct' | 'aggregate'> &
+  { [M in WriteMethod]: (...args: Parameters<Collection<T>[M]>) => Promise<void> }
+
+export interface Transaction { collection<T = any> (name: string): TransactionCollection<T> }
+
+/** `partly_reverted` and `nothing_to_revert` mean that later changes have replaced the changes of the step. */
+export type UndoResult = 'reverted' | 'partly_reverted' | 'nothing_to_revert' | 'no_step'
+
+/**
+ * Reverts the writes of this browser, in all its tabs, and preserves the changes of other devices. Each write call is
+ * one step. The steps are kept in memory, and are forgotten when another tab takes over the engine.
+ */
+export interface UndoManager {
+  undo (): Promise<UndoResult>
+  redo (): Promise<UndoResult>
+  canUndo (): Promise<boolean>
+  canRedo (): Promise<boolean>
+  /** Discards the next step, for example because reverting the step would violate the schema. */
+  skipUndo (): Promise<boolean>
+  skipRedo (): Promise<boolean>
+  /** Combines the following writes into one step, until `endStep`. */
+  beginStep (): Promise<void>
+  endStep (): Promise<void>
+  clear (): Promise<void>
+  close (): void
+}
+
+/** Whether all requested documents have arrived. docs/SUBSCRIPTIONS.md describes the other values. */
+export type Coverage = 'complete' | 'syncing' | 'offline' | 'unknown_collection' | 'too_many_documents' |
+  'peer_cannot_filter' | 'peer_too_old' | 'peer_incomplete'
+
+/** Selects the documents of a collection that this device stores. Timeouts are in ms, by default 30,000. */
+export interface Subscriptions<T = any> {
+  /** Adds or replaces a subscription. Documents that match no subscription are evicted once a peer has them. */
+  subscribe (name: string, filter: Filter<T>): Promise<void>
+  unsubscribe (name: string): Promise<boolean>
+  list (): Promise<{ [name: string]: Filter<T> }>
+  /** Syncs the whole collection again. */
+  syncAll (): Promise<void>
+  coverage (): Promise<Coverage>
+  awaitComplete (options?: { timeout?: number }): Promise<Coverage>
+  /** Requests one document from the connected peers. */
+  fetch (id: Id, options?: { timeout?: number }): Promise<{ documents: WithId<T>[], coverage: Coverage }>
+  /** Runs a query once on the connected peers. */
+  query (filter: Filter<T>, options?: { timeout?: number }): Promise<{ documents: WithId<T>[], coverage: Coverage }>
+}
+
+/** A backup with histories and attachments. The archive is not encrypted. The warnings name data that is missing. */
+export interface Backup { archive: Blob, documents: number, warnings: string[] }
+
 export interface Database {
   /**
    * The address of the database. Keep the address of a public database secret: anyone who has it may read and write.
@@ -405,6 +494,26 @@ export interface Database {
   dropCollection (name: string, options?: { everywhere?: boolean, discardUnsent?: boolean }): Promise<boolean>
   /** Stops syncing the database on this device. Changes that no peer has are sent first, unless `discardUnsent` is set. */
   leave (options?: { discardUnsent?: boolean }): Promise<void>
+  /**
+   * Leaves the database, and deletes its documents from this device. Returns false if the deletion waits until a peer
+   * has the unsent changes; `discardUnsent` deletes them at once.
+   */
+  delete (options?: { discardUnsent?: boolean }): Promise<boolean>
+
+  /**
+   * Commits the writes of a function atomically, and returns its result. The function runs again if a result that it
+   * has read changes before the commit. If the function throws, nothing is written.
+   */
+  transaction<R> (work: (tx: Transaction) => R | Promise<R>): Promise<R>
+  /** Starts recording the writes to some collections, by default all. The default depth is 100 steps. */
+  undoManager (options?: { collections?: string[], depth?: number }): UndoManager
+  subscriptions<T = any> (collection: string): Subscriptions<T>
+  backup (): Promise<Backup>
+  /**
+   * Asks a node that runs with `--host-for` to store this database and keep it in sync. Resolves when the node has the
+   * database, or with `isFull` if the quota of the token's user is exhausted. Fails with `NotHosted` if the node refuses.
+   */
+  hostAt (address: string, token: string): Promise<{ name: string, databases: number, bytes: number, bytesMax: number, isFull: boolean }>
 
   /** Returns a link with which other devices join a public database. */
   invite (): Promise<string>
@@ -447,6 +556,8 @@ export interface Status {
   /** The peer id of this browser. */
   peer: string
   documents: number
+  /** False after `setOnline(false)`. */
+  isOnline: boolean
   /** The connected peers. `behind` is the number of documents that still differ. */
   peers: { peer: string, isInSync: boolean, behind: number }[]
   /** The addresses from `addPeer` and from invites. */
@@ -468,13 +579,31 @@ export interface Status {
 /** The peer of this site in this browser. */
 export interface Pleach {
   databases (): Promise<Database[]>
+  /** Returns the database that has this name on this device, and creates a public database at the first call. */
+  database (name: string): Promise<Database>
+  /** Returns the public database that all devices derive from a random secret of at least 20 characters. */
+  room (secret: string): Promise<Database>
   createDatabase (options?: { closed?: false } | { closed: true, owner?: string }): Promise<Database>
-  /** Joins a database by an invite, or by the address of a public database. Joining again returns the same database. */
-  join (invite: string, options?: { device?: string }): Promise<Database>
-  /** Keeps the peer at an address, such as `/dns4/example.org/tcp/443/wss`, up to date from now on. */
+  /**
+   * Joins a database by an invite, or by the address of a public database. Joining again returns the same database.
+   * With `collections`, only those collections are synced until another collection is used or subscribed to.
+   */
+  join (invite: string, options?: { device?: string, collections?: string[] }): Promise<Database>
+  /** Keeps the peer at an address, such as `wss://example.org` or `/dns4/example.org/tcp/443/wss`, up to date from now on. */
   addPeer (address: string): Promise<void>
   removePeer (address: string): Promise<boolean>
   status (): Promise<Status>
+  /** Calls `next` with the status now, and within half a second after each change. */
+  observeStatus (next: (status: Status) => void, failed?: (error: PleachError) => void): Stop
+  /** Calls `next` for problems of sync, such as `dial_failed` and `store_failed`. Repetitions are counted. */
+  observeProblems (next: (problem: { kind: string, message: string, peer: string | null, count: number }) => void,
+    failed?: (error: PleachError) => void): Stop
+  /** Closes and suspends all connections, or resumes them. An engine that starts in another tab is online. */
+  setOnline (isOnline: boolean): Promise<void>
+  /** Creates a backup of all databases, which `restore`, a node and a Java program can read. */
+  backup (): Promise<Backup>
+  /** Merges a backup into this device's data, and preserves later changes. The archive must fit in memory. */
+  restore (archive: Blob | ArrayBuffer | ArrayBufferView): Promise<{ databases: Database[], documents: number, warnings: string[] }>
   /**
    * Resolves when this device and its connected peers have exchanged all their data. Rejects after the timeout in ms.
    */

@@ -1,10 +1,12 @@
 // The public API of a peer. See README.md and index.d.ts.
+import { addressOf } from './address.js'
+import { backUp } from './backup.js'
 import { Database } from './database.js'
-import { describe, invalid } from './error.js'
-import { FLAG, NUMBER, TEXT, optionsOf } from './options.js'
+import { describe, invalid, reportFailure } from './error.js'
+import { FLAG, LIST, NUMBER, TEXT, optionsOf } from './options.js'
 import { Attachment, original } from './values.js'
 
-/** The number of attachment bytes that are passed to the engine in one call. */
+/** The number of bytes of a file that are passed to the engine in one call. */
 const PART_BYTES = 1 << 20
 
 /**
@@ -33,6 +35,9 @@ export class Pleach {
     return (await this.#client.call('databases')).map(one => new Database(this.#client, one))
   }
 
+  async database (name) { return new Database(this.#client, await this.#client.call('namedDatabase', { name })) }
+  async room (secret) { return new Database(this.#client, await this.#client.call('room', { secret })) }
+
   async createDatabase (given) {
     const options = optionsOf('createDatabase', given, { closed: FLAG, owner: TEXT })
     if (options.owner !== undefined && !options.closed) throw invalid('only a private database has an owner: add closed: true')
@@ -40,14 +45,34 @@ export class Pleach {
   }
 
   async join (invite, given) {
-    const options = optionsOf('join', given, { device: TEXT })
+    const options = optionsOf('join', given, { device: TEXT, collections: LIST })
     return new Database(this.#client, await this.#client.call('join', { ...options, invite }))
   }
 
-  addPeer (address) { return this.#client.call('addPeer', { address }) }
-  removePeer (address) { return this.#client.call('removePeer', { address }) }
+  async addPeer (address) { return this.#client.call('addPeer', { address: addressOf(address) }) }
+  async removePeer (address) { return this.#client.call('removePeer', { address: addressOf(address) }) }
   status () { return this.#client.call('status') }
   compact () { return this.#client.call('compact') }
+
+  async setOnline (isOnline) {
+    if (typeof isOnline !== 'boolean') throw invalid(`setOnline takes true or false, got ${describe(isOnline)}`)
+    await this.#client.call('setOnline', { isOnline })
+  }
+
+  observeStatus (next, failed = reportFailure) { return this.#client.observe('observeStatus', {}, () => ([status]) => next(status), failed) }
+
+  observeProblems (next, failed = reportFailure) {
+    const listen = () => ([kind, message, peer, count]) => next({ kind, message, peer, count })
+    return this.#client.observe('observeProblems', {}, listen, failed)
+  }
+
+  backup () { return backUp(this.#client) }
+
+  async restore (archive) {
+    if (!isData(archive) || typeof archive === 'string') throw invalid(`restore takes the archive of a backup as a file or bytes, got ${describe(archive)}`)
+    const result = await this.#upload('Restore', new Blob([archive]), {})
+    return { ...result, databases: result.databases.map(one => new Database(this.#client, one)) }
+  }
 
   async awaitInSync (options) {
     return this.#client.call('awaitInSync', { timeoutMillis: optionsOf('awaitInSync', options, { timeout: NUMBER }).timeout })
@@ -58,14 +83,19 @@ export class Pleach {
     const { type } = optionsOf('putAttachment', options, { type: TEXT })
     if (!isData(data)) throw invalid(`putAttachment takes a file, bytes or a string, got ${describe(data)}`)
     const blob = data instanceof Blob ? data : new Blob([data])
+    return this.#upload('Attachment', blob, { type: type ?? (blob.type || 'application/octet-stream') })
+  }
+
+  /** Passes a file to the engine in parts, with the calls beginKIND, writeKIND and finishKIND. */
+  async #upload (kind, blob, properties) {
     const observation = this.#client.name()
     const call = (name, args, begun) => this.#client.call(name, { ...args, observation }, begun)
-    await call('beginAttachment', { type: type ?? (blob.type || 'application/octet-stream') }, observation)
+    await call(`begin${kind}`, properties, observation)
     try {
       for (let at = 0; at < blob.size; at += PART_BYTES) {
-        await call('writeAttachment', { bytes: await blob.slice(at, at + PART_BYTES).arrayBuffer() })
+        await call(`write${kind}`, { bytes: await blob.slice(at, at + PART_BYTES).arrayBuffer() })
       }
-      return await call('finishAttachment')
+      return await call(`finish${kind}`)
     } catch (e) {
       call('stopObserving').catch(() => {})
       throw e

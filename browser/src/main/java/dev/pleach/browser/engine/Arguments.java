@@ -1,10 +1,14 @@
 package dev.pleach.browser.engine;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.Collation;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Json;
+import dev.pleach.docdb.Update;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,6 +17,8 @@ import java.util.Optional;
  * package use.
  */
 record Arguments(Document fields) {
+  private static final long DEFAULT_TIMEOUT_MILLIS = 30_000;
+
   private static IllegalArgumentException invalidArgument(
       String name, String expected, Optional<Value> actual) {
     return new IllegalArgumentException(
@@ -51,16 +57,34 @@ record Arguments(Document fields) {
   }
 
   Document document(String name) {
-    if (get(name).orElse(Value.NULL) instanceof Value.MapValue map) {
-      return Document.of(map.entries());
-    }
-    throw invalidArgument(name, "an object", get(name));
+    return toDocument(name, get(name));
   }
 
   List<Document> documents(String name) {
-    return list(name).stream()
-        .map(element -> new Arguments(Document.of(name, element)).document(name))
-        .toList();
+    return list(name).stream().map(element -> toDocument(name, Optional.of(element))).toList();
+  }
+
+  /** Wraps a map without copying, because the JSON parser has already validated its values. */
+  private static Document toDocument(String name, Optional<Value> value) {
+    if (value.orElse(Value.NULL) instanceof Value.MapValue map) {
+      return ApiBridge.mergedDocument(map);
+    }
+    throw invalidArgument(name, "an object", value);
+  }
+
+  /** Returns the {@code update} argument, which is a map of operators or a list of stages. */
+  Update update() {
+    return fields.list("update").isPresent()
+        ? Update.pipeline(documents("update"))
+        : Update.parse(document("update"));
+  }
+
+  Collation collation() {
+    return has("collation") ? Collation.parse(document("collation")) : Collation.SIMPLE;
+  }
+
+  Duration timeout() {
+    return Duration.ofMillis(optionalLong("timeoutMillis").orElse(DEFAULT_TIMEOUT_MILLIS));
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.pleach.browser.engine;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -15,6 +16,10 @@ final class CallResults {
 
   static Value ofStrings(Stream<String> texts) {
     return Value.of(texts.<Value>map(Value::of).toList());
+  }
+
+  static Value nameOf(Enum<?> constant) {
+    return Value.of(constant.name().toLowerCase(Locale.ROOT));
   }
 
   static Value orNull(Optional<Document> document) {

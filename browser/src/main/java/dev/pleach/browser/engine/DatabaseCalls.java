@@ -8,25 +8,16 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Pleach;
-import dev.pleach.docdb.PurgeWarning;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.docdb.UnsentChanges;
-import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.DocumentListener;
-import dev.pleach.replica.PeerStatus;
-import dev.pleach.replica.ReplicaStatus;
-import dev.pleach.replica.Replicator;
 import dev.pleach.replica.Subscription;
-import java.time.Duration;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 
-/** Handles the calls that manage databases, collections and peers. */
+/** Handles the calls that manage databases and collections. */
 final class DatabaseCalls {
-  private static final long DEFAULT_TIMEOUT_MILLIS = 30_000;
 
   /** The calls that name a collection but do not open it. */
   static final Set<String> CALLS_WITHOUT_OPENING = Set.of("awaitCollection", "dropCollection");
@@ -56,13 +47,13 @@ final class DatabaseCalls {
             "collections", in -> CallResults.ofStrings(database(in).collectionNames().stream())),
         Map.entry("createCollection", in -> Value.of(collection(in).name())),
         Map.entry("dropCollection", this::dropCollection),
-        Map.entry("addPeer", this::addPeer),
-        Map.entry("removePeer", this::removePeer),
-        Map.entry("status", in -> status()));
+        Map.entry("namedDatabase", in -> onJoined(pleach.database(in.string("name")))),
+        Map.entry("room", in -> onJoined(pleach.room(in.string("secret")))),
+        Map.entry("deleteDatabase", this::delete));
   }
 
   Map<String, CallHandler.Async> asyncHandlers() {
-    return Map.of("awaitCollection", this::awaitCollection, "awaitInSync", this::awaitInSync);
+    return Map.of("awaitCollection", this::awaitCollection);
   }
 
   Database database(Arguments in) {
@@ -106,14 +97,19 @@ final class DatabaseCalls {
     return onJoined(created);
   }
 
-  private Value onJoined(Database database) {
+  /** Starts discovering the peers of a database, and returns the description for the page. */
+  Value onJoined(Database database) {
     discovery.join(database.id());
     return toDocument(database).toValue();
   }
 
   private Value join(Arguments in) {
     Invite invite = Invite.parse(in.string("invite"));
-    return onJoined(pleach.join(invite, in.optionalString("device").orElse("")));
+    String device = in.optionalString("device").orElse("");
+    return onJoined(
+        in.has("collections")
+            ? pleach.join(invite, device, in.strings("collections"))
+            : pleach.join(invite, device));
   }
 
   private Value leave(Arguments in) {
@@ -123,6 +119,15 @@ final class DatabaseCalls {
       discovery.leave(database);
     }
     return CallHandler.noResult();
+  }
+
+  private Value delete(Arguments in) {
+    DatabaseId database = DatabaseId.parse(in.string("database"));
+    boolean isDeleted = pleach.deleteDatabase(database, unsentChanges(in));
+    if (isDeleted) {
+      discovery.leave(database);
+    }
+    return Value.of(isDeleted);
   }
 
   private static UnsentChanges unsentChanges(Arguments in) {
@@ -144,84 +149,9 @@ final class DatabaseCalls {
     }
   }
 
-  private static Duration timeout(Arguments in) {
-    return Duration.ofMillis(in.optionalLong("timeoutMillis").orElse(DEFAULT_TIMEOUT_MILLIS));
-  }
-
   private CompletionStage<Value> awaitCollection(Arguments in) {
     return database(in)
-        .awaitCollectionAsync(in.string("collection"), timeout(in))
+        .awaitCollectionAsync(in.string("collection"), in.timeout())
         .thenApply(collection -> Value.of(collection.name()));
-  }
-
-  private CompletionStage<Value> awaitInSync(Arguments in) {
-    return pleach
-        .replica()
-        .awaitInSync()
-        .thenApply(nothing -> CallHandler.noResult())
-        .toCompletableFuture()
-        .orTimeout(timeout(in).toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  /** Adds a replicator, which keeps the peer up to date now and whenever the page is open. */
-  private Value addPeer(Arguments in) {
-    PeerAddress address = new PeerAddress(in.string("address"));
-    if (!pleach.replica().canDial(address)) {
-      throw new IllegalArgumentException(
-          "a web page can connect only to peers that listen for WebSockets, such as"
-              + " /dns4/example.org/tcp/443/wss; got "
-              + address);
-    }
-    pleach.replica().addReplicator(address).toCompletableFuture().join();
-    return CallHandler.noResult();
-  }
-
-  private Value removePeer(Arguments in) {
-    PeerAddress address = new PeerAddress(in.string("address"));
-    return Value.of(pleach.replica().removeReplicator(address).toCompletableFuture().join());
-  }
-
-  private Value status() {
-    ReplicaStatus status = pleach.replica().status().toCompletableFuture().join();
-    return Document.of(
-            "peer", status.peer().toString(),
-            "documents", status.documents(),
-            "peers", status.peers().stream().map(DatabaseCalls::toDocument).toList(),
-            "addresses", status.replicators().stream().map(DatabaseCalls::toDocument).toList())
-        .with(
-            "peersKeepingPurged",
-            CallResults.ofStrings(
-                pleach
-                    .replica()
-                    .purges()
-                    .peersRetainingValues()
-                    .toCompletableFuture()
-                    .join()
-                    .stream()
-                    .map(Object::toString)))
-        .with(
-            "purgeProblems",
-            CallResults.ofDocuments(pleach.purgeWarnings().stream().map(DatabaseCalls::toDocument)))
-        .toValue();
-  }
-
-  private static Document toDocument(PurgeWarning warning) {
-    return Document.of(
-        "kind", warning.problem().kind().name().toLowerCase(Locale.ROOT),
-        "collection", CallResults.stringOrNull(warning.collection()),
-        "id", warning.id().orElse(Value.NULL),
-        "peer", CallResults.stringOrNull(warning.problem().peer().map(Object::toString)));
-  }
-
-  private static Document toDocument(PeerStatus peer) {
-    return Document.of(
-        "peer", peer.peer().toString(), "isInSync", peer.isInSync(), "behind", peer.behind());
-  }
-
-  private static Document toDocument(Replicator replicator) {
-    return Document.of(
-        "address", replicator.address().text(),
-        "isConnected", replicator.isConnected(),
-        "lastError", CallResults.stringOrNull(replicator.lastError()));
   }
 }

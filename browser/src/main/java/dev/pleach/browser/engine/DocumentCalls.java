@@ -44,6 +44,7 @@ final class DocumentCalls {
         Map.entry("bulkWrite", this::bulkWrite),
         Map.entry("dropIndex", in -> Value.of(collection(in).dropIndex(index(in)))),
         Map.entry("indexes", this::indexes),
+        Map.entry("nextId", in -> Value.of(collection(in).nextId())),
         Map.entry("schema", in -> collection(in).schema().toValue()),
         Map.entry("setSchema", this::setSchema),
         Map.entry("misfits", this::schemaViolations));
@@ -64,7 +65,7 @@ final class DocumentCalls {
 
   private Value update(Arguments in) {
     Document filter = in.document("filter");
-    Update update = Update.parse(in.document("update"));
+    Update update = in.update();
     Collection collection = collection(in);
     return toResult(
         in.isSet("many")
@@ -105,7 +106,7 @@ final class DocumentCalls {
   }
 
   private Value findOneAndUpdate(Arguments in) {
-    Update update = Update.parse(in.document("update"));
+    Update update = in.update();
     return CallResults.orNull(
         collection(in)
             .findOneAndUpdate(
@@ -161,10 +162,8 @@ final class DocumentCalls {
     Arguments in = new Arguments(new Arguments(operation).document(name));
     return switch (name) {
       case "insertOne" -> WriteModel.insertOne(in.document("document"));
-      case "updateOne" ->
-          WriteModel.updateOne(in.document("filter"), in.document("update"), options(in));
-      case "updateMany" ->
-          WriteModel.updateMany(in.document("filter"), in.document("update"), options(in));
+      case "updateOne" -> WriteModel.updateOne(in.document("filter"), in.update(), options(in));
+      case "updateMany" -> WriteModel.updateMany(in.document("filter"), in.update(), options(in));
       case "replaceOne" ->
           WriteModel.replaceOne(in.document("filter"), in.document("replacement"), options(in));
       case "deleteOne" -> WriteModel.deleteOne(in.document("filter"));
@@ -178,7 +177,8 @@ final class DocumentCalls {
   }
 
   private static Index index(Arguments in) {
-    return Index.of(in.strings("paths"));
+    List<String> paths = in.strings("paths");
+    return in.isSet("isText") ? Index.text(paths.toArray(new String[0])) : Index.of(paths);
   }
 
   /**
@@ -194,7 +194,13 @@ final class DocumentCalls {
   }
 
   private static Document toResult(IndexStatus status) {
-    return Document.of("paths", status.index().paths(), "isReady", status.isReady());
+    return Document.of(
+        "paths",
+        status.index().paths(),
+        "isReady",
+        status.isReady(),
+        "isText",
+        status.index().isText());
   }
 
   private Value setSchema(Arguments in) {

@@ -59,8 +59,17 @@ public final class PageEngine implements AutoCloseable {
     calls.putAll(erasing.handlers());
     calls.putAll(attachments.handlers());
     calls.putAll(new TopicCalls(databases::database, observations).handlers());
+    SyncCalls sync = new SyncCalls(pleach, databases, observations);
+    SubscriptionCalls subscriptions = new SubscriptionCalls(databases, observations::runLater);
+    calls.putAll(sync.handlers());
+    calls.putAll(subscriptions.handlers());
+    calls.putAll(new TransactionCalls(databases, observations).handlers());
+    calls.putAll(new UndoCalls(databases, observations).handlers());
+    calls.putAll(new BackupCalls(pleach, databases, observations).handlers());
     calls.put("stopObserving", observations::stop);
     asyncCalls.putAll(databases.asyncHandlers());
+    asyncCalls.putAll(sync.asyncHandlers());
+    asyncCalls.putAll(subscriptions.asyncHandlers());
     asyncCalls.putAll(documents.asyncHandlers());
     asyncCalls.putAll(attachments.asyncHandlers());
     asyncCalls.putAll(erasing.asyncHandlers());

@@ -1,17 +1,14 @@
 package dev.pleach.browser.engine;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ChangeEvent;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Find;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.WatchStart;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -31,6 +28,16 @@ final class QueryCalls {
         this::find,
         "observe",
         this::observe,
+        "watch",
+        this::watch,
+        "aggregate",
+        in ->
+            CallResults.ofDocuments(
+                collections
+                    .apply(in)
+                    .aggregate(in.documents("stages"))
+                    .collation(in.collation())
+                    .stream()),
         "explain",
         in -> Value.of(query(in).explain().toString()),
         "count",
@@ -41,7 +48,7 @@ final class QueryCalls {
 
   /** Returns the query that the arguments describe. */
   private Find query(Arguments in) {
-    Find find = collections.apply(in).find(in.filter());
+    Find find = collections.apply(in).find(in.filter()).collation(in.collation());
     find = in.has("sort") ? find.sort(sort(in)) : find;
     if (in.has("projection")) {
       find = find.projection(in.document("projection"));
@@ -66,49 +73,30 @@ final class QueryCalls {
 
   private Value observe(Arguments in) {
     String name = ObservationRegistry.name(in);
-    Filter filter = in.filter();
-    Observation<List<Document>> one =
-        new Observation<>(observations, name, query(in)::toList, QueryCalls::encodeDifference);
-    observations.begin(
-        name, collections.apply(in).watch(filter, WatchStart.NOW, change -> one.changed()));
-    one.sendNow();
+    observations.begin(name, query(in).watch(new LiveListSender(observations, name)));
     return CallHandler.noResult();
   }
 
-  /**
-   * Encodes a query result as a difference, so that the page does not receive a document twice. The
-   * result is an array of new documents and of ranges {@code [from, count]} of the previous result.
-   */
-  private static Value encodeDifference(Optional<List<Document>> before, List<Document> now) {
-    List<Document> last = before.orElse(List.of());
-    Map<Value, Integer> previousIndexes = new HashMap<>();
-    for (int i = 0; i < last.size(); i++) {
-      previousIndexes.put(last.get(i).id().orElse(Value.NULL), i);
-    }
-    List<Value> parts = new ArrayList<>();
-    int from = 0;
-    int count = 0;
-    for (Document one : now) {
-      int at = previousIndexes.getOrDefault(one.id().orElse(Value.NULL), -1);
-      boolean isKnown = at >= 0 && last.get(at).equals(one);
-      if (count > 0 && !(isKnown && at == from + count)) {
-        parts.add(range(from, count));
-        count = 0;
-      }
-      if (isKnown) {
-        from = count == 0 ? at : from;
-        count++;
-      } else {
-        parts.add(one.toValue());
-      }
-    }
-    if (count > 0) {
-      parts.add(range(from, count));
-    }
-    return Value.of(parts);
+  private Value watch(Arguments in) {
+    String name = ObservationRegistry.name(in);
+    observations.begin(
+        name,
+        collections
+            .apply(in)
+            .watch(
+                in.filter(), WatchStart.NOW, change -> observations.send(name, toEvent(change))));
+    // An empty event marks the start, so that the page can detect a restart in another tab.
+    observations.send(name, Value.of(List.of()));
+    return CallHandler.noResult();
   }
 
-  private static Value range(int from, int count) {
-    return Value.of(List.of(Value.of(from), Value.of(count)));
+  private static Value toEvent(ChangeEvent change) {
+    return Value.of(
+        List.of(
+            CallResults.nameOf(change.kind()),
+            change.id(),
+            CallResults.orNull(change.before()),
+            CallResults.orNull(change.after()),
+            Value.of(change.isLocal())));
   }
 }

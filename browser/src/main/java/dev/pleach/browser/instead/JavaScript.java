@@ -22,6 +22,11 @@ public final class JavaScript {
               + "return short.charAt(1) == 'e' ? number.toExponential(1) : short;")
   public static native String digits(double number);
 
+  @JSBody(
+      params = {"text", "form"},
+      script = "return text.normalize(form);")
+  public static native String normalize(String text, String form);
+
   /** Calls a function of the console, such as {@code warn}. */
   @JSBody(
       params = {"level", "text"},

@@ -10,6 +10,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import java.math.BigInteger;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -303,6 +304,14 @@ public final class JdkMethods {
   }
 
   // ---- instance methods
+
+  /** TeaVM rounds some integers beyond 64 bits to the wrong neighbour. */
+  @InsteadOf(value = BigInteger.class, isStatic = false)
+  public static double doubleValue(BigInteger number) {
+    return number.bitLength() < Long.SIZE
+        ? (double) number.longValue()
+        : JavaScript.number(number.toString());
+  }
 
   /**
    * Returns a fixed string, because class names increase the module's size. The string appears only

@@ -101,8 +101,8 @@ class PageEngineTest {
     assertThat(page.nextEvent()).isEqualTo("o: [[1,2]]");
     call("stopObserving", "'observation': 'o'");
     call("observe", "'observation': 'p'");
-    call("delete", "'filter': {'_id': 2}");
     assertThat(page.nextEvent()).startsWith("p: ");
+    call("delete", "'filter': {'_id': 2}");
     assertThat(page.nextEvent()).startsWith("p: ");
   }
 

@@ -231,6 +231,15 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
     return this;
   }
 
+  @Override
+  public <U> TCompletableFuture<U> applyToEither(
+      TCompletionStage<? extends T> other, Function<? super T, U> fn) {
+    TCompletableFuture<T> first = new TCompletableFuture<>();
+    forwardResult(this, first);
+    forwardResult(other, first);
+    return first.thenApply(fn);
+  }
+
   public TCompletableFuture<T> copy() {
     return thenApply(v -> v);
   }

@@ -29,5 +29,8 @@ public interface TCompletionStage<T> {
 
   TCompletionStage<T> exceptionallyCompose(Function<Throwable, ? extends TCompletionStage<T>> fn);
 
+  <U> TCompletionStage<U> applyToEither(
+      TCompletionStage<? extends T> other, Function<? super T, U> fn);
+
   TCompletableFuture<T> toCompletableFuture();
 }

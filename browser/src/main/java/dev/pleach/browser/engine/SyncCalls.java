@@ -1,0 +1,211 @@
+package dev.pleach.browser.engine;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.PurgeWarning;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.replica.PeerStatus;
+import dev.pleach.replica.Problem;
+import dev.pleach.replica.ReplicaStatus;
+import dev.pleach.replica.Replicator;
+import dev.pleach.replica.Subscription;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** Handles the calls that manage peers and report the state of sync. */
+final class SyncCalls {
+  /** The engine has no event for the progress of sync, so an observed status is polled. */
+  private static final Duration STATUS_INTERVAL = Duration.ofMillis(500);
+
+  private final Pleach pleach;
+  private final DatabaseCalls databases;
+  private final ObservationRegistry observations;
+  private volatile boolean isOnline = true;
+
+  SyncCalls(Pleach pleach, DatabaseCalls databases, ObservationRegistry observations) {
+    this.pleach = pleach;
+    this.databases = databases;
+    this.observations = observations;
+  }
+
+  Map<String, CallHandler> handlers() {
+    return Map.of(
+        "addPeer",
+        this::addPeer,
+        "removePeer",
+        this::removePeer,
+        "status",
+        in -> status(),
+        "observeStatus",
+        this::observeStatus,
+        "observeProblems",
+        this::observeProblems);
+  }
+
+  Map<String, CallHandler.Async> asyncHandlers() {
+    return Map.of(
+        "awaitInSync",
+        this::awaitInSync,
+        "awaitPeers",
+        this::awaitPeers,
+        "hostAt",
+        this::hostAt,
+        "setOnline",
+        this::setOnline);
+  }
+
+  private CompletionStage<Value> setOnline(Arguments in) {
+    isOnline = in.isSet("isOnline");
+    return pleach.replica().setOnline(isOnline).thenApply(done -> CallHandler.noResult());
+  }
+
+  private CompletionStage<Value> awaitPeers(Arguments in) {
+    int peers = Math.toIntExact(in.optionalLong("peers").orElse(1L));
+    return databases
+        .collection(in)
+        .awaitPeersAsync(in.value("id"), peers, in.timeout())
+        .thenApply(Value::of);
+  }
+
+  private CompletionStage<Value> hostAt(Arguments in) {
+    return ApiBridge.hostAt(
+            databases.database(in), dialable(in).text(), in.string("token"), observations::runLater)
+        .thenApply(
+            user ->
+                Document.of(
+                        "name",
+                        user.name(),
+                        "databases",
+                        user.databases(),
+                        "bytes",
+                        user.bytes(),
+                        "bytesMax",
+                        user.bytesMax(),
+                        "isFull",
+                        user.isFull())
+                    .toValue());
+  }
+
+  private Value observeStatus(Arguments in) {
+    String name = ObservationRegistry.name(in);
+    observations.begin(name, () -> {});
+    poll(
+        name,
+        new Observation<>(observations, name, this::status, (last, now) -> Value.of(List.of(now))));
+    return CallHandler.noResult();
+  }
+
+  private void poll(String name, Observation<Value> status) {
+    if (observations.isOpen(name)) {
+      status.changed();
+      pleach.replica().scheduler().runAfter(STATUS_INTERVAL, () -> poll(name, status));
+    }
+  }
+
+  private Value observeProblems(Arguments in) {
+    String name = ObservationRegistry.name(in);
+    Subscription problems =
+        pleach
+            .replica()
+            .watchProblems(
+                observations::runLater, problem -> observations.send(name, toEvent(problem)));
+    observations.begin(name, problems::close);
+    return CallHandler.noResult();
+  }
+
+  private static Value toEvent(Problem problem) {
+    return Value.of(
+        List.of(
+            CallResults.nameOf(problem.kind()),
+            Value.of(problem.message()),
+            CallResults.stringOrNull(problem.peer().map(Object::toString)),
+            Value.of(problem.count())));
+  }
+
+  private CompletionStage<Value> awaitInSync(Arguments in) {
+    return pleach
+        .replica()
+        .awaitInSync()
+        .thenApply(nothing -> CallHandler.noResult())
+        .toCompletableFuture()
+        .orTimeout(in.timeout().toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Adds a replicator, which keeps the peer up to date now and whenever the page is open. */
+  private Value addPeer(Arguments in) {
+    pleach.replica().addReplicator(dialable(in)).toCompletableFuture().join();
+    return CallHandler.noResult();
+  }
+
+  private PeerAddress dialable(Arguments in) {
+    PeerAddress address = new PeerAddress(in.string("address"));
+    if (!pleach.replica().canDial(address)) {
+      throw new IllegalArgumentException(
+          "a web page can connect only to peers that listen for WebSockets, such as"
+              + " /dns4/example.org/tcp/443/wss; got "
+              + address);
+    }
+    return address;
+  }
+
+  private Value removePeer(Arguments in) {
+    PeerAddress address = new PeerAddress(in.string("address"));
+    return Value.of(pleach.replica().removeReplicator(address).toCompletableFuture().join());
+  }
+
+  private Value status() {
+    ReplicaStatus status = pleach.replica().status().toCompletableFuture().join();
+    return Document.of(
+            "peer",
+            status.peer().toString(),
+            "isOnline",
+            isOnline,
+            "documents",
+            status.documents(),
+            "peers",
+            status.peers().stream().map(SyncCalls::toDocument).toList(),
+            "addresses",
+            status.replicators().stream().map(SyncCalls::toDocument).toList())
+        .with(
+            "peersKeepingPurged",
+            CallResults.ofStrings(
+                pleach
+                    .replica()
+                    .purges()
+                    .peersRetainingValues()
+                    .toCompletableFuture()
+                    .join()
+                    .stream()
+                    .map(Object::toString)))
+        .with(
+            "purgeProblems",
+            CallResults.ofDocuments(pleach.purgeWarnings().stream().map(SyncCalls::toDocument)))
+        .toValue();
+  }
+
+  private static Document toDocument(PurgeWarning warning) {
+    return Document.of(
+        "kind", warning.problem().kind().name().toLowerCase(Locale.ROOT),
+        "collection", CallResults.stringOrNull(warning.collection()),
+        "id", warning.id().orElse(Value.NULL),
+        "peer", CallResults.stringOrNull(warning.problem().peer().map(Object::toString)));
+  }
+
+  private static Document toDocument(PeerStatus peer) {
+    return Document.of(
+        "peer", peer.peer().toString(), "isInSync", peer.isInSync(), "behind", peer.behind());
+  }
+
+  private static Document toDocument(Replicator replicator) {
+    return Document.of(
+        "address", replicator.address().text(),
+        "isConnected", replicator.isConnected(),
+        "lastError", CallResults.stringOrNull(replicator.lastError()));
+  }
+}
