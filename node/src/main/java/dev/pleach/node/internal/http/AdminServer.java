@@ -47,8 +47,8 @@ import org.slf4j.LoggerFactory;
  * return a binary body ({@link ResponseWriter#bytes}).
  *
  * <p>{@code GET /} serves the node's own page. That page is the only page that may send requests,
- * under the same rules, and only to the read-only paths that start with {@link #PAGE}. The page
- * itself contains no data, so loading the page needs no token.
+ * under the same rules, and only to the paths that start with {@link #PAGE}. The page itself
+ * contains no data, so loading the page needs no token.
  *
  * <p>{@link #close} lets active requests complete. New requests then get status 503.
  */

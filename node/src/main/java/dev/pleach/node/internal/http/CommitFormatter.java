@@ -12,7 +12,10 @@ import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.node.internal.text.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Formats the changes of a commit as short human-readable lines. */
 final class CommitFormatter {
@@ -35,18 +38,76 @@ final class CommitFormatter {
     if (block.isStub()) {
       return List.of("changes whose former values were purged");
     }
-    List<String> lines = new ArrayList<>();
-    for (Op op : payload.ops()) {
-      if (lines.size() == CHANGES_MAX) {
-        lines.add("and more");
-        return lines;
-      }
-      if (isDisplayed(op)) {
-        String line = describe(op);
-        lines.add(line.length() > CHARS_MAX ? line.substring(0, CHARS_MAX) + "…" : line);
-      }
+    return truncate(displayedOps(payload).map(CommitFormatter::describe));
+  }
+
+  /** Returns the text that a commit edits, or empty if the commit changes anything else. */
+  static Optional<ContainerRef> editedText(Block block) {
+    Payload payload = Payload.of(block);
+    if (payload.isVoid() || block.isStub()) {
+      return Optional.empty();
+    }
+    List<Op> ops = displayedOps(payload).toList();
+    return ops.stream()
+        .findFirst()
+        .map(Op::container)
+        .filter(text -> ops.stream().allMatch(op -> isTextEdit(op) && op.container().equals(text)));
+  }
+
+  /** Describes the combined changes of consecutive commits that edit only the given text. */
+  static List<String> ofTextEdits(ContainerRef text, List<Block> blocks) {
+    List<Op> ops = blocks.stream().map(Payload::of).flatMap(CommitFormatter::displayedOps).toList();
+    return truncate(
+        TextSplice.combine(ops).stream().map(splice -> path(text) + ": " + describeSplice(splice)));
+  }
+
+  private static boolean isTextEdit(Op op) {
+    return switch (op.kind()) {
+      case OpKind.INSERT_TEXT, OpKind.DELETE, OpKind.DELETE_BACKWARD ->
+          op.container().type() == ContainerType.TEXT.number();
+      default -> false;
+    };
+  }
+
+  private static String describeSplice(TextSplice splice) {
+    long count = splice.deletedCount();
+    String deleted = count + (count == 1 ? " character" : " characters");
+    String inserted = splice.insertedText();
+    if (inserted.isEmpty()) {
+      return count == 0 ? "inserted and deleted the same text" : "deleted " + deleted;
+    }
+    return (count == 0 ? "inserted " : "replaced " + deleted + " with ")
+        + formatValue(Value.of(inserted));
+  }
+
+  private static List<String> truncate(Stream<String> changes) {
+    List<String> lines =
+        changes
+            .limit(CHANGES_MAX + 1L)
+            .map(line -> ValueFormatter.truncate(line, CHARS_MAX))
+            .collect(Collectors.toCollection(ArrayList::new));
+    if (lines.size() > CHANGES_MAX) {
+      lines.set(CHANGES_MAX, "and more");
     }
     return lines;
+  }
+
+  private static Stream<Op> displayedOps(Payload payload) {
+    List<Op> ops = payload.ops().stream().filter(CommitFormatter::isDisplayed).toList();
+    return IntStream.range(0, ops.size())
+        .filter(i -> i + 1 == ops.size() || !isReplacedByText(ops.get(i), ops.get(i + 1)))
+        .mapToObj(ops::get);
+  }
+
+  /**
+   * Returns true if an op removes a field that the next op recreates as a text. The first keystroke
+   * in an empty string produces these two ops.
+   */
+  private static boolean isReplacedByText(Op op, Op next) {
+    return op.kind() == OpKind.REMOVE
+        && next.kind() == OpKind.INSERT_TEXT
+        && next.container().parent().equals(Optional.of(op.container()))
+        && next.container().key().equals(Optional.of(op.values().get(0)));
   }
 
   /**
@@ -76,23 +137,25 @@ final class CommitFormatter {
     String path = path(op.container());
     String at = path + "[" + op.position() + "]";
     return switch (op.kind()) {
-      case OpKind.SET, OpKind.SET_TIMED -> path + " = " + json(op.values().get(0));
-      case OpKind.ADD -> path + " + " + json(op.values().get(0));
+      case OpKind.SET, OpKind.SET_TIMED -> path + " = " + formatValue(op.values().get(0));
+      case OpKind.ADD -> path + " + " + formatValue(op.values().get(0));
       case OpKind.REMOVE ->
           op.container().parent().isEmpty() || op.container().type() == ContainerType.MAP.number()
               ? "without " + (path.isEmpty() ? "" : path + ".") + plain(op.values().get(0))
-              : path + " without " + json(op.values().get(0));
+              : path + " without " + formatValue(op.values().get(0));
       case OpKind.CLEAR -> path.isEmpty() ? "deleted" : path + " emptied";
       case OpKind.PLACE -> path + "." + node(op.values().get(0)) + " put in place";
-      case OpKind.SET_AT -> at + " = " + json(op.values().get(0));
-      case OpKind.MOVE -> at + " moved to " + json(op.values().get(0));
+      case OpKind.SET_AT -> at + " = " + formatValue(op.values().get(0));
+      case OpKind.MOVE -> at + " moved to " + formatValue(op.values().get(0));
       case OpKind.DELETE, OpKind.DELETE_BACKWARD -> at + " without " + op.length();
-      case OpKind.MARK -> at + " marked " + json(op.values().get(0));
-      case OpKind.INSERT_TEXT -> at + " + " + json(Value.of(op.text()));
+      case OpKind.MARK -> at + " marked " + formatValue(op.values().get(0));
+      case OpKind.INSERT_TEXT -> at + " + " + formatValue(Value.of(op.text()));
       case OpKind.INSERT, OpKind.INSERT_ONCE ->
           path
               + " + "
-              + op.values().stream().map(CommitFormatter::json).collect(Collectors.joining(", "));
+              + op.values().stream()
+                  .map(CommitFormatter::formatValue)
+                  .collect(Collectors.joining(", "));
       default -> path + " changed";
     };
   }
@@ -115,12 +178,13 @@ final class CommitFormatter {
   }
 
   private static String plain(Value key) {
-    return key instanceof Value.Text text ? text.value() : json(key);
+    return key instanceof Value.Text text ? text.value() : formatValue(key);
   }
 
-  private static String json(Value value) {
+  private static String formatValue(Value value) {
     try {
-      return Json.parse("a value", Document.of("v", value).toJson()).path("v").toString();
+      return ValueFormatter.format(
+          Json.parse("a value", Document.of("v", value).toJson()).path("v"));
     } catch (InvalidDocumentException e) {
       return "…"; // other peers may write values that this release rejects
     }

@@ -11,15 +11,20 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Revision;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.runtime.RequestDatabases;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.MemberFormatter;
 import dev.pleach.replica.Replica;
 import java.io.IOException;
 import java.util.HashMap;
@@ -27,27 +32,29 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Implements the read-only HTTP endpoints for the node's own web page. The responses contain
- * nothing that would allow joining a database: databases are identified by a hash of their id, and
- * topics are omitted.
+ * Implements the HTTP endpoints for the node's own web page. All endpoints except {@code
+ * page/invite} are read-only, and return nothing that would allow joining a database: databases are
+ * identified by a hash of their id, and topics are omitted.
  */
 final class PageApi {
   /** The maximum number of documents in one page of results. */
   private static final int DOCUMENTS_MAX = 100;
 
   /**
-   * The maximum number of commits that are returned for a document. The newest commits are
+   * The maximum number of commit groups that are returned for a document. The newest groups are
    * returned.
    */
-  private static final int COMMITS_MAX = 200;
+  private static final int GROUPS_MAX = 200;
 
   private static final int PREVIEW_CHARS_MAX = 300;
   private static final int KEY_CHARS = 16;
+
+  /** The status omits WebRTC addresses, because a room name gives access to the room. */
+  private static final String ROOM_ADDRESS_PREFIX = "/pleach-room/";
 
   private final NodeRuntime node;
   private final Replica replica;
@@ -64,6 +71,7 @@ final class PageApi {
         AdminServer.PAGE + "status", (in, out) -> out.send(status()),
         AdminServer.PAGE + "documents", this::documents,
         AdminServer.PAGE + "history", this::history,
+        AdminServer.PAGE + "invite", this::invite,
         AdminServer.PAGE + "at", this::at);
   }
 
@@ -76,12 +84,18 @@ final class PageApi {
     ObjectNode all = status.get();
     all.remove("closedDatabases");
     all.path("pools").forEach(pool -> ((ObjectNode) pool).remove("topic"));
+    ArrayNode listen = all.putArray("listen");
+    replica.listenAddresses().stream()
+        .map(address -> address.text())
+        .filter(address -> !address.startsWith(ROOM_ADDRESS_PREFIX))
+        .forEach(listen::add);
     ArrayNode databases = all.putArray("databases");
     for (Database database : RequestDatabases.loaded(node.pleach())) {
       ObjectNode one = databases.addObject().put("key", key(database));
       database.name().ifPresent(name -> one.put("databaseName", name));
       if (database.isPrivate()) {
         one.setAll(MembersApi.membership(replica, database));
+        one.set("memberNames", memberNamesByPeer(database));
       }
       ArrayNode collections = one.putArray("collections");
       for (String name : database.localCollections()) {
@@ -90,6 +104,42 @@ final class PageApi {
       }
     }
     return all;
+  }
+
+  private static ObjectNode memberNamesByPeer(Database database) {
+    ObjectNode names = Json.node();
+    for (Member member : database.members().list()) {
+      member.devices().stream()
+          .filter(device -> !device.isOut() && !member.name().isEmpty())
+          .forEach(device -> names.put(device.peer().toString(), member.name()));
+    }
+    return names;
+  }
+
+  /**
+   * Sends the link of a public database, or creates an invite to a private database. {@link
+   * AdminServer} requires the same token as for {@code database/invite}.
+   */
+  private void invite(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    Database database = database(in);
+    if (!database.isPrivate() && in.has("role")) {
+      throw new Failures.BadInputException(
+          "the link of a public database always allows reading and writing: omit 'role'");
+    }
+    Invite invite =
+        database.isPrivate() ? database.members().invite(inviteTerms(in)) : database.invite();
+    out.send(MembersApi.toJson(node, node.withSignals(invite), List.of()));
+  }
+
+  private static InviteTerms inviteTerms(JsonNode in) {
+    Role role = MemberFormatter.role(AdminApi.requiredString(in, "role"));
+    if (role != Role.READ && role != Role.WRITE) {
+      throw new Failures.BadInputException(
+          "the page cannot grant the role '"
+              + role.word()
+              + "': use 'pleach client database invite'");
+    }
+    return InviteTerms.of(role).withName(in.path("name").asText("").strip());
   }
 
   private static String key(Database database) {
@@ -137,16 +187,12 @@ final class PageApi {
   }
 
   private static ObjectNode preview(Document document) {
-    String rest = document.without(Document.ID).toJson();
+    JsonNode id = DatabaseApi.json(document).path(Document.ID);
+    String fields = ValueFormatter.formatFields(DatabaseApi.json(document.without(Document.ID)));
     return Json.node(
-        "id", DatabaseApi.json(document).path(Document.ID).toString(), "text", truncate(rest));
-  }
-
-  /** Truncates a string by code points, so that no surrogate pair is split. */
-  private static String truncate(String text) {
-    return text.codePointCount(0, text.length()) > PREVIEW_CHARS_MAX
-        ? text.substring(0, text.offsetByCodePoints(0, PREVIEW_CHARS_MAX)) + "…"
-        : text;
+        "id", id.toString(),
+        "label", ValueFormatter.format(id),
+        "text", ValueFormatter.truncate(fields, PREVIEW_CHARS_MAX));
   }
 
   /**
@@ -164,8 +210,8 @@ final class PageApi {
   }
 
   /**
-   * Sends the newest commits of a document, oldest first. Omits the commits if the heads have not
-   * changed since the page's last request.
+   * Sends the newest commit groups of a document, oldest first. Omits the groups if the heads have
+   * not changed since the page's last request.
    */
   private void history(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Value id = id(in);
@@ -175,38 +221,37 @@ final class PageApi {
     ObjectNode answer = Json.node("state", state);
     if (!in.path("state").asText().equals(state)) {
       List<Revision> revisions = collection.history(id);
-      int older = Math.max(0, revisions.size() - COMMITS_MAX);
+      List<CommitGroup> groups = CommitGroup.group(revisions, blocks(collection.documentId(id)));
+      int older = Math.max(0, groups.size() - GROUPS_MAX);
       answer.put("older", older);
       ArrayNode commits = answer.putArray("commits");
-      Function<Revision, List<String>> changes = changes(database(in), collection.name(), id);
-      revisions.subList(older, revisions.size()).forEach(one -> commits.add(commit(one, changes)));
+      groups.subList(older, groups.size()).forEach(group -> commits.add(toJson(group)));
       answer.put("branches", heads.size());
       answer.put("document", prettyJson(collection.findById(id)).orElse(""));
     }
     out.send(answer);
   }
 
-  /** Returns a function that describes the changes of a commit of the document. */
-  private Function<Revision, List<String>> changes(Database database, String collection, Value id) {
-    DocumentId document = database.collection(collection).documentId(id);
+  private Map<Cid, Block> blocks(DocumentId document) {
     Map<Cid, Block> blocks = new HashMap<>();
     AdminApi.await(replica.history(document)).forEach(block -> blocks.put(block.cid(), block));
-    return revision ->
-        Optional.ofNullable(blocks.get(revision.commit()))
-            .map(CommitFormatter::of)
-            .orElse(List.of());
+    return blocks;
   }
 
-  private ObjectNode commit(Revision revision, Function<Revision, List<String>> changes) {
+  /** Returns the JSON of a group. The last commit identifies the group. */
+  private ObjectNode toJson(CommitGroup group) {
+    Revision revision = group.last();
     AuthorId author = revision.author();
     ObjectNode result =
         Json.node(
             "commit", revision.commit().toString(),
             "author", author.hex(),
             "isOurs", author.equals(replica.authorId()),
+            "member", revision.member(),
+            "firstSeq", group.first().seq(),
             "seq", revision.seq(),
-            "parents", DatabaseApi.toStrings(revision.parents()),
-            "changes", changes.apply(revision));
+            "parents", DatabaseApi.toStrings(group.first().parents()),
+            "changes", group.changes());
     revision.time().ifPresent(time -> result.put("time", time.toString()));
     return result;
   }

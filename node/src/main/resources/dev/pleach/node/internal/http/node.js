@@ -1,4 +1,4 @@
-// The read-only web page of a node. Content from users and peers is inserted as text, never as HTML.
+// The web page of a node. Content from users and peers is inserted as text, never as HTML.
 const $ = (id) => document.getElementById(id);
 const SILENCE_MILLIS_MAX = 25_000;
 const PAUSE_MILLIS = 2_000;
@@ -16,6 +16,7 @@ let skip = 0;
 let state = ''; // the hash of the heads of the displayed document
 let commit = null; // the commit at which the document is displayed, or null for the current version
 let nowText = '';
+let invitation = null; // the state of the invite dialog, or null if the dialog is closed
 const drawn = new Map();
 
 class Refused extends Error {
@@ -68,7 +69,39 @@ function line(title, words, className = '') {
 
 const link = (...parts) => '#/' + parts.map(encodeURIComponent).join('/');
 
+// Copies the text of an element. The clipboard needs HTTPS or localhost, so elsewhere the text is only selected.
+async function copyText(element, button) {
+  try {
+    await navigator.clipboard.writeText(element.textContent);
+    button.textContent = 'Copied';
+  } catch {
+    getSelection().selectAllChildren(element);
+    button.textContent = 'Selected';
+  }
+  button.onblur = () => { button.textContent = 'Copy'; };
+}
+
+const shortKey = (author) => author.slice(0, 8);
+const databaseName = (database) => database.databaseName ?? 'Database ' + database.key;
+
 // ---- overview
+
+function addressRow(address) {
+  const text = make('span', { className: 'id', textContent: address });
+  const button = make('button', { textContent: 'Copy', onclick: () => copyText(text, button) });
+  return make('li', { className: 'split' }, text, button);
+}
+
+// Returns the names that a peer has in the private databases of the node.
+function peerNames(node, peer) {
+  return [...new Set(node.databases.flatMap((database) => database.memberNames?.[peer.peer] ?? []))].join(', ');
+}
+
+function peerRow([names, id, description]) {
+  const item = line(id, description);
+  if (names) item.prepend(make('b', { textContent: names }));
+  return item;
+}
 
 function peerWords(peer) {
   const how = { direct: ['direct'], relayed: ['through a relay'] }[peer.route] ?? [];
@@ -123,33 +156,82 @@ function showNode(node) {
   chip.textContent = node.peers.length === 0 ? 'no peer is connected' : `${many(node.peers.length, 'peer')} · ${how}`;
   chip.className = behind ? 'bad' : sharing.length ? 'good' : '';
   $('self').textContent = node.peerId;
-  draw('peers', node.peers.map((peer) => [peer.peer, peerWords(peer)]), () =>
-    node.peers.length
-      ? node.peers.map((peer) => line(peer.peer, peerWords(peer)))
+  $('author').textContent = `In public databases, other nodes show this node as “Author ${shortKey(node.author)}”.`;
+  draw('addresses', node.listen, () => node.listen.length
+    ? node.listen.map(addressRow)
+    : [make('li', { className: 'quiet', textContent: 'This node has no TCP, WebSocket or relay address. Start the node with --listen, so that peers can dial the node.' })]);
+  const peers = node.peers.map((peer) => [peerNames(node, peer), peer.peer, peerWords(peer)]);
+  draw('peers', peers, () =>
+    peers.length
+      ? peers.map(peerRow)
       : [make('li', { className: 'quiet', textContent: 'None. “pleach client p2p replicator add ADDRESS” stays connected to a peer.' })]);
   const pending = pendingOf(node);
   draw('pending', pending, () =>
-    pending.length ? pending.map(([title, words]) => line(title, words)) : [make('li', { className: 'quiet', textContent: 'Nothing.' })]);
+    pending.length ? pending.map(([title, words]) => line(title, words)) : [make('li', { className: 'quiet', textContent: 'No edit is waiting for the disk, and no replicator is behind.' })]);
   const room = roomOf(node.room);
   draw('room', room, () => room.map((one) => line(...one)));
   draw('collections', node.databases, () => node.databases.length
-    ? node.databases.map((database) => listOf(database, node.databases.length > 1))
+    ? node.databases.map(listOf)
     : [make('p', { className: 'quiet', textContent: 'None. “pleach client database create” creates a database, “join” joins one.' })]);
 }
 
-function listOf(database, isNamed) {
+function listOf(database) {
   const list = make('ul', {}, ...database.collections.map(({ name, documents }) => {
     const anchor = make('a', { href: link(database.key, name), textContent: name });
     return make('li', {}, anchor, make('span', { className: 'quiet', textContent: ' · ' + many(documents, 'document'), title: 'Includes deleted documents' }));
   }));
   if (!database.collections.length) list.append(make('li', { className: 'quiet', textContent: 'No collection yet.' }));
-  const title = [];
-  if (isNamed || database.databaseName) title.push('Database ' + (database.databaseName ?? database.key));
+  const title = database.closed ? [] : ['public'];
   if (database.closed) title.push(database.role ? `private, role of this device: ${database.role}` : 'private: ' + database.waiting);
   for (const [collection, documents] of Object.entries(database.uncounted ?? {})) {
     title.push(`nobody else accepts the changes of this device in ${many(documents, 'document')} of '${collection}'`);
   }
-  return make('div', {}, ...(title.length ? [make('p', { className: 'quiet', textContent: title.join(' · ') })] : []), list);
+  const heading = make('div', { className: 'split' }, make('div', {},
+    make('h3', { textContent: databaseName(database) }), make('div', { className: 'quiet', textContent: title.join(' · ') })));
+  if (!database.closed || ['admin', 'owner'].includes(database.role)) {
+    heading.append(make('button', { textContent: 'Invite…', onclick: () => openInviteDialog(database) }));
+  }
+  return make('div', { className: 'database' }, heading, list);
+}
+
+// ---- invite dialog
+
+function openInviteDialog(database) {
+  invitation = { database };
+  $('invite-form').reset();
+  $('invite-title').textContent = 'Invite to ' + databaseName(database);
+  $('invite-help').textContent = 'Treat the link as a password. ' + (database.closed
+    ? 'The link adds one member, and expires after seven days.'
+    : 'Anyone who has the link can read and write this database, and the link cannot be revoked.');
+  showInvite({});
+  $('invite').showModal();
+}
+
+function showInvite({ link = '', warning = '' }) {
+  $('invite-link').textContent = link;
+  $('invite-problem').textContent = warning;
+  $('invite-problem').hidden = !warning;
+  $('invite-terms').hidden = Boolean(link) || !invitation?.database.closed;
+  $('invite-result').hidden = $('invite-copy').hidden = !link;
+  $('invite-copy').textContent = 'Copy';
+  $('invite-create').hidden = Boolean(link);
+  $('invite-create').disabled = false;
+  if (link) $('invite-copy').focus();
+}
+
+async function createInvite() {
+  const requested = invitation;
+  const terms = requested.database.closed ? { role: $('invite-role').value, name: $('invite-name').value } : {};
+  $('invite-create').disabled = true;
+  const result = await ask('invite', { database: requested.database.key, ...terms }).catch((e) => ({ warning: errorMessage(e) }));
+  if (requested === invitation) showInvite(result);
+}
+
+// Removes the link from the page. The close event is asynchronous, so the dialog may already be open again.
+function clearInvite() {
+  if ($('invite').open) return;
+  invitation = null;
+  showInvite({});
 }
 
 // ---- collection view
@@ -164,8 +246,8 @@ async function showCollection() {
   $('count').textContent = ($('sought').value.trim() ? `matches ${range}, among ` : `${range} of `) + many(found.total, 'document');
   $('before').disabled = skip === 0;
   $('after').disabled = !found.more;
-  draw('documents', [place.parts.slice(0, 2), found.documents], () => found.documents.map(({ id, text }) =>
-    make('li', {}, make('a', { href: link(database, collection, id) }, make('b', { textContent: id }), ' ' + text))));
+  draw('documents', [place.parts.slice(0, 2), found.documents], () => found.documents.map(({ id, label, text }) =>
+    make('li', {}, make('a', { href: link(database, collection, id) }, make('span', { textContent: text }), make('span', { className: 'id quiet', textContent: '_id: ' + label })))));
 }
 
 // ---- commit graph of a document
@@ -179,9 +261,9 @@ async function showDocument() {
   nowText = found.document || 'The document is deleted, or has not arrived yet.';
   $('branches').textContent = found.branches > 1
     ? `${found.branches} branches of concurrent edits: they are shown merged, and the next edit joins them.` : '';
-  $('older').textContent = found.older ? many(found.older, 'older commit') + ' not shown.' : '';
+  $('older').textContent = found.older ? many(found.older, 'older row') + ' not shown.' : '';
   showGraph(found.commits);
-  if (!commit) showText('Now', nowText);
+  if (!commit) showText('Current version', nowText);
 }
 
 function showText(when, text) {
@@ -233,11 +315,17 @@ function edge(from, to) {
   return `M${from.x} ${from.y}L${gap} ${from.y + ROW / 2}V${to.y - ROW / 2}L${to.x} ${to.y}`;
 }
 
+function authorName({ member, isOurs, author }) {
+  if (isOurs) return member ? member + ' (this node)' : 'this node';
+  return member || 'Author ' + shortKey(author);
+}
+
 function row(one, branches, colour) {
-  const who = make('b', { textContent: one.isOurs ? 'this node' : one.author.slice(0, 8), title: one.author });
+  const who = make('b', { textContent: authorName(one), title: 'Author key ' + one.author, dir: 'auto' });
+  const edits = one.firstSeq === one.seq ? `edit ${one.seq}` : `edits ${one.firstSeq}–${one.seq}`;
   who.style.color = colour;
-  const button = make('button', { title: one.changes.join('\n') },
-    make('span', {}, who, make('small', { className: 'quiet', textContent: ` edit ${one.seq}` + (one.time ? ` · ${new Date(one.time).toLocaleString()}` : '') + (branches > 1 ? ` · joins ${branches} branches` : '') })),
+  const button = make('button', { title: [...(one.time ? [new Date(one.time).toLocaleString()] : []), ...one.changes].join('\n') },
+    make('span', {}, who, make('small', { className: 'quiet', textContent: ' ' + edits + (one.time ? ` · ${time(one.time)}` : '') + (branches > 1 ? ` · joins ${branches} branches` : '') })),
     make('span', { className: 'id', textContent: one.changes.join(', ') || 'joins only' }));
   button.dataset.commit = one.commit;
   button.setAttribute('aria-pressed', String(commit === one.commit));
@@ -252,8 +340,8 @@ async function showAt(one) {
   if (asked !== place) return;
   commit = one && one.commit;
   document.querySelectorAll('#commits button').forEach((button) => button.setAttribute('aria-pressed', String(button.dataset.commit === commit)));
-  if (one) showText(`After edit ${one.seq} of ${one.isOurs ? 'this node' : one.author.slice(0, 8)}, without concurrent edits`, found.document || 'The document was deleted.');
-  else showText('Now', nowText);
+  if (one) showText(`After edit ${one.seq} of ${authorName(one)}, without concurrent edits`, found.document || 'The document was deleted.');
+  else showText('Current version', nowText);
 }
 
 // ---- navigation and polling
@@ -270,7 +358,7 @@ function go() {
   commit = null;
   $('collection').hidden = parts.length !== 2;
   $('document').hidden = parts.length !== 3;
-  $('overview').hidden = $('databases').hidden = parts.length > 0;
+  $('overview').hidden = parts.length > 0;
   $('path').hidden = parts.length === 0;
   const [database, collection, id] = parts;
   $('path').replaceChildren(make('a', { href: '#/', textContent: 'All' }));
@@ -286,6 +374,11 @@ async function refresh() {
   if (place.parts.length === 3) await showDocument();
 }
 
+function errorMessage(e) {
+  if (e instanceof Refused) return 'Wrong token.';
+  return e instanceof TypeError || e.name === 'TimeoutError' ? 'The node does not answer. Is it running?' : e.message;
+}
+
 async function guard(task) {
   try {
     await task();
@@ -293,11 +386,12 @@ async function guard(task) {
   } catch (e) {
     const isRefused = e instanceof Refused;
     if (isRefused && e.shown !== token) return; // the user has entered another token in the meantime
-    $('error').textContent = isRefused ? 'Wrong token.' : e instanceof TypeError || e.name === 'TimeoutError' ? 'The node does not answer. Is it running?' : e.message;
+    $('error').textContent = errorMessage(e);
     $('error').hidden = isRefused && !token;
     if (isRefused) {
       token = '';
       sessionStorage.removeItem('token');
+      $('invite').close();
       $('main').hidden = true;
       $('enter').hidden = false;
       $('state').textContent = 'locked';
@@ -325,6 +419,10 @@ $('enter').onsubmit = (event) => {
   $('token').value = '';
   follow();
 };
+$('invite-form').onsubmit = (event) => { event.preventDefault(); createInvite(); };
+$('invite-copy').onclick = () => copyText($('invite-link'), $('invite-copy'));
+$('invite-close').onclick = () => $('invite').close();
+$('invite').onclose = clearInvite;
 $('sought').oninput = () => { skip = 0; follow(); };
 $('before').onclick = () => { skip = Math.max(0, skip - PAGE_DOCUMENTS); follow(); };
 $('after').onclick = () => { skip += PAGE_DOCUMENTS; follow(); };
