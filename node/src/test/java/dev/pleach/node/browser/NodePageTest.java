@@ -185,7 +185,7 @@ class NodePageTest {
 
   private static void requestInvite(AdminClient client, String role) {
     JsonNode key = client.call("page/status", Json.node()).at("/databases/0/key");
-    client.call("page/invite", Json.node("database", key, "role", role));
+    client.call("page-invite", Json.node("database", key, "role", role));
   }
 
   /** Inserts a text into the note, with one commit for each character. */
@@ -251,7 +251,7 @@ class NodePageTest {
           new AdminClient(HostPort.parse(node.http()), Optional.of("open sesame"));
       authorized.call("database/create", Json.node());
       JsonNode key = authorized.call("page/status", Json.node()).at("/databases/0/key");
-      assertThatThrownBy(() -> node.client().call("page/invite", Json.node("database", key)))
+      assertThatThrownBy(() -> node.client().call("page-invite", Json.node("database", key)))
           .hasMessageContaining("the token is missing or wrong");
       assertThatThrownBy(() -> requestInvite(authorized, "read"))
           .hasMessageContaining("omit 'role'");

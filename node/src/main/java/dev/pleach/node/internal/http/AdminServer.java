@@ -47,8 +47,8 @@ import org.slf4j.LoggerFactory;
  * return a binary body ({@link ResponseWriter#bytes}).
  *
  * <p>{@code GET /} serves the node's own page. That page is the only page that may send requests,
- * under the same rules, and only to the paths that start with {@link #PAGE}. The page itself
- * contains no data, so loading the page needs no token.
+ * under the same rules, and only to the paths that start with {@link #PAGE}, and to {@link
+ * #PAGE_INVITE}. The page itself contains no data, so loading the page needs no token.
  *
  * <p>{@link #close} lets active requests complete. New requests then get status 503.
  */
@@ -59,6 +59,9 @@ public final class AdminServer implements AutoCloseable {
 
   /** The prefix of the paths that the node's own page may request. */
   static final String PAGE = "page/";
+
+  /** This path is outside {@link #PAGE}, because a proxy may publish those paths as read-only. */
+  static final String PAGE_INVITE = "page-invite";
 
   /** The maximum size of a JSON request body, in bytes. */
   public static final int BODY_BYTES_MAX = 16 << 20;
@@ -355,7 +358,8 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private boolean isFromOwnPage(HttpExchange exchange) {
-    return exchange.getRequestURI().getPath().startsWith(PREFIX + PAGE)
+    String path = exchange.getRequestURI().getPath();
+    return (path.startsWith(PREFIX + PAGE) || path.equals(PREFIX + PAGE_INVITE))
         && accessPolicy.isAllowedOrigin(exchange.getRequestHeaders());
   }
 

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 
 /**
  * Implements the HTTP endpoints for the node's own web page. All endpoints except {@code
- * page/invite} are read-only, and return nothing that would allow joining a database: databases are
+ * page-invite} are read-only, and return nothing that would allow joining a database: databases are
  * identified by a hash of their id, and topics are omitted.
  */
 final class PageApi {
@@ -68,11 +68,16 @@ final class PageApi {
 
   Map<String, AdminServer.Handler> handlers() {
     return Map.of(
-        AdminServer.PAGE + "status", (in, out) -> out.send(status()),
-        AdminServer.PAGE + "documents", this::documents,
-        AdminServer.PAGE + "history", this::history,
-        AdminServer.PAGE + "invite", this::invite,
-        AdminServer.PAGE + "at", this::at);
+        AdminServer.PAGE + "status",
+        (in, out) -> out.send(status()),
+        AdminServer.PAGE + "documents",
+        this::documents,
+        AdminServer.PAGE + "history",
+        this::history,
+        AdminServer.PAGE_INVITE,
+        this::invite,
+        AdminServer.PAGE + "at",
+        this::at);
   }
 
   private ObjectNode status() {

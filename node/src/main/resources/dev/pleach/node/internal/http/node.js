@@ -28,7 +28,7 @@ class Refused extends Error {
 
 async function ask(path, body = {}) {
   const shown = token;
-  const answer = await fetch('v1/page/' + path, {
+  const answer = await fetch('v1/' + path, {
     method: 'POST',
     headers: { 'Content-Type': 'application/json', ...(shown && { Authorization: 'Bearer ' + shown }) },
     body: JSON.stringify(body),
@@ -223,7 +223,7 @@ async function createInvite() {
   const requested = invitation;
   const terms = requested.database.closed ? { role: $('invite-role').value, name: $('invite-name').value } : {};
   $('invite-create').disabled = true;
-  const result = await ask('invite', { database: requested.database.key, ...terms }).catch((e) => ({ warning: errorMessage(e) }));
+  const result = await ask('page-invite', { database: requested.database.key, ...terms }).catch((e) => ({ warning: errorMessage(e) }));
   if (requested === invitation) showInvite(result);
 }
 
@@ -239,7 +239,7 @@ function clearInvite() {
 async function showCollection() {
   const [database, collection] = place.parts;
   const asked = place;
-  const found = await ask('documents', { database, collection, sought: $('sought').value.trim(), skip });
+  const found = await ask('page/documents', { database, collection, sought: $('sought').value.trim(), skip });
   if (asked !== place) return;
   const last = skip + found.documents.length;
   const range = found.documents.length ? `${(skip + 1).toLocaleString('en')} to ${last.toLocaleString('en')}` : 'none';
@@ -255,7 +255,7 @@ async function showCollection() {
 async function showDocument() {
   const [database, collection, id] = place.parts;
   const asked = place;
-  const found = await ask('history', { database, collection, id, state });
+  const found = await ask('page/history', { database, collection, id, state });
   if (asked !== place || found.state === state) return;
   state = found.state;
   nowText = found.document || 'The document is deleted, or has not arrived yet.';
@@ -336,7 +336,7 @@ function row(one, branches, colour) {
 async function showAt(one) {
   const [database, collection, id] = place.parts;
   const asked = place;
-  const found = one && await ask('at', { database, collection, id, commit: one.commit });
+  const found = one && await ask('page/at', { database, collection, id, commit: one.commit });
   if (asked !== place) return;
   commit = one && one.commit;
   document.querySelectorAll('#commits button').forEach((button) => button.setAttribute('aria-pressed', String(button.dataset.commit === commit)));
@@ -367,7 +367,7 @@ function go() {
 }
 
 async function refresh() {
-  showNode(await ask('status'));
+  showNode(await ask('page/status'));
   $('main').hidden = false;
   $('enter').hidden = true;
   if (place.parts.length === 2) await showCollection();
