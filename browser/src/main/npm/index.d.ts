@@ -418,7 +418,9 @@ type WriteMethod = 'insertOne' | 'insertMany' | 'updateOne' | 'updateMany' | 're
 export type TransactionCollection<T = any> = Pick<Collection<T>, 'find' | 'findOne' | 'countDocuments' | 'distinct' | 'aggregate'> &
   { [M in WriteMethod]: (...args: Parameters<Collection<T>[M]>) => Promise<void> }
 
-export interface Transaction { collection<T = any> (name: string): TransactionCollection<T> }
+export interface Transaction {
+  collection<T = any> (name: string): TransactionCollection<T>
+}
 
 /** `partly_reverted` and `nothing_to_revert` mean that later changes have replaced the changes of the step. */
 export type UndoResult = 'reverted' | 'partly_reverted' | 'nothing_to_revert' | 'no_step'
