@@ -36,6 +36,7 @@ import dev.pleach.replica.FilterEvaluator;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.ReadAccess;
 import dev.pleach.replica.Replica;
+import dev.pleach.replica.ScopeMembership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -181,7 +182,22 @@ public final class Catalogue {
         .thenCompose(
             scanned -> SequentialRunner.run(selection.requestedNames(), this::deleteRequestIfStale))
         .thenCompose(resumed -> onEngineThread(this::joinNewlyListed))
+        .whenComplete(
+            (all, failure) -> {
+              if (failure != null) {
+                releaseAfterFailedOpen();
+              }
+            })
         .thenApply(all -> this);
+  }
+
+  /** Closes the views and subscriptions that the next attempt opens again. */
+  private void releaseAfterFailedOpen() {
+    unload();
+    joined.names().forEach(name -> resources.release(secrets.membership(name).scopeId()));
+    if (listing.isPresent()) {
+      resources.release(scope());
+    }
   }
 
   private CompletionStage<Void> begin() {
@@ -210,8 +226,9 @@ public final class Catalogue {
               members
                   .readAccess()
                   .thenCompose(access -> onEngineThread(() -> applyReadAccess(access)));
-      JoinedCollections.logFailure(
-          "find", onEngineThread(() -> joined.runSerialized(LISTING, work)));
+      CompletionStage<Void> applied = onEngineThread(() -> joined.runSerialized(LISTING, work));
+      JoinedCollections.logFailure("find", applied);
+      resources.retryOnStoreFailure(commonScope(), applied, () -> refreshReadAccess(members));
     }
   }
 
@@ -405,16 +422,34 @@ public final class Catalogue {
       return;
     }
     if (wasJoined(name)) {
-      JoinedCollections.logFailure("join", joinCollection(name, false));
+      joinInBackground(name, false);
     } else if (!selection.isSelected(name) && !selection.isPartial(name)) {
       notifyWaiters(name);
     } else if (!selection.isEvicted(name)) {
       if (!isResuming && isBelowLimit()) {
-        JoinedCollections.logFailure("join", joinCollection(name, needsInitialSync));
+        joinInBackground(name, needsInitialSync);
       } else {
         markOverLimit(name);
       }
     }
+  }
+
+  private void joinInBackground(String name, boolean needsInitialSync) {
+    CompletionStage<Void> done = joinCollection(name, needsInitialSync);
+    JoinedCollections.logFailure("join", done);
+    resources.retryOnStoreFailure(
+        commonScope(),
+        done,
+        () -> {
+          if (!hasLeft && isInList(name)) {
+            joinIfSelected(name, needsInitialSync);
+          }
+        });
+  }
+
+  /** Returns a scope that stays joined while the database is loaded, also on a limited reader. */
+  private ScopeId commonScope() {
+    return database().isPrivate() ? ScopeMembership.memberLog(database()).scopeId() : scope();
   }
 
   private boolean isBelowLimit() {

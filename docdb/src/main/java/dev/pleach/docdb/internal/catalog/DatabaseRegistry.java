@@ -339,6 +339,7 @@ public final class DatabaseRegistry {
     joinedIds.remove(id);
     loaded.remove(id);
     databaseByScope.values().removeIf(id::equals);
+    var unused = lease.joined().thenAccept(JoinedDatabase::preventOpening);
     return lease.joined();
   }
 

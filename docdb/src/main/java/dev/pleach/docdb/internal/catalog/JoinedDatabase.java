@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A database that this node has joined. The catalogue of a private database becomes available when
@@ -36,10 +37,10 @@ public final class JoinedDatabase {
 
   private final List<MembersBroadcaster> broadcasters = new ArrayList<>();
 
-  /** True once opening the catalogue has started. Must be used only on the engine thread. */
-  private boolean isOpening;
+  /** The latest attempt to open the catalogue. Only the engine thread starts an attempt. */
+  private volatile @Nullable CompletableFuture<Catalogue> opening;
 
-  private boolean isUnloaded;
+  private volatile boolean mayOpen = true;
   private volatile boolean hasTopics;
 
   private JoinedDatabase(
@@ -79,46 +80,68 @@ public final class JoinedDatabase {
       Function<DatabaseSecrets, CompletionStage<Catalogue>> opener) {
     MembersHandle members = joined.members.orElseThrow();
     return resources
-        .addSubscription(joined.commonScope(), members.watch(state -> joined.openLater(opener)))
+        .addSubscription(
+            joined.commonScope(), members.watch(state -> joined.openLater(resources, opener)))
         .thenCompose(subscribed -> members.readAccess())
-        .thenCompose(access -> joined.openIfReadable(opener, access));
+        .thenCompose(access -> joined.openIfReadable(opener, access))
+        .whenComplete(
+            (loaded, failure) -> {
+              if (failure != null) {
+                joined.preventOpening();
+              }
+            });
   }
 
-  private void openLater(Function<DatabaseSecrets, CompletionStage<Catalogue>> opener) {
+  private void openLater(
+      OpenResources resources, Function<DatabaseSecrets, CompletionStage<Catalogue>> opener) {
     MembersHandle handle = members.orElseThrow();
-    var unused =
+    CompletionStage<Void> opened =
         handle
             .readAccess()
             .thenCompose(access -> openIfReadable(opener, access))
             .thenAccept(
                 joined ->
                     catalogueIfReadable().ifPresent(loaded -> loaded.refreshReadAccess(handle)));
+    resources.retryOnStoreFailure(commonScope(), opened, () -> openLater(resources, opener));
+  }
+
+  /** Prevents further attempts to open the catalogue. */
+  void preventOpening() {
+    mayOpen = false;
+  }
+
+  /** Returns the attempt to open the catalogue that is running or has succeeded. */
+  private Optional<CompletionStage<Catalogue>> activeAttempt() {
+    CompletableFuture<Catalogue> attempt = opening;
+    return attempt == null || attempt.isCompletedExceptionally()
+        ? Optional.empty()
+        : Optional.of(attempt);
   }
 
   private CompletionStage<JoinedDatabase> openIfReadable(
       Function<DatabaseSecrets, CompletionStage<Catalogue>> opener, ReadAccess access) {
-    if (isOpening) {
-      return catalogue.thenApply(loaded -> this);
+    Optional<CompletionStage<Catalogue>> attempt = activeAttempt();
+    if (attempt.isPresent()) {
+      return attempt.get().thenApply(loaded -> this);
     }
-    return access.isNone() || isUnloaded
+    return access.isNone() || !mayOpen
         ? CompletableFuture.completedFuture(this)
         : open(opener, access);
   }
 
   private CompletionStage<JoinedDatabase> open(
       Function<DatabaseSecrets, CompletionStage<Catalogue>> opener, ReadAccess access) {
-    isOpening = true;
-    return opener
-        .apply(new DatabaseSecrets(id, access))
-        .whenComplete(
-            (loaded, failure) -> {
-              if (failure == null) {
-                catalogue.complete(loaded);
-              } else {
-                isOpening = false;
-              }
-            })
-        .thenApply(loaded -> this);
+    CompletableFuture<Catalogue> attempt =
+        opener
+            .apply(new DatabaseSecrets(id, access))
+            .thenApply(
+                loaded -> {
+                  catalogue.complete(loaded);
+                  return loaded;
+                })
+            .toCompletableFuture();
+    opening = attempt;
+    return attempt.thenApply(loaded -> this);
   }
 
   /** Returns the broadcasters that carry messages between the readers of a private database. */
@@ -141,28 +164,29 @@ public final class JoinedDatabase {
     return executor
         .call(
             () ->
-                isOpening
-                    ? catalogue.thenCompose(loaded -> loaded.setSyncPatterns(patterns))
-                    : replica.putState(MetadataRecords.syncPatterns(id, patterns)))
+                activeAttempt()
+                    .map(attempt -> attempt.thenCompose(loaded -> loaded.setSyncPatterns(patterns)))
+                    .orElseGet(() -> replica.putState(MetadataRecords.syncPatterns(id, patterns))))
         .thenCompose(stage -> stage);
   }
 
   /** Applies a record that was just stored. Must be called on the engine thread. */
   CompletionStage<Void> applySubscriptions(SubscriptionRecord record) {
-    return isOpening
-        ? catalogue.thenCompose(loaded -> loaded.applySubscriptions(record))
-        : CompletableFuture.completedFuture(null);
+    return activeAttempt()
+        .map(attempt -> attempt.thenCompose(loaded -> loaded.applySubscriptions(record)))
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 
   /** Returns true if the database may be unloaded. Must be called on the engine thread. */
   boolean isIdle() {
     return !hasTopics
-        && (!isOpening || catalogueIfReadable().filter(Catalogue::isIdle).isPresent());
+        && (activeAttempt().isEmpty()
+            || catalogueIfReadable().filter(Catalogue::isIdle).isPresent());
   }
 
   /** Stops observing the database. Must be called on the engine thread. */
   void unload() {
-    isUnloaded = true;
+    preventOpening();
     catalogueIfReadable().ifPresent(Catalogue::unload);
   }
 
@@ -196,8 +220,14 @@ public final class JoinedDatabase {
    * Returns the catalogue.
    *
    * @throws NotAMemberException if this device cannot read the database
+   * @throws dev.pleach.port.StoreException if the latest attempt to open the catalogue has failed
+   *     in the store
    */
   public Catalogue requireCatalogue() {
+    CompletableFuture<Catalogue> attempt = opening;
+    if (attempt != null && attempt.isCompletedExceptionally()) {
+      return executor.await(() -> attempt);
+    }
     return catalogueIfReadable()
         .orElseThrow(
             () ->

@@ -128,6 +128,11 @@ public final class CollectionScope {
         .thenApply(opened -> new CollectionView(executor, opened));
   }
 
+  /** Calls {@link OpenResources#retryOnStoreFailure} for the scope of this collection. */
+  public void retryOnStoreFailure(CompletionStage<?> work, Runnable retry) {
+    resources.retryOnStoreFailure(id(), work, retry);
+  }
+
   /** Joins the scope, so that its documents are synced. Syncing does not require the view. */
   public CompletionStage<ScopeId> join() {
     CompletionStage<ScopeId> joined = resources.join(membership);

@@ -1,17 +1,21 @@
 package dev.pleach.docdb.internal.store;
 
 import dev.pleach.dag.ScopeId;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.StoreException;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.Subscription;
 import dev.pleach.replica.View;
 import dev.pleach.replica.ViewFunction;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -23,6 +27,8 @@ import java.util.function.Consumer;
  * the database has work in progress. Thread-safe.
  */
 public final class OpenResources {
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
+
   private final Replica replica;
   private final Consumer<ScopeId> onJoin;
   private final Map<ScopeId, ScopeResources> byScope = new ConcurrentHashMap<>();
@@ -67,6 +73,7 @@ public final class OpenResources {
    */
   public CompletionStage<Void> addSubscription(
       ScopeId scope, CompletionStage<Subscription> subscription) {
+    ScopeResources unused = resourcesOf(scope); // The listener may run before the stage completes.
     return keepLoadedDuring(
         subscription.thenAccept(started -> resourcesOf(scope).subscriptions().add(started)));
   }
@@ -76,6 +83,41 @@ public final class OpenResources {
     pendingWork.incrementAndGet();
     var unused = work.whenComplete((result, failure) -> pendingWork.decrementAndGet());
     return work;
+  }
+
+  /**
+   * Runs a task on the engine thread after a delay if background work fails in the store, for
+   * example because the disk is full. The task does not run if the scope was released in the
+   * meantime.
+   */
+  public void retryOnStoreFailure(ScopeId scope, CompletionStage<?> work, Runnable retry) {
+    ScopeResources owner = byScope.get(scope);
+    var unused =
+        work.whenComplete(
+            (result, failure) -> {
+              Throwable cause =
+                  failure instanceof CompletionException ? failure.getCause() : failure;
+              if (owner != null
+                  && cause instanceof StoreException
+                  && !(cause instanceof CorruptDataException)) {
+                scheduleRetry(scope, owner, retry);
+              }
+            });
+  }
+
+  @SuppressWarnings("ReferenceEquality") // A scope that is joined again has new resources.
+  private void scheduleRetry(ScopeId scope, ScopeResources owner, Runnable retry) {
+    pendingWork.incrementAndGet();
+    replica
+        .scheduler()
+        .runAfter(
+            RETRY_DELAY,
+            () -> {
+              pendingWork.decrementAndGet();
+              if (byScope.get(scope) == owner) {
+                retry.run();
+              }
+            });
   }
 
   public boolean isBusy() {

@@ -11,6 +11,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.StoreException;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.access.MemberLogs;
@@ -41,6 +42,7 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipChangeHandler.class);
   private static final Duration WRITE_DELAY_MIN = Duration.ofMillis(500);
   private static final long WRITE_DELAY_STEP_MILLIS = 16;
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
   /**
    * The interval at which idle member logs are unloaded if there are many logs. A log is unloaded
@@ -59,6 +61,8 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
 
   /** The databases for which this device has scheduled a write of missing log entries. */
   private final Set<DatabaseId> scheduledWrites = new HashSet<>();
+
+  private final Set<DatabaseId> scheduledRetries = new HashSet<>();
 
   /** The scopes that their member log did not list when the log was last processed. */
   private final Set<ScopeId> unlisted = new HashSet<>();
@@ -310,8 +314,26 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
             (done, failure) -> {
               if (failure != null) {
                 LOG.info("an entry of a member log was not written: {}", failure.getMessage());
+                if (failure instanceof StoreException
+                    || failure.getCause() instanceof StoreException) {
+                  scheduleRetry(log.database());
+                }
               }
             });
+  }
+
+  /** Processes a log again later, because no change may follow once a full disk has space again. */
+  private void scheduleRetry(DatabaseId database) {
+    if (!isClosed && scheduledRetries.add(database)) {
+      scheduler.runAfter(
+          RETRY_DELAY,
+          () -> {
+            scheduledRetries.remove(database);
+            if (!isClosed && !scopes.scopesOf(database).isEmpty()) {
+              onLogChanged(database);
+            }
+          });
+    }
   }
 
   private void joinAll(LocalMemberLog log) {

@@ -293,7 +293,12 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
 
   /** Persists the stage, so that the work resumes after a crash, and deletes all rows. */
   private void clear(String name, ViewRecord record, CompletableFuture<?> result, Step afterwards) {
-    write(List.of(), record.put(name));
+    try {
+      write(List.of(), record.put(name));
+    } catch (RuntimeException e) {
+      result.completeExceptionally(e); // Unregisters the view, so that the caller can try again.
+      return;
+    }
     start(result, () -> clearNextRows(name, record, Optional.empty(), afterwards));
   }
 
