@@ -101,18 +101,29 @@ public final class AttachmentPrefetcher implements AutoCloseable {
   /** Starts to fetch the current and future attachments of a joined collection. */
   public void track(CollectionScope scope, OpenResources resources) {
     DocumentMaterializer materializer = new DocumentMaterializer(scope.idMapper());
+    scan(
+        scope,
+        resources,
+        materializer,
+        resources.subscribe(
+            scope.id(), change -> onChange(resources, scope.membership(), materializer, change)));
+  }
 
+  /** Enqueues the attachments of the stored documents once the subscription has started. */
+  private void scan(
+      CollectionScope scope,
+      OpenResources resources,
+      DocumentMaterializer materializer,
+      CompletionStage<Void> subscribed) {
     CompletableFuture<Void> scanned = new CompletableFuture<>();
     markRunning(scanned, scope.membership());
+    CompletionStage<CollectionView> opened =
+        subscribed.thenCompose(done -> scope.openView(VIEW, VERSION, new Rows(materializer)));
+    scope.retryOnStoreFailure(opened, () -> scan(scope, resources, materializer, subscribed));
     resources
         .keepLoadedDuring(
-            resources
-                .subscribe(
-                    scope.id(),
-                    change -> onChange(resources, scope.membership(), materializer, change))
-                .thenCompose(subscribed -> scope.openView(VIEW, VERSION, new Rows(materializer)))
-                .thenAcceptAsync(
-                    view -> enqueueAll(resources, scope.membership(), view), worker::run))
+            opened.thenAcceptAsync(
+                view -> enqueueAll(resources, scope.membership(), view), worker::run))
         .whenComplete((done, failure) -> scanned.complete(null))
         .exceptionally(
             failure -> {

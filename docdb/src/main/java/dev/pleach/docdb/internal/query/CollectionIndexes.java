@@ -64,7 +64,18 @@ public final class CollectionIndexes {
    * background.
    */
   public CompletionStage<Void> open() {
-    return loadDefinitions().thenAccept(definitions -> definitions.forEach(this::openIndex));
+    return loadDefinitions().thenAccept(definitions -> definitions.forEach(this::openStoredIndex));
+  }
+
+  private void openStoredIndex(Index index) {
+    OpenIndex entry = openIndex(index);
+    scope.retryOnStoreFailure(
+        entry.view(),
+        () -> {
+          if (entry.equals(byName.get(name(index)))) {
+            openStoredIndex(index);
+          }
+        });
   }
 
   private CompletionStage<List<Index>> loadDefinitions() {
@@ -98,10 +109,18 @@ public final class CollectionIndexes {
     return index.isText() ? TEXT_INDEX_KEY : index.toString();
   }
 
+  /**
+   * Returns the entry of an index, and starts a build if the index is new or its last build has
+   * failed.
+   */
   private OpenIndex openIndex(Index index) {
-    return byName.computeIfAbsent(
+    return byName.compute(
         name(index),
-        name -> {
+        (name, existing) -> {
+          if (existing != null
+              && !(existing.view().isCompletedExceptionally() && existing.index().equals(index))) {
+            return existing;
+          }
           IndexRows rows = new IndexRows(scope.materializer(), index);
           CompletableFuture<CollectionView> view =
               scope

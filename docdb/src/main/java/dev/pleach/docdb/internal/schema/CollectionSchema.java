@@ -197,8 +197,13 @@ public final class CollectionSchema {
    * Returns the documents that violate the schema. The stage completes when all documents have been
    * validated.
    */
-  public CompletionStage<Stream<Misfit>> violations() {
+  public synchronized CompletionStage<Stream<Misfit>> violations() {
     scope.requireOpen();
+    if (lastChange.toCompletableFuture().isDone()) { // A running change opens the view itself.
+      active
+          .filter(current -> current.violations().toCompletableFuture().isCompletedExceptionally())
+          .ifPresent(failed -> activate(failed.source(), failed.schema()));
+    }
     return active
         .map(current -> current.violations().thenApply(CollectionSchema::violations))
         .orElseGet(() -> CompletableFuture.completedFuture(Stream.of()));
