@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -16,9 +18,35 @@ import net.jqwik.api.Tag;
 class UndoProperties {
   private static final Filter DOCUMENT_A = Filter.eq("_id", "a");
 
-  private static List<Object> visibleState(Collection collection) {
-    return List.of(
-        collection.find().toList(), collection.spans("a", "t"), collection.spans("a", "s"));
+  private record State(List<Document> documents, List<Object> spans) {
+    State withoutZeros() {
+      return new State(documents.stream().map(State::withoutZeros).toList(), spans);
+    }
+
+    private static Document withoutZeros(Document document) {
+      Map<String, Value> fields = new HashMap<>(document.fields());
+      fields.remove("n", Value.of(0));
+      if (fields.get("o") instanceof Value.MapValue object) {
+        fields.put("o", withoutZeros(Document.of(object.entries())).toValue());
+        fields.remove("o", Document.EMPTY.toValue());
+      }
+      return Document.of(fields);
+    }
+  }
+
+  private static State visibleState(Collection collection) {
+    return new State(
+        collection.find().toList(),
+        List.of(collection.spans("a", "t"), collection.spans("a", "s")));
+  }
+
+  /** After a delete, an undone increment may leave a zero (docs/HISTORY.md). */
+  private static void assertState(Collection collection, State expected, List<String> scenario) {
+    boolean mayHaveZeros = scenario.stream().anyMatch(step -> step.contains("delete "));
+    State actual = visibleState(collection);
+    assertThat(mayHaveZeros ? actual.withoutZeros() : actual)
+        .as("%s", scenario)
+        .isEqualTo(mayHaveZeros ? expected.withoutZeros() : expected);
   }
 
   @Property(tries = 12, shrinking = ShrinkingMode.OFF)
@@ -29,13 +57,14 @@ class UndoProperties {
       UndoManager undo = database.undoManager().setDepth(1_000);
       Random random = new Random(seed);
       RandomWriter writer = new RandomWriter(seed);
-      List<List<Object>> states = new ArrayList<>(List.of(visibleState(all)));
+      List<State> states = new ArrayList<>(List.of(visibleState(all)));
       List<String> scenario = new ArrayList<>();
       int position = 0;
       for (int round = 0; round < 4; round++) {
         for (int i = random.nextInt(25); i > 0; i--) {
           // Adds writes to the step until the visible state changes, because undo may skip a step
           // that has no visible effect.
+          State previous = visibleState(all);
           undo.beginStep();
           do {
             scenario.add(writer.write(all));
@@ -43,22 +72,24 @@ class UndoProperties {
               database.runInTransaction(
                   tx -> scenario.add("tx " + writer.write(tx.collection("c"))));
             }
-          } while (visibleState(all).equals(states.get(position)));
+          } while (visibleState(all).equals(previous));
           states.subList(++position, states.size()).clear();
           states.add(visibleState(all));
           scenario.add("\n");
           assertThat(all.conflicts(Filter.all())).as("%s", scenario).isEmpty();
         }
         for (int i = round == 3 ? position : random.nextInt(position + 1); i > 0; i--) {
-          scenario.add("undo");
+          boolean deletes =
+              states.get(position - 1).documents().size() < states.get(position).documents().size();
+          scenario.add(deletes ? "undo and delete a document" : "undo");
           assertThat(undo.undo()).as("%s", scenario).isTrue();
-          assertThat(visibleState(all)).as("%s", scenario).isEqualTo(states.get(--position));
+          assertState(all, states.get(--position), scenario);
         }
         assertThat(undo.canUndo()).isEqualTo(position > 0);
         for (int i = random.nextInt(states.size() - position); i > 0; i--) {
           scenario.add("redo");
           assertThat(undo.redo()).as("%s", scenario).isTrue();
-          assertThat(visibleState(all)).as("%s", scenario).isEqualTo(states.get(++position));
+          assertState(all, states.get(++position), scenario);
         }
         assertThat(undo.canRedo()).isEqualTo(position < states.size() - 1);
         assertThat(all.conflicts(Filter.all())).as("%s", scenario).isEmpty();
