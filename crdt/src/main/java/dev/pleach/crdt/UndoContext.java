@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Relates the current state of a document to the step that is being undone. A step is a run of
@@ -37,6 +38,9 @@ final class UndoContext {
    * True for an undo. Otherwise the author's later edits are preserved like those of other authors.
    */
   private final boolean areLaterEditsReverted;
+
+  /** Computed on first use. */
+  private @Nullable Boolean mayHaveHiddenNumbers;
 
   UndoContext(
       DocumentState state,
@@ -104,6 +108,21 @@ final class UndoContext {
                         .visibleContainer(path.parent())
                         .flatMap(parent -> parent.visibleSlot(path.last())))
             .filter(slot -> slot.hasDecimalIncrement(ops))
+            .isPresent();
+  }
+
+  boolean mayHaveHiddenNumbers() {
+    if (mayHaveHiddenNumbers == null) {
+      mayHaveHiddenNumbers = HiddenNumbers.mayExist(state.causality());
+    }
+    return mayHaveHiddenNumbers;
+  }
+
+  /** Returns true if a currently visible number also has {@linkplain HiddenNumbers hidden ops}. */
+  boolean hasHiddenOps(Node number) {
+    return mayHaveHiddenNumbers()
+        && pathOf(number)
+            .filter(path -> HiddenNumbers.existAt(state.causality(), path))
             .isPresent();
   }
 

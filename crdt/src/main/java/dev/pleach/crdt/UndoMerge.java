@@ -88,11 +88,34 @@ final class UndoMerge extends ThreeWayMerge {
    */
   private void revertCreatedKey(Location place, Node after, Runnable remove) {
     Node current = place.nodes().get(0);
-    if (isUntouched(after, current)) {
+    boolean isUntouched = isUntouched(after, current);
+    if (isUntouched && !containsSumWithHiddenOps(current)) {
       runnerUp(place).ifPresentOrElse(other -> replace(place, other), remove);
+    } else if (isUntouched && current.isDecimal()) {
+      place.addDecimal(decimal(current).negate());
+    } else if (isUntouched && current.isNumber()) {
+      SnapshotWriter.add(place.target(ContainerType.NUMBER), exact(current).negate(), false);
     } else if (hasParts(after) || (isRedo ? isSumOfIncrements(after) : isSumOrCopyOfSum(after))) {
       revertContent(place, after, Node.empty(after.type()), current);
     }
+  }
+
+  /** Returns true if removing a node would also cancel ops that the step has not replaced. */
+  private boolean containsSumWithHiddenOps(Node node) {
+    return node instanceof Node.OfMap map
+        ? map.slots().values().stream().anyMatch(slot -> containsSumWithHiddenOps(slot.visible()))
+        : isSumOfIncrements(node) && context.hasHiddenOps(node);
+  }
+
+  /** Returns true if a node has only zeros that an undo may have left in place of a removal. */
+  private boolean isUndoneSum(Node node) {
+    return node instanceof Node.OfMap map
+        ? !map.slots().isEmpty()
+            && map.slots().values().stream().allMatch(slot -> isUndoneSum(slot.visible()))
+        : node.isNumber()
+            && isSumOrCopyOfSum(node)
+            && visibleDecimal(node).signum() == 0
+            && context.mayHaveHiddenNumbers();
   }
 
   @Override
@@ -115,10 +138,15 @@ final class UndoMerge extends ThreeWayMerge {
       // restored it.
       if (hasParts(before) && before.type() == current.type() && !isSame(before, current)) {
         revertContent(place, Node.empty(before.type()), before, current);
+      } else if (isUndoneSum(current) && !(isUndoneSum(before) && isSame(before, current))) {
+        replace(place, before);
       }
     } else if (isEdited(place, before, after) && !hasWonArrayConflict(before, after, current)) {
       revertContent(place, after, before, current);
-    } else if (before.type() != after.type() || !isSame(before, after)) {
+    } else if (before.type() != after.type()
+        || !isSame(before, after)
+        || isSumOfIncrements(after)) {
+      // A sum that has replaced an equal number lacks the increments that earlier steps have made.
       restore(place, after, before, current);
     }
   }
@@ -208,16 +236,22 @@ final class UndoMerge extends ThreeWayMerge {
   }
 
   /**
-   * Compares like {@link #isSame}, but ignores the trailing zeros that undone decimal increments
+   * Compares like {@link #isSame}, but ignores the zeros and trailing zeros that undone increments
    * leave.
    */
-  private static boolean isUnchanged(Node after, Node current) {
+  private boolean isUnchanged(Node after, Node current) {
     if (isSame(after, current)) {
       return true;
     }
     if (after instanceof Node.OfMap old && current instanceof Node.OfMap map) {
-      return old.slots().keySet().equals(map.slots().keySet())
-          && areUnchanged(List.copyOf(old.slots().values()), List.copyOf(map.slots().values()));
+      return map.slots().keySet().containsAll(old.slots().keySet())
+          && map.slots().entrySet().stream()
+              .allMatch(
+                  field -> {
+                    Node.Slot slot = old.slots().get(field.getKey());
+                    Node value = field.getValue().visible();
+                    return slot == null ? isUndoneSum(value) : isUnchanged(slot.visible(), value);
+                  });
     }
     if (after instanceof Node.OfList old && current instanceof Node.OfList list) {
       return areUnchanged(old.slots(), list.slots());
@@ -227,7 +261,7 @@ final class UndoMerge extends ThreeWayMerge {
         && visibleDecimal(after).compareTo(visibleDecimal(current)) == 0;
   }
 
-  private static boolean areUnchanged(List<Node.Slot> after, List<Node.Slot> current) {
+  private boolean areUnchanged(List<Node.Slot> after, List<Node.Slot> current) {
     return after.size() == current.size()
         && IntStream.range(0, after.size())
             .allMatch(i -> isUnchanged(after.get(i).visible(), current.get(i).visible()));
@@ -309,7 +343,8 @@ final class UndoMerge extends ThreeWayMerge {
         && hasSameBaseWrite(after, current)
         && sum.base().equals(before.value())
         && isUnchanged(after, current)
-        && !context.hasDecimalIncrement(current, context::isUnseenRemoteOp);
+        && !context.hasDecimalIncrement(current, context::isUnseenRemoteOp)
+        && !context.hasHiddenOps(current);
   }
 
   private void revertText(Location place, Node after, Node before, Node current) {

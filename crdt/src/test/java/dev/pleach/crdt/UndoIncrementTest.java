@@ -13,6 +13,8 @@ import java.util.function.Function;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the undo and redo of increments of a number that a peer changes too. */
 class UndoIncrementTest {
@@ -57,6 +59,53 @@ class UndoIncrementTest {
     number.peer.edit(editor -> editor.set(number.path, Value.of(100)));
     number.increment(5).incrementOnPeer(10).undo();
     assertThat(number.value()).isEqualTo(110);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"tips, false", "tips, true", "till.tips, false", "till.tips, true"})
+  void undo_inAReinsertedDocument_keepsTheIncrementsThatAConcurrentEditRestores(
+      String path, boolean mixesDecimals) {
+    SharedNumber number = new SharedNumber(path);
+    number.mixesDecimals = mixesDecimals;
+    number.incrementOnPeer(100).deleteAndInsert().increment(5).undo().redo().undo();
+
+    number.peer.edit(editor -> editor.increment(number.path, Value.of(10)));
+    number.local.pull(number.peer);
+
+    assertThat(number.value()).isEqualTo(110);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"tips", "till.tips"})
+  void undo_ofAnInsertInWhichAnUndoHasLeftAZero_deletesTheDocument(String path) {
+    SharedNumber number = new SharedNumber(path);
+    number.increment(100).deleteAndInsert().increment(5).undo().undo();
+    assertThat(number.local.snapshot().exists()).isFalse();
+    assertThat(number.undo().value()).isEqualTo(100);
+  }
+
+  @Test
+  void undo_inAReinsertedDocument_removesANumberThatTheDeletedDocumentLacked() {
+    SharedNumber number = new SharedNumber("tips");
+    number.increment(100).remove().deleteAndInsert().increment(5).undo();
+    assertThat(number.local.snapshot().get(number.path)).isEmpty();
+  }
+
+  @Test
+  void undo_ofADeleteAndInsertInOneStep_replacesTheZeroThatAnUndoHasLeft() {
+    SharedNumber number = new SharedNumber("tips");
+    number.increment(100).deleteAndInsert();
+    Reversible insert = number.undoSteps.pop();
+    number.undoSteps.push(number.undoSteps.pop().joined(insert).orElseThrow());
+    assertThat(number.increment(5).undo().undo().value()).isEqualTo(100);
+  }
+
+  @Test
+  void undo_afterAnEqualSumHasReplacedTheNumber_subtractsTheEarlierIncrement() {
+    SharedNumber number = new SharedNumber("tips");
+    number.edit(editor -> editor.set(number.path, Value.of(2))).increment(3);
+    number.edit(editor -> editor.unset(number.path).increment(number.path, Value.of(5)));
+    assertThat(number.undo().undo().value()).isEqualTo(2);
   }
 
   @Property(tries = 1_000)
@@ -131,6 +180,11 @@ class UndoIncrementTest {
 
     SharedNumber increment(long amount) {
       return edit(editor -> editor.increment(path, operand(amount)));
+    }
+
+    SharedNumber deleteAndInsert() {
+      return edit(DocumentEditor::clear)
+          .edit(editor -> editor.set(Path.parse("name"), Value.of("new till")));
     }
 
     SharedNumber remove() {

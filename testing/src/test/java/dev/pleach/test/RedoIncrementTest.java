@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.UndoManager;
@@ -41,6 +42,29 @@ class RedoIncrementTest {
       }
 
       assertThat(List.of(undo.undo(), undo.undo(), undo.redo(), undo.redo())).containsOnly(true);
+
+      assertThat(till.findById("x").orElseThrow().int64("tips")).hasValue(7);
+    }
+  }
+
+  @Test
+  void undo_besideARevokedIncrement_keepsTheIncrementForWhenTheRightsReturn() {
+    try (Team team = new Team(true)) {
+      TestDevice bob = team.join("bob");
+      TestDevice cat = team.join("cat");
+      Filter account = Filter.eq("_id", "x");
+      team.collection(cat, "till").updateOne(account, Update.inc("tips", 7));
+      team.network.meet(cat, bob);
+      Collection till = team.collection(bob, "till");
+      till.updateOne(account, Update.set("note", "counted"));
+      team.database(team.ann).members().revoke("cat");
+      team.network.meet(team.ann, bob);
+      UndoManager undo = team.database(bob).undoManager();
+      till.updateOne(account, Update.inc("tips", 5));
+      undo.undo();
+
+      team.database(team.ann).members().grant("cat", Role.WRITE, List.of());
+      team.network.meet(team.ann, bob);
 
       assertThat(till.findById("x").orElseThrow().int64("tips")).hasValue(7);
     }

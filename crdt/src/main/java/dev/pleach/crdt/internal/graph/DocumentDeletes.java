@@ -141,6 +141,11 @@ public final class DocumentDeletes {
     }
   }
 
+  /** Returns true if any event is a delete, whether or not the delete takes effect. */
+  public boolean hasAny() {
+    return !deletesByChain.isEmpty();
+  }
+
   /** Returns true if the ops are those of a block that deletes the document. */
   public static boolean isDelete(List<Op> ops) {
     if (ops.isEmpty()) {
