@@ -100,6 +100,17 @@ public final class PurgeMask {
     return (long) op << CHARACTER_BITS;
   }
 
+  /** Returns the names of this mask, without the values and the nonce. */
+  public PurgeMask names() {
+    Builder names = new Builder();
+    for (int i = 0; i < bounds.length; i += 2) {
+      if (bounds[i] < NONCE && bounds[i + 1] > NAMES) {
+        names.add(Math.max(bounds[i], NAMES), Math.min(bounds[i + 1], NONCE));
+      }
+    }
+    return names.build();
+  }
+
   /** Returns the items of both masks. */
   public PurgeMask union(PurgeMask other) {
     Builder union = new Builder();

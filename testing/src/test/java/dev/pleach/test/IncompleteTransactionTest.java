@@ -14,6 +14,23 @@ import org.junit.jupiter.api.Test;
 /** Tests transactions of which a part is lost or revoked. */
 class IncompleteTransactionTest {
   @Test
+  void demotion_whileACollectionIsDropped_losesNoPartOfATransaction() {
+    try (Team team = new Team(true)) {
+      TestDevice bob = team.join("bob");
+      team.transfer(bob);
+      team.database(bob).dropCollectionEverywhere("bank");
+      team.network.meet(team.ann, bob);
+      team.database(team.ann).members().grant("bob", Role.READ, List.of());
+      team.database(team.ann).createCollection("bank");
+      team.network.heal();
+      team.network.settle();
+
+      assertThat(team.sum(team.ann, "till")).isEqualTo(60);
+      assertThat(team.sum(team.ann, "bank")).isEqualTo(40);
+    }
+  }
+
+  @Test
   void lostPart_hidesTheDocumentOnlyUntilAPeerShowsIt() {
     try (Team team = new Team(false)) {
       TestDevice bob = team.join("bob");

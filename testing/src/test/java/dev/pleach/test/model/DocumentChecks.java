@@ -52,15 +52,38 @@ final class DocumentChecks {
         Invariant.EXACTLY_ONCE,
         () -> "a push was applied twice in " + document);
     BigDecimal sum = writes.stream().map(Write::amount).reduce(BigDecimal.ZERO, BigDecimal::add);
-
+    BigDecimal deficit = sum.subtract(document.decimal("sum").orElse(BigDecimal.ZERO));
     run.check(
-        document.decimal("sum").orElse(BigDecimal.ZERO).compareTo(sum) == 0,
-        Invariant.EXACTLY_ONCE,
+        deficit.signum() == 0,
+        isSumOfSome(deficit, writesRemovedTwice(location))
+            ? Invariant.REMOVED_ONCE
+            : Invariant.EXACTLY_ONCE,
         () -> "the increments of the logged writes add up to " + sum + " in " + document);
     if (!model.undone.contains(location) && !model.recreated.contains(location)) {
       checkCausality(document, writes);
       writes.forEach(write -> checkAddition(location, document, writes, write));
     }
+  }
+
+  /**
+   * Returns the writes that were both undone and deleted, if several devices have deleted the
+   * document.
+   */
+  private List<Write> writesRemovedTwice(DocumentLocation location) {
+    return model.deleters.getOrDefault(location, Set.of()).size() < 2
+        ? List.of()
+        : model.undoneWrites.stream()
+            .filter(
+                write -> write.location().equals(location) && model.deletedWrites.contains(write))
+            .toList();
+  }
+
+  private static boolean isSumOfSome(BigDecimal total, List<Write> writes) {
+    if (total.signum() <= 0 || writes.isEmpty()) {
+      return total.signum() == 0;
+    }
+    List<Write> rest = writes.subList(1, writes.size());
+    return isSumOfSome(total, rest) || isSumOfSome(total.subtract(writes.get(0).amount()), rest);
   }
 
   private void checkCausality(Document document, List<Write> writes) {

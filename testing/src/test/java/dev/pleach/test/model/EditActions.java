@@ -3,6 +3,8 @@ package dev.pleach.test.model;
 import dev.pleach.crdt.TreePlace;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.block.Block;
+import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.DuplicateIdException;
@@ -16,13 +18,16 @@ import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateResult;
 import dev.pleach.docdb.WriteResult;
 import dev.pleach.simulator.SeededRandom;
+import dev.pleach.test.NetworkInspector;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Performs the actions that edit documents. */
@@ -277,17 +282,47 @@ final class EditActions {
     }
     run.log(peer + " deletes " + location);
     run.model.recreated.add(location);
+    run.model.deleters.computeIfAbsent(location, any -> new HashSet<>()).add(peer.name());
     try {
       peer.find(location.collection())
           .orElseThrow()
           .findOneAndDelete(location.filter(), Sort.ascending("_id"))
-          .ifPresent(document -> run.model.removed.addAll(run.model.writesIn(document)));
+          .ifPresent(document -> run.model.deletedWrites.addAll(run.model.writesIn(document)));
+      run.model.deletedWrites.addAll(revokedWritesBeforeDelete(run, peer, location));
+      run.model.removed.addAll(run.model.deletedWrites);
     } catch (RuntimeException e) {
       if (!Run.isRefusal(e)) {
         run.model.removeAll(location);
       }
       throw e;
     }
+  }
+
+  /**
+   * Returns the revoked writes in the causal past of the delete that a device has just made. The
+   * delete removes these writes too, although they were not visible.
+   */
+  private static List<Write> revokedWritesBeforeDelete(
+      Run run, Peer peer, DocumentLocation location) {
+    Optional<TwinChecks.Copy> found =
+        run.model.demoted.isEmpty() ? Optional.empty() : run.twin.copy(peer, location, any -> true);
+    if (found.isEmpty()) {
+      return List.of();
+    }
+    TwinChecks.Copy copy = found.orElseThrow();
+    List<Cid> ownBlocks =
+        copy.history().stream()
+            .filter(block -> block.author().equals(NetworkInspector.author(peer.device)))
+            .map(Block::cid)
+            .toList();
+    String revoked =
+        PurgeChecks.ancestors(copy.history(), ownBlocks).stream()
+            .filter(block -> copy.hidden().contains(block.cid()))
+            .map(PurgeChecks::textOf)
+            .collect(Collectors.joining(" "));
+    return run.model.writes.values().stream()
+        .filter(write -> revoked.contains(write.token()))
+        .toList();
   }
 
   /**
@@ -415,6 +450,10 @@ final class EditActions {
       return;
     }
     model.undone.add(location);
+    Optional<Attachment> photo = after.flatMap(one -> one.attachment("photo"));
+    if (!photo.equals(before.flatMap(one -> one.attachment("photo")))) {
+      photo.ifPresent(model.attachmentExpiry::onRestored);
+    }
     // A redo leaves the log deleted if another device has removed the log by undoing its first
     // entry.
     boolean lacksLog =
@@ -425,6 +464,7 @@ final class EditActions {
     List<Write> retained = after.map(model::writesIn).orElse(List.of());
     before.map(model::writesIn).orElse(List.of()).stream()
         .filter(write -> !retained.contains(write))
-        .forEach(model.removed::add);
+        .forEach(model.undoneWrites::add);
+    model.removed.addAll(model.undoneWrites);
   }
 }

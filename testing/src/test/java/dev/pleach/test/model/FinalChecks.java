@@ -136,6 +136,8 @@ final class FinalChecks {
 
   private void checkConvergence(List<Peer> compared) {
     if (compared.size() < 2) {
+      run.network
+          .settle(); // A reader may have changes for a collection that was just created again.
       return;
     }
     TestDevice[] others =
@@ -218,7 +220,7 @@ final class FinalChecks {
           () -> peer + " reads other bytes from the attachment of " + location);
     } catch (IOException e) {
       run.check(
-          false,
+          model.attachmentExpiry.mayBeDeleted(photo),
           Invariant.ATTACHMENTS_READABLE,
           () -> peer + " cannot read the attachment of " + location + ": " + e.getMessage());
     }

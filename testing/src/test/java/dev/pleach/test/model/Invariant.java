@@ -18,6 +18,11 @@ enum Invariant {
    * applied.
    */
   EXACTLY_ONCE,
+  /**
+   * An undo does not subtract an increment that one of two concurrent deletes has also removed.
+   * This case of {@link #EXACTLY_ONCE} is separate, so that its known failure hides no other fault.
+   */
+  REMOVED_ONCE,
   /** A value never wins against the write that has replaced the value. */
   CAUSALITY,
   /** A document retains the fields with which it was inserted. */

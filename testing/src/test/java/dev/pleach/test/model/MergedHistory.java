@@ -21,15 +21,30 @@ import java.util.Set;
 record MergedHistory(EventGraph<Payload> events, DocumentState state) {
   /** Merges decrypted blocks, which must be in causal order. */
   static MergedHistory of(List<Block> blocks, Set<Cid> skipped) {
+    return merge(blocks, skipped, Map.of());
+  }
+
+  private static MergedHistory merge(
+      List<Block> blocks, Set<Cid> skipped, Map<Cid, PurgeMask> masks) {
     EventGraph<Payload> events = new EventGraph<>();
     for (Block block : blocks) {
       DataType.of(ContainerType.MAP)
           .read(block)
+          .map(
+              payload ->
+                  masks.containsKey(block.cid())
+                      ? payload.blank(block.document(), masks.get(block.cid()))
+                      : payload)
           .ifPresentOrElse(
               payload -> events.append(block, payload, !skipped.contains(block.cid())),
               () -> events.pass(block));
     }
     return new MergedHistory(events, DocumentCrdt.MAP.advance(DocumentCrdt.MAP.empty(), events, 0));
+  }
+
+  /** Merges decrypted originals after blanking the items of the given masks. */
+  static MergedHistory ofBlanked(List<Block> blocks, Map<Cid, PurgeMask> masks) {
+    return merge(blocks, Set.of(), masks);
   }
 
   /** Returns the items of each block that are neither visible nor in a conflict. */

@@ -42,6 +42,15 @@ final class Model {
   /** The commits of each acknowledged write that no device has tried to revert. */
   final Map<Write, List<Cid>> revertible = new LinkedHashMap<>();
 
+  /** The writes that an undo or a revert has removed. */
+  final Set<Write> undoneWrites = new HashSet<>();
+
+  /** The writes that a delete has removed. */
+  final Set<Write> deletedWrites = new HashSet<>();
+
+  /** For each document, the devices that have deleted the document. */
+  final Map<DocumentLocation, Set<String>> deleters = new HashMap<>();
+
   /** Documents in which undo has changed something. */
   final Set<DocumentLocation> undone = new HashSet<>();
 
@@ -67,6 +76,7 @@ final class Model {
   final Map<String, Integer> discards = new HashMap<>();
 
   final Map<Attachment, byte[]> attachments = new HashMap<>();
+  final AttachmentExpiry attachmentExpiry = new AttachmentExpiry();
 
   /** For each member that has lost the right to write, the writes that the owner had received. */
   final Map<String, Set<Write>> demoted = new HashMap<>();

@@ -130,6 +130,11 @@ final class PurgeChecks {
       List<Block> version = ancestors(originals, record.heads());
       // A revoked commit may take effect later, so a purge must retain what the commit would show.
       Map<Cid, PurgeMask> dead = MergedHistory.of(version, Set.of()).deadItems();
+      // A name is not needed for a field that has reappeared after an earlier purge blanked the
+      // field.
+      MergedHistory.ofBlanked(version, blanked)
+          .deadItems()
+          .forEach((cid, items) -> dead.merge(cid, items.names(), PurgeMask::union));
       for (Block block : version) {
         PurgeMask before = blanked.getOrDefault(block.cid(), PurgeMask.NONE);
         PurgeMask mask = record.maskOf(StubKey.of(block)).orElse(PurgeMask.NONE);
@@ -156,7 +161,7 @@ final class PurgeChecks {
         () -> "the retention purges a commit of " + copy.location() + " at the age of " + age);
   }
 
-  private static List<Block> ancestors(List<Block> causalOrder, List<Cid> heads) {
+  static List<Block> ancestors(List<Block> causalOrder, List<Cid> heads) {
     Set<Cid> included = new HashSet<>(heads);
     for (int i = causalOrder.size() - 1; i >= 0; i--) {
       if (included.contains(causalOrder.get(i).cid())) {

@@ -3,6 +3,7 @@ package dev.pleach.test.model;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.BulkWriteException;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -286,9 +288,12 @@ final class Run {
    * lacks.
    */
   void observe(Peer peer) {
+    Set<Attachment> photos = new HashSet<>();
     for (List<Document> documents : peer.readAll().values()) {
       documents.forEach(document -> model.writesOn(peer.name()).addAll(model.writesIn(document)));
+      documents.forEach(document -> document.attachment("photo").ifPresent(photos::add));
     }
+    model.attachmentExpiry.observe(peer.name(), photos, network.elapsed());
     if (has(Feature.UNDO) && peer.undo.isEmpty() && !peer.database().localCollections().isEmpty()) {
       peer.undo = Optional.of(peer.database().undoManager());
     }

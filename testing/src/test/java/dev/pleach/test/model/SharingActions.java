@@ -81,6 +81,7 @@ final class SharingActions {
     Attachment photo =
         peer.device.pleach().attachments().put(new ByteArrayInputStream(bytes), "image/png");
     run.model.attachments.put(photo, bytes);
+    run.model.attachmentExpiry.onAdded(peer.name(), photo);
     EditActions.update(
         run, peer, location, "attaches it", (write, seen) -> Update.set("photo", photo));
   }
