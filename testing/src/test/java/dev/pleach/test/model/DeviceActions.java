@@ -49,6 +49,8 @@ final class DeviceActions {
     Peer peer = run.drawPeer(random);
     run.log(peer + " loses power, and starts on a store of format 5");
     peer.device.crash();
+    // A crash between the tester's own commits would leave a store that no release can write.
+    NetworkInspector.disk(peer.device).crashNoMore();
     try (Store store = NetworkInspector.disk(peer.device).open()) {
       expandAllDocuments(StoredMarks.logicalView(store));
     }
