@@ -21,4 +21,15 @@ public interface DocumentListener {
    */
   @InternalApi
   default void beforeVisibilityChange(DocumentId document, DocumentSnapshot state) {}
+
+  /**
+   * Returns true if this listener would ignore the next commit. The engine then need not compute
+   * the states for this listener. The result may become false only between two commits.
+   *
+   * @hidden
+   */
+  @InternalApi
+  default boolean isIdle() {
+    return false;
+  }
 }

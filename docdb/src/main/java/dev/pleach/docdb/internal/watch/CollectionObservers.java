@@ -65,6 +65,11 @@ public final class CollectionObservers implements DocumentListener {
     observations.clear();
   }
 
+  @Override
+  public boolean isIdle() {
+    return observations.isEmpty() && lastReported.isEmpty();
+  }
+
   public boolean isObserved() {
     return !observations.isEmpty();
   }

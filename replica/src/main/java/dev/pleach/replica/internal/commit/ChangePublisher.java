@@ -64,7 +64,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   /** Records the state of a watched document before the store changes. */
   void beforeNewBlocks(DocumentId id, WriteBatch.DocumentWrite write) {
     DocumentName name = write.name();
-    if (isWatchedAndReadable(name, id)) {
+    if (subscriptions.hasActiveListener(name.scope(), id) && isWatchedAndReadable(name, id)) {
       write.stateBefore(
           write.isNew()
               ? documents.emptyState(name)

@@ -32,6 +32,11 @@ public final class Subscriptions {
     return documentListeners;
   }
 
+  boolean hasActiveListener(ScopeId scope, DocumentId document) {
+    return documentListeners.byId.containsKey(document)
+        || !scopeListeners.of(scope).stream().allMatch(DocumentListener::isIdle);
+  }
+
   boolean isWatched(ScopeId scope, DocumentId document) {
     return scopeListeners.byId.containsKey(scope) || documentListeners.byId.containsKey(document);
   }
