@@ -7,6 +7,7 @@ const kind = (what, fits) => ({ what, fits })
 export const FLAG = kind('true or false', value => typeof value === 'boolean')
 export const TEXT = kind('a string', value => typeof value === 'string')
 export const NUMBER = kind('a number', Number.isFinite)
+export const FUNCTION = kind('a function', value => typeof value === 'function')
 export const LIST = kind('an array', Array.isArray)
 export const TIME = kind('a date or null', value => Number.isFinite(value instanceof Date ? value.getTime() : value))
 
