@@ -1,66 +1,185 @@
 // Binds a text area or input to a text in a document, so that several users can edit the text at the same time.
+import { TextBinding } from './binding.js'
+import { CursorTracker, cursorOptionsOf } from './cursors.js'
+import { apply, fromChanges, invert, mapPosition, mapSelection, toChanges } from './delta.js'
+import { diff, findReplacement, joinReplacements } from './diff.js'
 import { reportFailure } from './error.js'
-import { follow } from './text.js'
+import { EditHistory } from './history.js'
+import { ANY, FUNCTION, optionsOf } from './options.js'
 
-/**
- * Binds a collaborative text to a text area or input, and replaces the element's value.
- *
- * @param {import('./index.js').Text} text the result of collection.text(id, path)
- * @param {HTMLTextAreaElement | HTMLInputElement} input
- * @param {(error: Error) => void} failed receives read and write errors. A failed write is retried with the next
- *   keystroke, but an edit that this device is not allowed to write is reverted.
- * @returns {() => void} a function that removes the binding
- */
-export function bindInput (text, input, failed = reportFailure) {
-  let seen = input.value = '' // the version of the text that the user is editing
-  let isStale = false
-  let isBusy = false
-  let isComposing = false
+/** The input types that change the text at the caret. Consecutive edits of one such type are undone together. */
+const TYPING = /^(insertText|insertCompositionText|deleteContent(Backward|Forward))$/
 
-  const show = (now, changes) => {
-    const places = [input.selectionStart, input.selectionEnd].map(at => follow(at, changes))
-    if (input.value !== now) {
-      input.value = now
-      input.setSelectionRange(...places)
+/** Returns the input type of a keyboard shortcut for undo or redo, or undefined for any other key. */
+function shortcutOf ({ key = '', code, ctrlKey, metaKey, altKey, shiftKey }) {
+  if (altKey || !(ctrlKey || metaKey)) return undefined
+  const name = /^[ -~]$/.test(key) ? `Key${key.toUpperCase()}` : code // other alphabets use the position of the key
+  if (name === 'KeyZ') return shiftKey ? 'historyRedo' : 'historyUndo'
+  return name === 'KeyY' && ctrlKey && !shiftKey ? 'historyRedo' : undefined
+}
+
+/** Returns the delta that deletes the characters which an element omits, such as line breaks in a single-line input. */
+function omissionsOf (value, displayed) {
+  const changes = []
+  for (let at = 0; value.length - changes.length > displayed.length && at < value.length; at++) {
+    const character = value[at] === '\r' && value[at + 1] !== '\n' ? '\n' : value[at]
+    if (character !== displayed[at - changes.length]) changes.push({ from: at, to: at + 1, insert: '' })
+  }
+  return fromChanges(changes)
+}
+
+class InputBinding {
+  #input
+  #binding
+  #tracker
+  #onCursors
+  #history = new EditHistory()
+  #value = '' // the text including the unsaved edits; all positions in this class refer to this string
+  #displayed = '' // the last known value of the element
+  #omissions = []
+  #lastEdit
+  #editStart
+  #isComposing = false
+  #wasFocused = false
+
+  constructor (text, input, { cursors, onCursors, failed }) {
+    this.#input = input
+    this.#onCursors = onCursors
+    input.value = ''
+    this.#binding = new TextBinding(text, {
+      value: '',
+      applyRemote: delta => this.#applyRemote(delta),
+      synced: () => this.#tracker?.refresh(),
+      reverted: () => { this.#history = new EditHistory() },
+      isComposing: () => this.#isComposing,
+      failed
+    })
+    this.#tracker = cursors && new CursorTracker(text, cursors, {
+      isSynced: () => this.#binding.isSynced,
+      selection: () => {
+        this.#wasFocused ||= this.#hasFocus
+        return this.#wasFocused ? this.#selection : undefined
+      },
+      render: () => this.#notifyCursors(),
+      failed
+    })
+    for (const [target, type] of this.#events) target.addEventListener(type, this.#onEvent)
+  }
+
+  stop () {
+    for (const [target, type] of this.#events) target.removeEventListener(type, this.#onEvent)
+    this.#tracker?.stop()
+    this.#binding.stop()
+  }
+
+  get #events () {
+    const events = ['keydown', 'beforeinput', 'input', 'compositionend', 'focus'].map(type => [this.#input, type])
+    return this.#tracker ? [...events, [this.#input, 'selectionchange'], [this.#input.ownerDocument, 'selectionchange']] : events
+  }
+
+  get #hasFocus () { return this.#input.getRootNode().activeElement === this.#input }
+
+  get #selection () {
+    const { selectionStart, selectionEnd, selectionDirection } = this.#input
+    const [start, end] = [selectionStart, selectionEnd].map(at => this.#positionOf(at ?? 0))
+    return selectionDirection === 'backward' ? { anchor: end, head: start } : { anchor: start, head: end }
+  }
+
+  /** Converts a position in the element to a position in the text. */
+  #positionOf (at) { return mapPosition(at, invert(this.#value, this.#omissions)) }
+
+  #onEvent = event => {
+    if (event.type === 'keydown') this.#onCommand(event, shortcutOf(event))
+    else if (event.type === 'beforeinput') {
+      this.#editStart = this.#input.selectionStart
+      this.#onCommand(event, event.inputType)
+    } else if (event.type === 'input' || event.type === 'compositionend') this.#onInput(event)
+    else if (this.#tracker && this.#hasFocus) this.#tracker.refresh()
+  }
+
+  #onInput ({ inputType = '', isComposing = false }) {
+    this.#isComposing = isComposing
+    const delta = this.#readEdit(inputType)
+    this.#editStart = undefined
+    if (delta.length > 0) {
+      const [{ from, to, insert }] = toChanges(delta)
+      const last = this.#lastEdit
+      const isAdjacent = last?.inputType === inputType && from <= last.end && last.end <= to
+      const startsWord = /\S/.test(insert) && /\s/.test(this.#value.charAt(from - 1)) && !(isComposing && from < to)
+      this.#history.record(this.#value, delta, TYPING.test(inputType) && isAdjacent && !startsWord)
+      this.#lastEdit = { inputType, end: from + insert.length }
+      this.#update(delta)
     }
-    seen = now
+    this.#binding.edit(delta)
+    this.#notifyCursors()
   }
 
-  const sync = async () => {
-    isStale = true
-    if (isBusy) return
-    isBusy = true
-    let isRefused = false
-    try {
-      while (isStale) {
-        if (isComposing) return // the end of the composition calls sync again
-        isStale = false
-        const typed = input.value
-        const { text: now, changes } = await text.mergeChanges(seen, typed)
-        if (input.value === typed && !isComposing) show(now, changes)
-        else [seen, isStale] = [typed, true] // the user has typed more into the same text in the meantime
-      }
-    } catch (e) {
-      isRefused = e.kind === 'NotAllowed' && input.value !== seen
-      failed(e)
-    } finally {
-      isBusy = false
+  /** Returns the user's edit. The selection determines which of several equal characters was typed or deleted. */
+  #readEdit (inputType) {
+    const [before, after] = [this.#displayed, this.#input.value.toWellFormed()]
+    if (before === after) return []
+    const caret = this.#input.selectionEnd
+    const isAtCaret = caret !== null && (TYPING.test(inputType) || /LineBreak|Paste|Cut|deleteWord/.test(inputType))
+    const start = Math.min(this.#editStart ?? caret, caret - Math.max(0, after.length - before.length))
+    const changes = isAtCaret
+      ? [findReplacement(before, after, start, caret)]
+      : toChanges(joinReplacements(before, diff(before, after)))
+    return fromChanges(changes.map(({ from, to, insert }) => ({ from: this.#positionOf(from), to: this.#positionOf(to), insert })))
+  }
+
+  #onCommand (event, inputType) {
+    if (inputType !== 'historyUndo' && inputType !== 'historyRedo') return
+    if (event.defaultPrevented || this.#isComposing || this.#input.readOnly) return
+    event.preventDefault()
+    const delta = inputType === 'historyUndo' ? this.#history.undo(this.#value) : this.#history.redo(this.#value)
+    if (!delta) return
+    const caret = mapPosition(toChanges(delta).at(-1).to, delta, true)
+    this.#lastEdit = undefined
+    this.#display(delta, { anchor: caret, head: caret })
+    this.#binding.edit(delta)
+    const { InputEvent } = this.#input.ownerDocument.defaultView
+    this.#input.dispatchEvent(new InputEvent('input', { inputType, bubbles: true, composed: true }))
+  }
+
+  #applyRemote (delta) {
+    this.#isComposing = false // a forbidden edit is also reverted during a composition, and the new value ends the composition
+    this.#history.map(delta)
+    if (this.#lastEdit) this.#lastEdit.end = mapPosition(this.#lastEdit.end, delta)
+    this.#display(delta, mapSelection(this.#selection, delta))
+    this.#notifyCursors()
+  }
+
+  /** Applies a delta to the element, and sets the selection. */
+  #display (delta, selection) {
+    const input = this.#input
+    const { scrollTop, scrollLeft } = input
+    input.value = apply(this.#value, delta)
+    this.#update(delta)
+    const { anchor, head } = mapSelection(selection, this.#omissions)
+    if (input.selectionStart !== null) { // some types, such as email, have no selection
+      input.setSelectionRange(Math.min(anchor, head), Math.max(anchor, head), head < anchor ? 'backward' : 'forward')
     }
-    if (isRefused) { // reverts the edit, which would otherwise appear to be saved
-      input.value = seen
-      sync()
-    }
+    Object.assign(input, { scrollTop, scrollLeft })
   }
 
-  const onInput = event => {
-    isComposing = event.isComposing && event.type !== 'compositionend'
-    sync()
+  /** Records a delta that the element already displays. */
+  #update (delta) {
+    this.#value = apply(this.#value, delta)
+    this.#displayed = this.#input.value.toWellFormed()
+    this.#omissions = omissionsOf(this.#value, this.#displayed)
+    this.#tracker?.map(delta)
   }
 
-  const stop = text.observe(sync, failed)
-  for (const type of ['input', 'compositionend']) input.addEventListener(type, onInput)
-  return () => {
-    stop()
-    for (const type of ['input', 'compositionend']) input.removeEventListener(type, onInput)
+  #notifyCursors () {
+    this.#onCursors?.(this.#tracker?.cursors.map(cursor => ({ ...cursor, ...mapSelection(cursor, this.#omissions) })) ?? [])
   }
+}
+
+/** Binds a collaborative text to a text area or input. See input.d.ts. */
+export function bindInput (text, input, options) {
+  const given = typeof options === 'function' ? { failed: options } : options
+  const { cursors, onCursors, failed = reportFailure } =
+    optionsOf('bindInput', given, { cursors: ANY, onCursors: FUNCTION, failed: FUNCTION })
+  const binding = new InputBinding(text, input, { cursors: cursorOptionsOf(cursors), onCursors, failed })
+  return () => binding.stop()
 }

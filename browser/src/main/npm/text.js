@@ -1,12 +1,8 @@
 import { isBeforeCollection, reportFailure } from './error.js'
+import { write } from './values.js'
 
-const textOf = spans => spans.map(span => span.insert).join('')
-
-/** Maps a position in a text through changes, which are ordered from the end of the text to its beginning. */
-export function follow (at, changes) {
-  return changes.reduce((now, { at: from, deleted, inserted }) =>
-    now <= from ? now : Math.max(now, from + deleted.length) + inserted.length - deleted.length, at)
-}
+/** Returns the characters of spans, without the marks. */
+export const textOf = spans => spans.map(span => span.insert).join('')
 
 /** A collaborative text in a document. Positions count UTF-16 code units, as in JavaScript strings. */
 export class Text {
@@ -48,4 +44,7 @@ export class Text {
     const listen = () => spans => next(textOf(spans), spans)
     return this.#client.observe('observeText', this.#place, listen, failed, isBeforeCollection)
   }
+
+  /** Returns a string that is equal for the same field of the same document. */
+  toString () { return write(this.#place) }
 }

@@ -1,0 +1,118 @@
+// Binds a CodeMirror 6 editor to a text in a document, and draws the cursors of other users.
+import { Annotation, Text, Transaction } from '@codemirror/state'
+import { Decoration, EditorView, ViewPlugin, WidgetType } from '@codemirror/view'
+import { TextBinding } from './binding.js'
+import { CursorTracker, cursorOptionsOf } from './cursors.js'
+import { fromChanges, toChanges } from './delta.js'
+import { reportFailure } from './error.js'
+import { ANY, FUNCTION, optionsOf } from './options.js'
+
+/** Identifies the plugin that has dispatched a transaction, so that the plugin does not store the transaction again. */
+const origin = Annotation.define()
+
+const theme = EditorView.baseTheme({
+  '.cm-remoteSelection': { backgroundColor: 'color-mix(in srgb, var(--cursor-color) 25%, transparent)' },
+  '.cm-remoteCaret': { position: 'relative', borderLeft: '2px solid var(--cursor-color)', margin: '0 -1px', pointerEvents: 'none' },
+  '.cm-remoteCaret::after': {
+    content: 'attr(data-name)',
+    position: 'absolute',
+    left: '-2px',
+    bottom: '100%',
+    padding: '0 3px',
+    borderRadius: '3px',
+    font: '10px/12px system-ui, sans-serif',
+    whiteSpace: 'nowrap',
+    color: '#fff',
+    backgroundColor: 'var(--cursor-color)'
+  },
+  // The editor would clip a name above the first line.
+  '.cm-line:first-child .cm-remoteCaret::after': { bottom: 'auto', top: '100%' }
+})
+
+class CaretWidget extends WidgetType {
+  constructor (name, color) {
+    super()
+    this.name = name
+    this.color = color
+  }
+
+  eq (other) { return this.name === other.name && this.color === other.color }
+
+  toDOM (view) {
+    const caret = view.dom.ownerDocument.createElement('span')
+    caret.className = 'cm-remoteCaret'
+    caret.dataset.name = this.name
+    caret.style.setProperty('--cursor-color', this.color)
+    caret.setAttribute('aria-hidden', 'true')
+    return caret
+  }
+}
+
+function decorationsOf (cursors, length) {
+  return Decoration.set(cursors.flatMap(({ name, color, anchor, head }) => {
+    const [from, to] = [Math.min(anchor, head), Math.min(Math.max(anchor, head), length)]
+    const caret = Decoration.widget({ widget: new CaretWidget(name, color), side: 1 }).range(Math.min(head, length))
+    const mark = Decoration.mark({ class: 'cm-remoteSelection', attributes: { style: `--cursor-color: ${color}` } })
+    return from < to ? [caret, mark.range(from, to)] : [caret]
+  }), true)
+}
+
+function deltaOf (changeSet) {
+  const changes = []
+  changeSet.iterChanges((from, to, newFrom, newTo, inserted) => changes.push({ from, to, insert: String(inserted).toWellFormed() }))
+  return fromChanges(changes)
+}
+
+class SharedTextPlugin {
+  #binding
+  #tracker
+  #wasFocused = false
+  decorations = Decoration.none
+
+  constructor (view, text, cursors, failed) {
+    this.#binding = new TextBinding(text, {
+      value: String(view.state.doc),
+      applyRemote: delta => view.dispatch({
+        // CodeMirror would remove carriage returns from a string, and positions would then differ from the stored text.
+        changes: toChanges(delta).map(change => ({ ...change, insert: Text.of(change.insert.split('\n')) })),
+        annotations: [origin.of(this), Transaction.remote.of(true), Transaction.addToHistory.of(false)],
+        filter: false
+      }),
+      synced: () => this.#tracker?.refresh(),
+      failed
+    })
+    this.#tracker = cursors && new CursorTracker(text, cursors, {
+      isSynced: () => this.#binding.isSynced,
+      selection: () => {
+        this.#wasFocused ||= view.root.activeElement === view.contentDOM
+        return this.#wasFocused ? view.state.selection.main : undefined
+      },
+      render: () => view.dispatch({}),
+      failed
+    })
+  }
+
+  update ({ transactions, selectionSet, focusChanged, state }) {
+    for (const transaction of transactions.filter(({ docChanged }) => docChanged)) {
+      const delta = deltaOf(transaction.changes)
+      this.#tracker?.map(delta)
+      if (transaction.annotation(origin) !== this) this.#binding.edit(delta)
+    }
+    if (!this.#tracker) return
+    if (selectionSet || focusChanged) this.#tracker.refresh()
+    this.decorations = decorationsOf(this.#tracker.cursors, state.doc.length)
+  }
+
+  destroy () {
+    this.#tracker?.stop()
+    this.#binding.stop()
+  }
+}
+
+/** Returns an extension that binds the editor to a collaborative text. See codemirror.d.ts. */
+export function sharedText (text, options) {
+  const { cursors, failed = reportFailure } = optionsOf('sharedText', options, { cursors: ANY, failed: FUNCTION })
+  const cursorOptions = cursorOptionsOf(cursors)
+  const create = view => new SharedTextPlugin(view, text, cursorOptions, failed)
+  return [ViewPlugin.define(create, { decorations: plugin => plugin.decorations }), theme]
+}
