@@ -1,0 +1,154 @@
+package dev.pleach.node.browser;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import dev.pleach.node.internal.text.Json;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests the editor bindings and the React hooks in Chromium, with two peers that sync through a
+ * node. Most tests are scripts in {@code src/test/js/editing}. The system property {@code
+ * pleach.editing.seeds} sets the number of runs of each randomized script.
+ */
+@Tag("interop")
+@Timeout(300)
+class EditingTest {
+  private static final Path ROOT = Path.of(System.getProperty("pleach.root", ".."));
+  private static final Path NODE = ROOT.resolve("target/interop/bin/node");
+  private static final Path FIXTURE = ROOT.resolve("node/src/test/js");
+  private static final int SEEDS = Integer.getInteger("pleach.editing.seeds", 1);
+  private static final int CONTROL = 2;
+  private static final int SHIFT = 8;
+
+  private static final Deque<AutoCloseable> resources = new ArrayDeque<>();
+  private static BrowserTab tab;
+
+  @BeforeAll
+  static void openPeers(@TempDir Path folder) throws Exception {
+    assumeTrue(
+        Files.isExecutable(NODE) && Files.isDirectory(FIXTURE.resolve("node_modules/esbuild")),
+        "the editors are not installed: run .ci/interop-setup, or build with -Pinterop");
+    TestSite site = register(new TestSite(folder));
+    tab = register(register(Chromium.start(folder)).open(site));
+    tab.sendCommand("Emulation.setFocusEmulationEnabled", Json.node("enabled", true));
+    tab.evaluate(bundleScripts());
+    tab.run(
+        """
+        const { open } = await import('/index.js')
+        window.context = { databases: [], open: (name = 'ann') => open({ name, persist: false }) }
+        for (const name of ['ann', 'bob']) {
+          const pleach = await context.open(name)
+          %s
+          context.databases.push(database)
+        }
+        """
+            .formatted(site.join(site.nodePort())));
+  }
+
+  @AfterAll
+  static void closeResources() throws Exception {
+    while (!resources.isEmpty()) {
+      resources.pop().close();
+    }
+  }
+
+  private static <T extends AutoCloseable> T register(T resource) {
+    resources.push(resource);
+    return resource;
+  }
+
+  private static String bundleScripts() throws Exception {
+    Process process =
+        new ProcessBuilder(NODE.toString(), FIXTURE.resolve("editing/bundle.mjs").toString())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    String script = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).isZero();
+    return script;
+  }
+
+  @TestFactory
+  Stream<DynamicTest> scripts() throws Exception {
+    return tab.run("return Object.keys(editing.tests).join('\\n')")
+        .lines()
+        .flatMap(
+            name ->
+                IntStream.rangeClosed(1, name.contains("_random") ? SEEDS : 1)
+                    .mapToObj(seed -> scriptTest(name, seed)));
+  }
+
+  private static DynamicTest scriptTest(String name, int seed) {
+    String script = "await editing.run('%s', { ...context, seed: %d })".formatted(name, seed);
+    return dynamicTest(name, () -> tab.run(script));
+  }
+
+  @Test
+  void bindInput_undoKeyAfterRemoteEdit_undoesOwnWords() throws Exception {
+    bindTextArea("keys");
+    for (char key : "aa bb".toCharArray()) {
+      tab.sendCommand("Input.insertText", Json.node("text", String.valueOf(key)));
+    }
+    tab.await("await text.read()", "aa bb");
+    tab.run("await text.insert(1, '!')");
+    tab.await("input.value", "a!a bb");
+
+    pressZ(CONTROL);
+    tab.await("await text.read()", "a!a ");
+    pressZ(CONTROL);
+    tab.await("await text.read()", "!");
+    pressZ(CONTROL | SHIFT);
+    tab.await("await text.read()", "a!a ");
+  }
+
+  @Test
+  void bindInput_remoteEditDuringComposition_keepsBothEdits() throws Exception {
+    bindTextArea("composition");
+    compose("k");
+    tab.await("await text.read()", "k");
+    tab.run("await text.insert(0, '!')");
+    compose("か");
+    tab.sendCommand("Input.insertText", Json.node("text", "垣"));
+
+    tab.await("[input.value, await text.read()]", "!垣,!垣");
+    pressZ(CONTROL);
+    tab.await("await text.read()", "!");
+  }
+
+  private static void bindTextArea(String id) throws Exception {
+    tab.run(
+        """
+        const { bindInput } = await import('/input.js')
+        window.text = todos.text('%s', 'text')
+        window.input = document.body.appendChild(document.createElement('textarea'))
+        bindInput(text, input)
+        input.focus()
+        """
+            .formatted(id));
+  }
+
+  private static void compose(String text) throws Exception {
+    tab.sendCommand(
+        "Input.imeSetComposition", Json.node("text", text, "selectionStart", 1, "selectionEnd", 1));
+  }
+
+  private static void pressZ(int modifiers) throws Exception {
+    tab.sendCommand(
+        "Input.dispatchKeyEvent", Json.node("type", "keyDown", "key", "z", "modifiers", modifiers));
+  }
+}
