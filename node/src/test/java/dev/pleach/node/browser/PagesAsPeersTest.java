@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pleach.node.internal.demo.PageDemo;
+import dev.pleach.node.internal.text.Json;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,10 @@ class PagesAsPeersTest {
       Path.of(System.getProperty("pleach.root", "..")).resolve("browser/target/npm");
 
   private static final String TITLES =
-      "[...document.querySelectorAll('li input[type=text]')].map(x => x.value).sort().join()";
+      "[...document.querySelectorAll('li textarea')].map(x => x.value).sort().join()";
+
+  private static final String STATE = "document.getElementById('state').textContent";
+  private static final String NOTES = "document.getElementById('notes')";
 
   /**
    * A script that inserts documents continuously through a second handle on the page's peer, as
@@ -56,6 +60,38 @@ class PagesAsPeersTest {
     return seen.equals("undefined") ? 0 : Integer.parseInt(seen);
   }
 
+  private static void type(BrowserTab tab, int position, String text) throws Exception {
+    tab.run("%1$s.focus(); %1$s.setSelectionRange(%2$d, %2$d)".formatted(NOTES, position));
+    tab.sendCommand("Input.insertText", Json.node("text", text));
+  }
+
+  private static void checkCopyButton(BrowserTab tab) throws Exception {
+    tab.run(
+        """
+        navigator.clipboard.writeText = async text => { window.clipboardText = text }
+        for (const id of ['share', 'copy']) document.getElementById(id).click()
+        document.getElementById('sharing').close()
+        """);
+    tab.await("window.clipboardText", tab.run("return location.href"));
+  }
+
+  private static void checkOfflineEditing(BrowserTab ann, BrowserTab bob) throws Exception {
+    type(ann, 0, "hedge");
+    bob.await(NOTES + ".value", "hedge");
+    ann.run(NOTES + ".setSelectionRange(1, 5)");
+    bob.await("document.querySelector('.layer mark')?.textContent", "edge");
+
+    bob.run("document.getElementById('online').click()");
+    bob.await(STATE, "Offline. Edits are saved here.");
+    type(ann, 0, "the ");
+    type(bob, 5, " grows");
+    ann.await(NOTES + ".value", "the hedge");
+    bob.await(NOTES + ".value", "hedge grows");
+    bob.run("document.getElementById('online').click()");
+    ann.await(NOTES + ".value", "the hedge grows");
+    bob.await(NOTES + ".value", "the hedge grows");
+  }
+
   @Test
   void pages_nodeStoppedAndOnePageKilled_keepSyncingAndLoseNoWrites() throws Exception {
     assumeTrue(Files.exists(PACKAGE.resolve("pleach.wasm")), "skipped: the page is not built");
@@ -64,6 +100,7 @@ class PagesAsPeersTest {
         Chromium one = Chromium.start(Files.createDirectory(folder.resolve("one")));
         BrowserTab ann = one.open(demo.link())) {
       String link = demo.link();
+      ann.awaitValue(STATE, "Nobody else is here.");
       int last;
       Path profile = Files.createDirectory(folder.resolve("other"));
       try (Chromium other = Chromium.start(profile);
@@ -73,7 +110,11 @@ class PagesAsPeersTest {
         bob.awaitValue(TITLES, "hedge");
         add(bob, "eggs");
         ann.awaitValue(TITLES, "eggs,hedge");
-        ann.awaitValue("document.getElementById('state').textContent", "with 2 others");
+        ann.await(STATE + ".startsWith('Connected to')", "true");
+        checkCopyButton(ann);
+        checkOfflineEditing(ann, bob);
+        ann.run("window.peer = await (await import('./pleach/index.js')).open({ name: 'list' })");
+        ann.await("(await peer.status()).peers.length", "2");
 
         demo.stopNodeAndWebServer();
         add(bob, "milk");

@@ -17,8 +17,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Demonstrates a todo list whose web pages are peers. A node syncs with the pages, and a signalling
- * server lets the pages connect to each other without the node.
+ * Demonstrates a todo list and a shared text whose web pages are peers. A node syncs with the
+ * pages, and a signalling server lets the pages connect to each other without the node.
  */
 public final class PageDemo implements AutoCloseable {
   private final SignalServer signals;
@@ -50,13 +50,16 @@ public final class PageDemo implements AutoCloseable {
     }
     list = node.pleach().createDatabase();
     list.createCollection("todos");
+    list.createCollection("notes");
   }
 
   private static NodeAdapters parts(InetAddress host) {
     String family = host.getHostAddress().contains(":") ? "/ip6/" : "/ip4/";
+    // A relay forwards the cursors of pages that cannot connect to each other directly.
+    Settings relay = Settings.NONE.with("RELAY", "true");
     return new NodeAdapters(
         new NodeAdapters.AdapterSpec(NodeAdapters.STORE, Settings.NONE),
-        List.of(new NodeAdapters.AdapterSpec(NodeAdapters.TRANSPORT, Settings.NONE)),
+        List.of(new NodeAdapters.AdapterSpec(NodeAdapters.TRANSPORT, relay)),
         List.of(new PeerAddress(family + host.getHostAddress() + "/tcp/0/ws")));
   }
 

@@ -1,8 +1,14 @@
-// A todo list whose page is a peer. The list is stored in this browser, and is merged with the edits of
+// A todo list and a shared text whose page is a peer. The data is stored in this browser, and is merged with the edits of
 // other peers whenever those peers are reachable.
+import { bindNotes } from './notes.js'
 import { open } from './pleach/index.js'
 
-const STATUS_MILLIS = 1000
+const NAMES = ['Alder', 'Birch', 'Cedar', 'Elm', 'Hazel', 'Holly', 'Linden', 'Maple', 'Oak', 'Rowan', 'Willow', 'Yew']
+
+/** The number of the simulated device. Each device has its own peer, whereas the tabs of one device share a peer. */
+const DEVICE = Number(new URLSearchParams(location.search).get('device')?.match(/^\d{1,3}$/)?.[0] ?? 1)
+const STORE = DEVICE === 1 ? 'list' : `list-${DEVICE}`
+
 const $ = id => document.getElementById(id)
 
 function fail (e) {
@@ -15,27 +21,34 @@ async function listOf (pleach) {
   const invite = location.hash.slice(1)
   if (invite) {
     const joined = await pleach.join(decodeURIComponent(invite))
-    localStorage.setItem('list', joined.address)
+    localStorage.setItem(STORE, joined.address)
     return joined
   }
   const known = await pleach.databases()
-  return known.find(one => one.address === localStorage.getItem('list')) ?? known[0] ?? pleach.createDatabase()
+  return known.find(one => one.address === localStorage.getItem(STORE)) ?? known[0] ?? pleach.createDatabase()
 }
 
 function row (todos, todo) {
   const item = document.createElement('li')
   const done = Object.assign(document.createElement('input'), { type: 'checkbox' })
-  const title = Object.assign(document.createElement('input'), { type: 'text', maxLength: 500 })
+  const title = Object.assign(document.createElement('textarea'), { rows: 1, maxLength: 500 })
+  const field = Object.assign(document.createElement('div'), { className: 'field' })
   const remove = Object.assign(document.createElement('button'), { textContent: '×', title: 'Delete' })
   done.setAttribute('aria-label', 'Done')
   title.setAttribute('aria-label', 'Entry')
   const byId = { _id: todo._id }
   done.onchange = () => todos.updateOne(byId, { $set: { done: done.checked } }).catch(fail)
   title.onchange = () => todos.updateOne(byId, { $set: { title: title.value } }).catch(fail)
-  title.onkeydown = e => { if (e.key === 'Enter') title.blur() }
+  title.onkeydown = e => {
+    if (e.key !== 'Enter' || e.isComposing) return
+    e.preventDefault()
+    title.blur()
+  }
+  title.oninput = () => { field.dataset.value = title.value }
   remove.onclick = () => todos.deleteOne(byId).catch(fail)
-  item.append(done, title, remove)
-  return { item, done, title, todo: {} }
+  field.append(title)
+  item.append(done, field, remove)
+  return { item, done, title, field, todo: {} }
 }
 
 function show (todos, rows, list) {
@@ -47,7 +60,7 @@ function show (todos, rows, list) {
       one.done.checked = todo.done === true
       one.item.classList.toggle('done', todo.done === true)
       // Does not overwrite a field that the user is editing.
-      if (document.activeElement !== one.title) one.title.value = todo.title ?? ''
+      if (document.activeElement !== one.title) one.field.dataset.value = one.title.value = todo.title ?? ''
     }
     return one.item
   })
@@ -58,16 +71,75 @@ function show (todos, rows, list) {
   $('empty').hidden = items.length > 0
 }
 
-async function showState (pleach) {
-  const { peers } = await pleach.status()
-  $('state').textContent = peers.length === 0 ? 'kept here' : peers.length === 1 ? 'with one other' : `with ${peers.length} others`
-  $('state').classList.toggle('good', peers.length > 0)
+/** Returns a random name that persists across reloads. Consecutive devices of one browser have different names. */
+function userName () {
+  const first = Number(localStorage.getItem('firstName') ?? Math.floor(Math.random() * NAMES.length))
+  localStorage.setItem('firstName', first)
+  return NAMES[(first + DEVICE) % NAMES.length]
+}
+
+function describeState ({ isOnline, peers }, names) {
+  if (!isOnline) return 'Offline. Edits are saved here.'
+  if (peers.length === 0) return 'Not connected. Edits are saved here.'
+  return names.length === 0 ? 'Nobody else is here.' : `Connected to ${new Intl.ListFormat('en').format(names)}`
+}
+
+/** Displays the connection state. The state names the other pages, and omits the node. */
+function bindState (pleach, database, name) {
+  let status = { isOnline: true, peers: [] }
+  let names = []
+  const render = () => {
+    const description = describeState(status, names)
+    if ($('state').textContent !== description) $('state').textContent = description // screen readers announce each write
+    $('state').classList.toggle('good', status.isOnline && status.peers.length > 0)
+  }
+  pleach.observeStatus(now => {
+    if (now.isOnline !== status.isOnline) $('online').checked = now.isOnline
+    status = now
+    render()
+  }, fail)
+  database.shareValues('users', { name }, others => {
+    names = others.filter(({ peer, values }) => peer && NAMES.includes(values.name)).map(({ values }) => values.name).sort()
+    render()
+  }, fail)
+  $('online').onchange = () => pleach.setOnline($('online').checked).catch(e => {
+    $('online').checked = status.isOnline
+    fail(e)
+  })
+}
+
+async function copyLink () {
+  try {
+    await navigator.clipboard.writeText($('invite').textContent)
+    $('copied').textContent = 'Copied'
+  } catch {
+    getSelection().selectAllChildren($('invite'))
+    $('copied').textContent = 'The browser denied access to the clipboard. Copy the selected link.'
+  }
+}
+
+async function bindSharing (database) {
+  const hash = location.hash || `#${encodeURIComponent(await database.invite())}`
+  const url = location.origin + location.pathname + hash
+  $('invite').textContent = url
+  $('device').href = `?device=${DEVICE + 1}${hash}`
+  $('device').onclick = e => {
+    if (window.open($('device').href, '_blank', `width=440,height=820,left=${screen.availWidth - 440}`)) e.preventDefault()
+  }
+  $('copy').onclick = copyLink
+  $('send').hidden = !navigator.share
+  $('send').onclick = () => navigator.share({ title: document.title, url }).catch(e => e.name === 'AbortError' || fail(e))
+  $('share').onclick = () => {
+    $('copied').textContent = ''
+    $('sharing').showModal()
+  }
+  $('share').hidden = false
 }
 
 async function start () {
   navigator.serviceWorker?.register('./sw.js')
   const { signals } = await (await fetch('settings.json')).json()
-  const pleach = await open({ name: 'list', signals })
+  const pleach = await open({ name: STORE, signals })
   const database = await listOf(pleach)
   const todos = await database.collection('todos')
   const rows = new Map()
@@ -82,14 +154,15 @@ async function start () {
       fail(e)
     })
   }
-  $('share').hidden = false
-  $('share').onclick = async () => {
-    const link = `${location.origin}${location.pathname}#${encodeURIComponent(await database.invite())}`
-    $('invite').textContent = link
-    if (navigator.share) navigator.share({ title: 'Shared list', url: link }).catch(() => $('sharing').showModal())
-    else $('sharing').showModal()
-  }
-  setInterval(() => showState(pleach).catch(fail), STATUS_MILLIS)
+  const name = userName()
+  $('name').textContent = `· you are ${name}`
+  bindNotes(database, $('notes'), name, fail)
+  bindState(pleach, database, name)
+  for (const element of document.querySelectorAll('[inert]')) element.inert = false
+  await bindSharing(database)
 }
 
+// The link of a restarted demo differs only in its fragment, for which the browser does not load the page again.
+addEventListener('hashchange', () => location.reload())
+document.querySelector('details').open = DEVICE === 1
 start().catch(fail)

@@ -1,7 +1,7 @@
 // Caches the files of the page, so that the page opens offline. A timely network response takes precedence over the cache.
 const FILES = 'list'
 const PATIENCE_MILLIS = 2000
-const OWN = ['./', 'app.js', 'settings.json', 'icon.svg', 'manifest.webmanifest']
+const OWN = ['./', 'app.js', 'notes.js', 'settings.json', 'icon.svg', 'manifest.webmanifest']
 
 async function keepAll () {
   const { files } = await (await fetch('settings.json')).json()
