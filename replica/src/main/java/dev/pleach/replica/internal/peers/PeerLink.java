@@ -133,6 +133,13 @@ public final class PeerLink {
   private boolean isYielding;
 
   private final Set<ScopeId> inSync = new HashSet<>();
+
+  /**
+   * The scopes that were last found equal to a claim from before the local join. The next claim of
+   * the peer may differ, so only a new comparison confirms that such a scope is in sync.
+   */
+  private final Set<ScopeId> equalToStaleClaim = new HashSet<>();
+
   private boolean open = true;
   private boolean isHandshakeDone;
   private final Instant connectedAt;
@@ -404,10 +411,12 @@ public final class PeerLink {
     subscriptions.updateAll();
     step(() -> session.scopesChanged(now()));
     inSync.retainAll(session.sharedScopesView());
+    equalToStaleClaim.retainAll(session.sharedScopesView());
   }
 
   void scopeChanged(ScopeId scope) {
     inSync.remove(scope);
+    equalToStaleClaim.remove(scope);
     step(() -> session.scopeChanged(scope, now()));
   }
 
@@ -429,7 +438,9 @@ public final class PeerLink {
    * reported since both joined the scope.
    */
   boolean isInSync(ScopeId scope) {
-    return inSync.contains(scope) && session.isConfirmed(scope);
+    return inSync.contains(scope)
+        && session.isConfirmed(scope)
+        && !equalToStaleClaim.contains(scope);
   }
 
   /** Returns true if the peer stores the whole scope, and has sent all of its documents. */
@@ -583,6 +594,11 @@ public final class PeerLink {
       return;
     }
     isSuspect = false;
+    if (session.isConfirmed(scope)) {
+      equalToStaleClaim.remove(scope);
+    } else {
+      equalToStaleClaim.add(scope);
+    }
     if (inSync.add(scope)) {
       sliceResult.recordAgreement();
     }
