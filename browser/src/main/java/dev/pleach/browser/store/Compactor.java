@@ -83,24 +83,31 @@ public final class Compactor implements AutoCloseable {
         .thenCompose(
             deleted -> {
               CompletableFuture<Void> done = new CompletableFuture<>();
-              Compaction compaction = store.tree().compaction();
-              executor.run(() -> step(compaction, removals, done));
+              submit(() -> step(store.beginCompaction(), removals, done), done);
               return done;
             });
   }
 
   private void step(Compaction compaction, long removals, CompletableFuture<Void> done) {
-    try {
-      if (compaction.step()) {
-        executor.run(() -> step(compaction, removals, done));
-        return;
-      }
+    if (compaction.step()) {
+      submit(() -> step(compaction, removals, done), done);
+    } else {
       store.onCompacted(removals);
-    } catch (RuntimeException e) {
-      done.completeExceptionally(e);
-      return;
+      done.complete(null);
     }
-    done.complete(null);
+  }
+
+  /** Runs a step between two calls, because a step would split the log record of a call. */
+  private void submit(Runnable step, CompletableFuture<Void> done) {
+    Runnable guarded =
+        () -> {
+          try {
+            step.run();
+          } catch (RuntimeException e) {
+            done.completeExceptionally(e);
+          }
+        };
+    executor.run(() -> store.whenDurable(guarded));
   }
 
   @Override

@@ -24,6 +24,9 @@ final class LsmTree implements StoreTables.Records<Table> {
   /** The number of runs above which reads become slow. */
   private static final int RUNS_MAX = 8;
 
+  /** The size at which a group is split to bound its memory, as a multiple of the log size. */
+  private static final int GROUP_LOGS_MAX = 64;
+
   private final List<DiskFile> files;
   private final Limits limits;
   private final ManifestFiles manifests;
@@ -48,6 +51,14 @@ final class LsmTree implements StoreTables.Records<Table> {
 
   private Optional<String> maintenanceFailure = Optional.empty();
   private boolean isClosed;
+
+  private boolean isGroupOpen;
+
+  /** The marker of the open group, until the first write of the group has succeeded. */
+  private Optional<Entry> groupMarker = Optional.empty();
+
+  /** The failure after which the memtable contains entries that are not in the log. */
+  private Optional<StoreException> groupFailure = Optional.empty();
 
   LsmTree(List<DiskFile> files, Limits limits) {
     this.files = List.copyOf(files);
@@ -93,6 +104,9 @@ final class LsmTree implements StoreTables.Records<Table> {
     if (isClosed) {
       throw new StoreException("the store is closed");
     }
+    if (groupFailure.isPresent()) {
+      throw notSaved(groupFailure.get());
+    }
   }
 
   Optional<String> maintenanceFailure() {
@@ -126,7 +140,8 @@ final class LsmTree implements StoreTables.Records<Table> {
   void prepareWrite() {
     try {
       manifests.discardFailedWrite();
-      if (log.bytes() >= 4L * limits.logBytes()) {
+      if (log.bytes() >= 4L * limits.logBytes()
+          || log.stagedBytes() >= GROUP_LOGS_MAX * limits.logBytes()) {
         flushMemtable();
       }
     } catch (StoreException e) {
@@ -144,28 +159,82 @@ final class LsmTree implements StoreTables.Records<Table> {
   }
 
   /**
-   * Writes entries atomically, and returns when they are durable. If a key occurs several times,
-   * the last entry wins.
+   * Writes entries atomically, and returns when they are durable or part of the open group. If a
+   * key occurs several times, the last entry wins.
    */
   void write(List<Entry> entries) {
-    EntryBuffer record = new EntryBuffer(WriteAheadLog.HEADER_BYTES);
-    entries.forEach(record::add);
     long before = workBytes / limits.stepBytes();
     try {
       if (!isFreeing(entries)) {
         segments.resize();
       }
-      log.add(record, manifest.number());
+      append(entries);
     } catch (StoreException e) {
       throw handleWriteFailure(e);
+    }
+    long steps = workBytes / limits.stepBytes() - before;
+    runMaintenance(() -> runMaintenanceSteps(steps));
+  }
+
+  /** Writes entries like {@link #write}, but reserves no space and runs no maintenance. */
+  void append(List<Entry> entries) {
+    checkOpen();
+    EntryBuffer record = new EntryBuffer(isGroupOpen ? 0 : WriteAheadLog.HEADER_BYTES);
+    groupMarker.ifPresent(record::add);
+    entries.forEach(record::add);
+    if (isGroupOpen) {
+      log.stage(record);
+    } else {
+      log.add(record, manifest.number());
     }
     if (isMemtableScanned && scans > 0) {
       memtable = new TreeMap<>(memtable);
       isMemtableScanned = false;
     }
+    groupMarker.ifPresent(this::addToMemtable);
+    groupMarker = Optional.empty();
     entries.forEach(this::addToMemtable);
-    long steps = workBytes / limits.stepBytes() - before;
-    runMaintenance(() -> runMaintenanceSteps(steps));
+  }
+
+  /**
+   * Starts a group of writes that become durable atomically in {@link #endGroup}. A failed write, a
+   * compaction or the size limit makes the earlier writes of the group durable sooner.
+   *
+   * @param marker an entry that is durable if any write of the group is durable
+   */
+  void beginGroup(Entry marker) {
+    checkOpen();
+    isGroupOpen = true;
+    groupMarker = Optional.of(marker);
+  }
+
+  boolean hasGroupWritten() {
+    return groupMarker.isEmpty();
+  }
+
+  /** Makes the group durable. If this method throws, all later reads and writes also throw. */
+  void endGroup() {
+    isGroupOpen = false;
+    groupMarker = Optional.empty();
+    commitStaged();
+    if (log.bytes() >= limits.logBytes()) {
+      runMaintenance(this::flushMemtable);
+    }
+  }
+
+  /** Returns true if no group is open and no group has failed. */
+  boolean isDurable() {
+    return !isGroupOpen && groupFailure.isEmpty();
+  }
+
+  private void commitStaged() {
+    checkOpen();
+    try {
+      log.commitStaged(manifest.number());
+    } catch (StoreException e) {
+      groupFailure = Optional.of(e);
+      throw handleWriteFailure(e);
+    }
   }
 
   /**
@@ -182,10 +251,14 @@ final class LsmTree implements StoreTables.Records<Table> {
     } catch (StoreException retryFailure) {
       e.addSuppressed(retryFailure); // the next write retries this first
     }
-    if (log.bytes() > 0) {
+    if (log.bytes() + log.stagedBytes() > 0 && groupFailure.isEmpty()) {
       runMaintenance(
           this::flushMemtable); // frees the log's space for the next changes, such as deletions
     }
+    return notSaved(e);
+  }
+
+  private static StoreException notSaved(StoreException e) {
     return new StoreException(
         ("this change was not saved (%s): free up space on this device and try again;"
                 + " all previously saved data is intact")
@@ -216,7 +289,7 @@ final class LsmTree implements StoreTables.Records<Table> {
   /** Runs some maintenance steps, which keep the log short, the runs few and the files small. */
   private void runMaintenanceSteps(long steps) {
     long left = steps;
-    if (log.bytes() >= limits.logBytes()) {
+    if (log.bytes() >= limits.logBytes() && !isGroupOpen) {
       flushMemtable();
       left--;
     } else if (steps == 0 && hasMergeBacklog()) {
@@ -235,6 +308,7 @@ final class LsmTree implements StoreTables.Records<Table> {
   }
 
   void flushMemtable() {
+    commitStaged();
     List<SortedRun> runs = new ArrayList<>(manifest.runs());
     List<Segment> written = new ArrayList<>();
     SegmentWriter segment = new SegmentWriter(limits);
@@ -306,7 +380,7 @@ final class LsmTree implements StoreTables.Records<Table> {
 
   /** Runs one step of a compaction. No data is lost if the step fails. */
   void runCompactionStep(Runnable step) {
-    checkOpen();
+    commitStaged();
     if (scans > 0) {
       throw new StoreException(
           "the store cannot be compacted during a scan: try again after the scan");

@@ -27,7 +27,8 @@ import java.util.Set;
  *
  * <p>This class meets the contract of {@link Store}, except that it is not thread-safe. Visitors
  * may call the store. Memory use is bounded, regardless of the amount of stored data. After a
- * failed write, the store continues to work as soon as the files are writable again.
+ * failed write, the store continues to work as soon as the files are writable again. Commits inside
+ * {@link Receipts#run} become durable together, when that method returns.
  */
 public final class PageStore implements Store {
   /** The names of the files, in the order in which {@link #open} expects them. */
@@ -39,6 +40,8 @@ public final class PageStore implements Store {
   private final LsmTree tree;
   private final StoreTables<Table> tables;
   private final PageBlockStore blocks;
+  private final DeferredTasks deferred;
+  private Optional<Receipts> receipts = Optional.empty();
   private Runnable onRemoval = () -> {};
   private long removals;
 
@@ -46,6 +49,7 @@ public final class PageStore implements Store {
     this.tree = tree;
     tables = new StoreTables<>(tree, Table.HEADS, Table.INDEXES, Table.STATES);
     blocks = new PageBlockStore(tree);
+    deferred = new DeferredTasks(tree::isDurable);
   }
 
   /**
@@ -67,6 +71,29 @@ public final class PageStore implements Store {
 
   LsmTree tree() {
     return tree;
+  }
+
+  /** Returns the receipts of calls. The first use reads the receipts from the files. */
+  public Receipts receipts() {
+    if (receipts.isEmpty()) {
+      receipts = Optional.of(new Receipts(tree));
+    }
+    return receipts.get();
+  }
+
+  /**
+   * Runs a task immediately, unless {@link Receipts#run} is in progress. In that case the task runs
+   * after the commits have become durable, or never if the flush fails. Tasks run in order. Call
+   * {@link Receipts#run} from such a task, because deferred tasks run when another task has ended.
+   */
+  public void whenDurable(Runnable task) {
+    deferred.run(task);
+  }
+
+  /** Starts a compaction that also removes the results in receipts. */
+  Compaction beginCompaction() {
+    tree.runCompactionStep(() -> receipts().discardResults());
+    return tree.compaction();
   }
 
   @Override
@@ -177,7 +204,7 @@ public final class PageStore implements Store {
    */
   @Override
   public void compact() {
-    Compaction compaction = tree.compaction();
+    Compaction compaction = beginCompaction();
     boolean hasMore = true;
     while (hasMore) {
       hasMore = compaction.step();

@@ -11,7 +11,10 @@ enum Table {
   STATES(4),
 
   /** The store's internal records. */
-  METADATA(5);
+  METADATA(5),
+
+  /** The results of calls that a client may retry. */
+  RECEIPTS(6);
 
   private final byte number;
 

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 
 /**
  * Appends batches to the write-ahead log, and replays them. The log has one record for each batch
- * since the newest segments were written. After the batches have been written to segments, the file
- * is reused from its beginning.
+ * or group of batches since the newest segments were written. After the batches have been written
+ * to segments, the file is reused from its beginning.
  *
  * <p>Each checksum includes the checksum of the previous record, and the first checksum includes
  * the number of the log. Bytes that an earlier log or a failed write left after the last record are
@@ -23,6 +23,9 @@ final class WriteAheadLog {
   private static final int SECTOR_BYTES = 4096;
   private static final int MARKER_BYTES = 3 * Long.BYTES + Integer.BYTES;
 
+  /** The space that is allocated beyond staged entries, for the overhead of their record. */
+  private static final int MARGIN_BYTES = 64;
+
   /** The offset of the first record, after the durability markers. */
   static final int BEGIN = 2 * SECTOR_BYTES;
 
@@ -35,6 +38,12 @@ final class WriteAheadLog {
   private int checksum;
   private int markerOffset;
   private boolean isWriteInDoubt;
+
+  /** The entries of the next record, which are only in memory. */
+  private Optional<EntryBuffer> staged = Optional.empty();
+
+  /** The offset up to which disk space is allocated for staged entries. */
+  private long allocatedEnd;
 
   /**
    * The position up to which a log was acknowledged.
@@ -71,6 +80,7 @@ final class WriteAheadLog {
   private void begin(long newNumber) {
     number = newNumber;
     end = BEGIN;
+    allocatedEnd = BEGIN;
     checksum = (int) newNumber;
   }
 
@@ -99,6 +109,44 @@ final class WriteAheadLog {
     end += length;
     checksum = sum;
     durabilityMarker(manifest);
+  }
+
+  /**
+   * Adds entries to the next record, and allocates their disk space so that a full disk is detected
+   * immediately. If this method throws, the earlier staged entries remain staged.
+   */
+  void stage(EntryBuffer entries) {
+    discardFailedWrite();
+    EntryBuffer record = staged.orElseGet(() -> new EntryBuffer(HEADER_BYTES));
+    allocate(end + record.length() + entries.length() + MARGIN_BYTES);
+    record.add(entries.bytes(), entries.length());
+    staged = Optional.of(record);
+  }
+
+  /** Writes zeros in whole sectors, because extending a file does not allocate disk space. */
+  private void allocate(long neededEnd) {
+    if (neededEnd > allocatedEnd) {
+      long from = Math.max(end, allocatedEnd);
+      long to = (neededEnd + SECTOR_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES;
+      byte[] zeros = new byte[(int) (to - from)];
+      file.write(zeros, 0, zeros.length, from);
+      allocatedEnd = to;
+    }
+  }
+
+  int stagedBytes() {
+    return staged.isPresent() ? staged.get().length() : 0;
+  }
+
+  /**
+   * Appends the staged entries as one record, if there are any. If this method throws, no further
+   * record may be added.
+   */
+  void commitStaged(long manifest) {
+    if (staged.isPresent()) {
+      add(staged.get(), manifest);
+      staged = Optional.empty();
+    }
   }
 
   /**
