@@ -97,7 +97,7 @@ class Connection {
   }
 }
 
-/** Creates the connections that a worker requests. */
+/** Creates the connections that a worker requests. Returns a function that closes all connections. */
 export function serveConnections (worker) {
   const connections = new Map()
   worker.addEventListener('message', async ({ data }) => {
@@ -116,6 +116,7 @@ export function serveConnections (worker) {
       emit('ended', e.message)
     }
   })
+  return () => connections.forEach(connection => connection.close())
 }
 
 /** Returns the worker's side of the connections, which the engine uses. */
@@ -162,11 +163,10 @@ export function connectionsOf (scope) {
         answer: (sdp, done) => requestWithReply(done, 'answer', sdp),
         accept: (sdp, done) => requestWithReply(done, 'accept', sdp),
         candidate: (mid, line, text) => request('candidate', mid, line, text),
+        isOpen: () => isOpen,
         send (message) {
-          if (!isOpen) return false
           sent += message.byteLength
           request('send', message)
-          return true
         },
         buffered: () => sent - left,
         close () {

@@ -20,6 +20,7 @@ public final class PageEngine implements AutoCloseable {
   private final Map<String, CallHandler.Async> asyncCalls = new HashMap<>();
   private final CollectionOpener collectionOpener;
   private final ErasingCalls erasing;
+  private final CallDeduplicator deduplicator;
 
   /** Receives the result of a call. */
   @FunctionalInterface
@@ -66,6 +67,8 @@ public final class PageEngine implements AutoCloseable {
     calls.putAll(new TransactionCalls(databases, observations).handlers());
     calls.putAll(new UndoCalls(databases, observations).handlers());
     calls.putAll(new BackupCalls(pleach, databases, observations).handlers());
+    deduplicator = new CallDeduplicator(options.store());
+    calls.putAll(deduplicator.handlers());
     calls.put("stopObserving", observations::stop);
     asyncCalls.putAll(databases.asyncHandlers());
     asyncCalls.putAll(sync.asyncHandlers());
@@ -83,10 +86,15 @@ public final class PageEngine implements AutoCloseable {
   public void call(String name, String arguments, ResultCallback answer) {
     try {
       Arguments in = new Arguments(Document.parse(arguments));
+      if (deduplicator.replay(in, answer)) {
+        return;
+      }
+      boolean isAsync = asyncCalls.containsKey(name);
+      Runnable call = () -> deduplicator.run(in, isAsync, answer, result -> call(name, in, result));
       if (DatabaseCalls.CALLS_WITHOUT_OPENING.contains(name)) {
-        call(name, in, answer);
+        call.run();
       } else {
-        collectionOpener.run(in, () -> call(name, in, answer));
+        collectionOpener.run(in, call);
       }
     } catch (RuntimeException | Error e) {
       fail(answer, e);

@@ -67,7 +67,8 @@ public final class Exports {
             files.add(new OpfsFile(data.get(i)));
           }
           KeyStore seeds = PageKeyStore.open(new OpfsFile(keys), Entropy.system());
-          PleachOptions.Builder options = PleachOptions.builder(PageStore.open(files), seeds);
+          PleachOptions.Builder options =
+              PleachOptions.builder(Outbox.register(PageStore.open(files)), seeds);
           PageTransports.create(seeds.peerKey(), signals, window).forEach(options::transport);
           engine = Optional.of(createEngine(options, events::tell));
           return "null";

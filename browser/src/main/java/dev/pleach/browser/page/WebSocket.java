@@ -54,11 +54,11 @@ final class WebSocket {
   }
 
   void send(byte[] data) {
-    send(socket, PageBytes.toJavaScript(data));
+    Outbox.submit(() -> send(socket, PageBytes.toJavaScript(data)));
   }
 
   void close() {
-    close(socket);
+    Outbox.submit(() -> close(socket));
   }
 
   /** Returns the number of bytes that have not been sent yet. */

@@ -42,7 +42,9 @@ final class WindowConnections implements PeerConnectionProvider {
 
     void candidate(String mid, int line, String text);
 
-    boolean send(Int8Array message);
+    boolean isOpen();
+
+    void send(Int8Array message);
 
     int buffered();
 
@@ -143,7 +145,12 @@ final class WindowConnections implements PeerConnectionProvider {
 
     @Override
     public boolean send(byte[] message) {
-      return !closed && connection.send(PageBytes.toJavaScript(message));
+      if (closed || !connection.isOpen()) {
+        return false;
+      }
+      Int8Array copy = PageBytes.toJavaScript(message);
+      Outbox.submit(() -> connection.send(copy));
+      return true;
     }
 
     @Override
@@ -155,7 +162,7 @@ final class WindowConnections implements PeerConnectionProvider {
     public void close() {
       if (!closed) {
         closed = true;
-        connection.close();
+        Outbox.submit(() -> connection.close());
       }
     }
   }
