@@ -24,9 +24,14 @@ const isData = data => typeof data === 'string' || data instanceof Blob || Array
 export class Pleach {
   #client
   #end
+  #isPersistent
 
-  /** @param {() => void} end stops the engine, if this instance runs it */
-  constructor (client, end) {
+  /**
+   * @param {() => void} end stops the engine, if this instance runs it
+   * @param {() => Promise<boolean>} isPersistent returns true if only the user can delete the data
+   */
+  constructor (client, end, isPersistent = async () => true) {
+    this.#isPersistent = isPersistent
     this.#client = client
     this.#end = end
   }
@@ -52,6 +57,7 @@ export class Pleach {
   async addPeer (address) { return this.#client.call('addPeer', { address: addressOf(address) }) }
   async removePeer (address) { return this.#client.call('removePeer', { address: addressOf(address) }) }
   status () { return this.#client.call('status') }
+  isPersistent () { return this.#isPersistent() }
   compact () { return this.#client.call('compact') }
 
   async setOnline (isOnline) {
@@ -88,6 +94,17 @@ export class Pleach {
 
   /** Passes a file to the engine in parts, with the calls beginKIND, writeKIND and finishKIND. */
   async #upload (kind, blob, properties) {
+    for (;;) {
+      const { engine } = this.#client
+      try {
+        return await this.#uploadOnce(kind, blob, properties)
+      } catch (e) { // The next engine does not know the upload, so the upload starts again.
+        if (engine === this.#client.engine || !['Interrupted', 'InvalidState'].includes(e.kind)) throw e
+      }
+    }
+  }
+
+  async #uploadOnce (kind, blob, properties) {
     const observation = this.#client.name()
     const call = (name, args, begun) => this.#client.call(name, { ...args, observation }, begun)
     await call(`begin${kind}`, properties, observation)
@@ -123,5 +140,6 @@ export class Pleach {
   close () {
     this.#client.close()
     this.#end()
+    this.#end = () => {}
   }
 }
