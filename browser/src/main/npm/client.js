@@ -1,16 +1,13 @@
-// Connects a tab to the engine, which may run in the worker of another tab.
-import { PleachError } from './error.js'
+// Connects a tab to the engine, which may run in the worker of another tab. Tabs of earlier versions of this package
+// use the same channel, so a message may gain fields but must keep its existing fields.
+import { DOWNLOADS, isIdempotent, isReadOnly, needsReceipt } from './calls.js'
+import { PleachError, reportFailure } from './error.js'
+import { clearedError } from './storage.js'
 import { read, write } from './values.js'
 
-/** The idempotent calls. They are sent to the next engine if the previous engine closed without responding. */
-const REPEATABLE = new Set([
-  'find', 'explain', 'count', 'distinct', 'indexes', 'schema', 'misfits', 'spans', 'cursor', 'indexOf',
-  'conflicts', 'history', 'at', 'databases', 'collections', 'status', 'members', 'trouble', 'ownUncounted', 'share',
-  'join', 'addPeer', 'createCollection', 'awaitCollection', 'awaitInSync', 'createIndex', 'setSchema', 'stopObserving',
-  'compact', 'retention', 'setRetention', 'removeRetention'
-])
-
-const INTERRUPTED = 'the tab that ran the engine was closed during this call: check whether the change was made'
+const CHECK_OUTCOME = 'check whether the change was made'
+const ENGINE_STOPPED = `the tab that ran the engine was closed during this call: ${CHECK_OUTCOME}`
+const CLOSED_DURING_WRITE = `close() was called during this call: ${CHECK_OUTCOME}, and await all writes before close()`
 
 /** The delay between two attempts to start an observation. */
 const PAUSE_MILLIS_MIN = 50
@@ -18,36 +15,60 @@ const PAUSE_MILLIS_MAX = 1000
 
 export class Client {
   #channel
+  #monitor
   #self = crypto.randomUUID()
   #engine
+  #hasReceipts = false
+  #storeId
   #last = 0
   #calls = new Map()
   #observations = new Map()
-  #opened
-  #open
+  #opening
+  #closeReason
 
-  constructor (channel) {
+  /**
+   * @param {object} channel a BroadcastChannel, or an object with the same methods
+   * @param {{ onWaiting: () => void, onMessage: (data: object) => void, onClosed: () => void }} [monitor] is notified
+   *   when this client starts to wait for a response, receives any message, or is closed
+   */
+  constructor (channel, monitor) {
     this.#channel = channel
-    this.#opened = new Promise((resolve, reject) => { this.#open = { resolve, reject } })
+    this.#monitor = monitor
     this.#channel.onmessage = ({ data }) => this.#onMessage(data)
   }
 
   get self () { return this.#self }
 
+  /** Returns the id of the current engine. The id changes when another tab takes over. */
+  get engine () { return this.#engine }
+
+  get isWaiting () { return this.#calls.size > 0 || this.#opening !== undefined }
+
   /** Resolves as soon as an engine is running. */
   async open () {
-    this.#channel.postMessage({ hello: true })
-    await this.#opened
+    if (this.#closeReason) throw this.#closeReason
+    if (this.#engine) return
+    await new Promise((resolve, reject) => {
+      this.#opening = { resolve, reject }
+      this.#channel.postMessage({ hello: true })
+      this.#monitor?.onWaiting()
+    })
   }
 
-  /** Notifies the engine that this tab has become visible again. */
-  seen () { this.#channel.postMessage({ seen: true }) }
+  /** Resends the calls and restarts the observations, because a page in the back/forward cache misses messages. */
+  reconnect () {
+    this.#engine = undefined
+    for (const call of this.#calls.values()) call.isTaken = call.isSent
+    this.#channel.postMessage({ hello: true })
+  }
 
   #onMessage (data) {
-    if (data.failed) {
-      this.#open.reject(new PleachError(data.failed.kind, data.failed.message))
+    if (this.#closeReason) return
+    this.#monitor?.onMessage(data)
+    if (data.cleared) {
+      if (data.cleared === this.#storeId) this.close(clearedError())
     } else if (data.engine && data.call === undefined) {
-      this.#switchEngine(data.engine)
+      this.#switchEngine(data)
     } else if (data.to === this.#self) {
       if (data.observation) this.#onEvent(data.observation, read(data.result))
       else if (data.isTaken) this.#onAccepted(data.id)
@@ -61,11 +82,14 @@ export class Client {
   }
 
   #onResult ({ id, answer, failure }) {
-    const call = this.#calls.get(id)
+    if (failure) return this.#reject(id, new PleachError(failure.kind, failure.message))
+    this.#calls.get(id)?.resolve(read(answer))
     this.#calls.delete(id)
-    if (!call) return
-    if (failure) call.reject(new PleachError(failure.kind, failure.message))
-    else call.resolve(read(answer))
+  }
+
+  #reject (id, error) {
+    this.#calls.get(id)?.reject(error)
+    this.#calls.delete(id)
   }
 
   /** Dispatches an event. Events are arrays. An object is the failure that ends the observation. */
@@ -78,26 +102,37 @@ export class Client {
   }
 
   /**
-   * Switches to another engine. Resends the calls that the previous engine had not started, and the idempotent calls.
-   * All other calls are rejected, because their outcome is unknown.
+   * Switches to another engine, and resends the pending calls in order. An engine of an earlier version has no
+   * receipts. If such an engine is involved, a write that has started is rejected, because its outcome is unknown.
    */
-  #switchEngine (engine) {
+  #switchEngine ({ engine, hasReceipts = false, storeId = this.#storeId }) {
     if (this.#engine === engine) return
-    const isFirst = this.#engine === undefined
+    if (this.#storeId && this.#storeId !== storeId) return this.close(clearedError())
+    const hasReceiptsInBoth = this.#hasReceipts && hasReceipts
     this.#engine = engine
+    this.#hasReceipts = hasReceipts
+    this.#storeId = storeId
     for (const [id, call] of this.#calls) {
-      if (!call.isTaken || REPEATABLE.has(call.message.call)) this.#send(call.message)
-      else {
-        this.#calls.delete(id)
-        if (!this.#observations.has(call.message.observation)) call.reject(new PleachError('Interrupted', INTERRUPTED))
-      }
+      const { message } = call
+      if (this.#observations.has(message.observation)) this.#calls.delete(id) // The observation restarts below.
+      else if (!call.isTaken || isIdempotent(message) || (hasReceiptsInBoth && needsReceipt(message))) this.#send(call)
+      else this.#reject(id, new PleachError('Interrupted', ENGINE_STOPPED))
     }
-    if (!isFirst) for (const observation of this.#observations.values()) observation.begin()
-    this.#open.resolve()
+    for (const observation of this.#observations.values()) observation.begin()
+    this.#opening?.resolve()
+    this.#opening = undefined
   }
 
-  #send (message) {
-    this.#channel.postMessage({ ...message, engine: this.#engine })
+  #send (call) {
+    const { message } = call
+    const oldest = needsReceipt(message) ? this.#oldestWrite() : undefined
+    call.isSent = true
+    this.#channel.postMessage({ ...message, engine: this.#engine, oldest, sentAt: Date.now() })
+  }
+
+  /** Returns the id of the oldest pending write. The engine removes the receipts of all earlier writes. */
+  #oldestWrite () {
+    for (const [id, { message }] of this.#calls) if (needsReceipt(message)) return id
   }
 
   /** Returns a unique name for an operation that runs until it is stopped or this tab is closed. */
@@ -105,10 +140,12 @@ export class Client {
 
   call (name, args = {}, observation) {
     return new Promise((resolve, reject) => {
+      if (this.#closeReason) throw new PleachError(this.#closeReason.kind, this.#closeReason.message)
       const id = ++this.#last
-      const message = { from: this.#self, id, call: name, args: write(args), observation }
-      this.#calls.set(id, { message, resolve, reject })
-      if (this.#engine) this.#send(message)
+      const call = { message: { from: this.#self, id, call: name, args: write(args), observation }, resolve, reject }
+      this.#calls.set(id, call)
+      if (this.#engine) this.#send(call)
+      this.#monitor?.onWaiting()
     })
   }
 
@@ -122,12 +159,12 @@ export class Client {
    */
   observe (call, args, listen, failed, isTemporary = e => e.kind === 'NotAMember') {
     const name = this.name()
-    const observation = { failed }
+    const observation = { failed, isDownload: DOWNLOADS.has(call) }
     let pause = PAUSE_MILLIS_MIN
     observation.begin = () => {
       clearTimeout(observation.timer)
       observation.listener = listen(name)
-      this.call(call, { ...args, observation: name }, name).catch(e => {
+      this.call(call, { ...args, observation: name }, name).then(() => { observation.hasStarted = true }, e => {
         if (this.#observations.has(name) && isTemporary(e)) {
           observation.timer = setTimeout(observation.begin, pause)
           pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)
@@ -142,8 +179,41 @@ export class Client {
     }
   }
 
-  close () {
-    for (const { timer } of this.#observations.values()) clearTimeout(timer)
+  /**
+   * Rejects the pending calls because no engine responds, and asks the engine to skip the calls if it resumes. Running
+   * observations and later calls continue as soon as an engine responds.
+   */
+  cancelCalls (error) {
+    const cancelled = []
+    for (const [id, { message, isSent }] of this.#calls) {
+      if (message.call === 'stopObserving' || this.#observations.get(message.observation)?.hasStarted) continue
+      const isInDoubt = isSent && !isReadOnly(message)
+      this.#reject(id, isInDoubt ? new PleachError(error.kind, `${error.message}; then ${CHECK_OUTCOME}`) : error)
+      cancelled.push(id)
+    }
+    if (cancelled.length > 0) this.#channel.postMessage({ from: this.#self, cancelled })
+    this.#opening?.reject(error)
+    this.#opening = undefined
+  }
+
+  /**
+   * Rejects all pending and later calls, and ends all observations. Does nothing if this client is already closed.
+   *
+   * @param {PleachError} [failure] the reason, if the application did not request the closing
+   */
+  close (failure) {
+    if (this.#closeReason) return
+    const reason = this.#closeReason = failure ?? new PleachError('Closed', 'this peer was closed: call open() again')
+    for (const [id, { message }] of this.#calls) {
+      this.#reject(id, failure || isReadOnly(message) ? reason : new PleachError('Interrupted', CLOSED_DURING_WRITE))
+    }
+    for (const { timer, failed, isDownload } of this.#observations.values()) {
+      clearTimeout(timer)
+      if (failure || isDownload) Promise.resolve(reason).then(failed).catch(reportFailure)
+    }
+    this.#observations.clear()
+    this.#opening?.reject(reason)
     this.#channel.close()
+    this.#monitor?.onClosed()
   }
 }

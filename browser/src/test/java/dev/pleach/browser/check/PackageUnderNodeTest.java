@@ -33,6 +33,12 @@ class PackageUnderNodeTest {
     assertScriptPasses("webrtc.mjs");
   }
 
+  @Test
+  @Timeout(300)
+  void lifecycleTests_underNode_pass(@TempDir Path folder) throws Exception {
+    assertScriptPasses("lifecycle.mjs", folder.toString());
+  }
+
   private static void assertScriptPasses(String script, String... arguments) throws Exception {
     Path node = ROOT.resolve("target/interop/bin/node").toAbsolutePath();
     assumeTrue(

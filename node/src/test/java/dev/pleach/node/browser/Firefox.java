@@ -32,10 +32,11 @@ final class Firefox implements AutoCloseable {
    */
   private final BrowserTab session;
 
-  Firefox(Path folder) throws Exception {
+  Firefox(Path folder, String... preferences) throws Exception {
     assumeTrue(
         Files.isExecutable(PROGRAM), "Firefox skipped: it is not installed (Debian: firefox-esr)");
     Path profile = Files.createDirectories(folder.resolve("firefox"));
+    Files.write(profile.resolve("user.js"), List.of(preferences));
     Path log = folder.resolve("firefox.log");
     ProcessBuilder command =
         new ProcessBuilder(

@@ -18,6 +18,8 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Serves an empty page and the npm package, and runs a node with the collection {@code todos}. */
 final class TestSite implements AutoCloseable {
@@ -34,6 +36,7 @@ final class TestSite implements AutoCloseable {
   /** An expression that returns the sorted titles of the todos in a page. */
   static final String TITLES = "(await todos.find()).map(todo => todo.title).sort().join()";
 
+  private final Map<String, String> replacements = new ConcurrentHashMap<>();
   private final HttpServer server;
   private final NodeRuntime node;
   private final Database database;
@@ -56,19 +59,36 @@ final class TestSite implements AutoCloseable {
     database = node.pleach().createDatabase();
     todos = database.createCollection("todos");
     server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-    server.createContext("/", TestSite::handle);
+    server.createContext("/", this::handle);
     server.start();
   }
 
-  private static void handle(HttpExchange exchange) throws IOException {
+  /** Serves another text instead of a file of the package. An empty text results in status 404. */
+  void replaceFile(String name, String text) {
+    replacements.put(name, text);
+  }
+
+  /** Serves the original files again. */
+  void restoreFiles() {
+    replacements.clear();
+  }
+
+  private byte[] readFile(String name) throws IOException {
+    String text = replacements.get(name);
+    return text == null ? Files.readAllBytes(PACKAGE.resolve(name)) : text.getBytes(UTF_8);
+  }
+
+  private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       String name = exchange.getRequestURI().getPath().substring(1);
       boolean isFile = name.matches("\\w+\\.(js|wasm)");
-      byte[] body =
-          isFile ? Files.readAllBytes(PACKAGE.resolve(name)) : "<!doctype html>".getBytes(UTF_8);
+      byte[] body = isFile ? readFile(name) : "<!doctype html>".getBytes(UTF_8);
+      if (name.equals("clear")) {
+        exchange.getResponseHeaders().set("Clear-Site-Data", "\"storage\"");
+      }
       String type = name.endsWith(".js") ? "text/javascript" : "application/wasm";
       exchange.getResponseHeaders().set("Content-Type", isFile ? type : "text/html");
-      exchange.sendResponseHeaders(200, body.length);
+      exchange.sendResponseHeaders(body.length == 0 ? 404 : 200, body.length);
       exchange.getResponseBody().write(body);
     }
   }

@@ -1,0 +1,22 @@
+// Classifies the calls of the engine by the way in which they are retried on the next engine. A call that is not listed
+// here, and that starts no observation, is a write with a receipt: the engine applies the write exactly once.
+
+/** The calls that store nothing. */
+const READ_ONLY = new Set([
+  'find', 'explain', 'count', 'distinct', 'indexes', 'schema', 'misfits', 'spans', 'cursor', 'indexOf',
+  'conflicts', 'history', 'at', 'databases', 'collections', 'status', 'members', 'trouble', 'ownUncounted', 'share',
+  'awaitCollection', 'awaitInSync', 'stopObserving', 'retention', 'shareValues'
+])
+
+/** The idempotent writes that run in several steps. Any other asynchronous write runs at most once. */
+const IDEMPOTENT_WRITES = new Set(['createIndex', 'compact'])
+
+/** The calls whose effect is outside the store, so that a receipt cannot record the effect. */
+const NEVER_RETRIED = new Set(['publish', 'writeAttachment'])
+
+/** The observations that deliver one result in parts. A caller waits for the end of such an observation. */
+export const DOWNLOADS = new Set(['readAttachment'])
+
+export const isReadOnly = message => message.observation !== undefined || READ_ONLY.has(message.call)
+export const isIdempotent = message => isReadOnly(message) || IDEMPOTENT_WRITES.has(message.call)
+export const needsReceipt = message => !isIdempotent(message) && !NEVER_RETRIED.has(message.call)

@@ -1,0 +1,177 @@
+// Tests close() and the change of the engine under Node: node lifecycle.mjs FOLDER. FOLDER is an empty folder.
+import assert from 'node:assert/strict'
+import fs from 'node:fs'
+import { test } from 'node:test'
+import { Client } from '../../../target/npm/client.js'
+import { open } from '../../../target/npm/node.js'
+import { Pleach } from '../../../target/npm/pleach.js'
+import { coalescing, skippingCancelled } from '../../../target/npm/queues.js'
+import { FILES, serve } from '../../../target/npm/serve.js'
+
+const code = fs.readFileSync(new URL('../../../target/npm/pleach.wasm', import.meta.url))
+
+/** A file in memory with the methods of a FileSystemSyncAccessHandle. */
+class TestFile {
+  constructor (bytes = []) { this.bytes = Buffer.from(bytes) }
+  getSize () { return this.bytes.length }
+  truncate (size) { this.bytes = Buffer.concat([this.bytes], size) }
+  flush () {}
+  close () {}
+
+  read (into, { at }) {
+    const part = this.bytes.subarray(at, at + into.length)
+    into.set(part)
+    return part.length
+  }
+
+  write (from, { at }) {
+    if (at + from.length > this.bytes.length) this.truncate(at + from.length)
+    this.bytes.set(from, at)
+    return from.length
+  }
+}
+
+/** Connects a client to an engine. `restart` replaces the engine as if its tab had been closed. */
+async function connect (t) {
+  let far
+  const near = { postMessage: data => setImmediate(() => far.onmessage?.({ data })), close () {} }
+  const site = { files: ['keys', ...FILES].map(() => new TestFile()), client: new Client(near) }
+  site.restart = async () => {
+    site.drops = () => false
+    const [keys, ...data] = site.files = site.files.map(file => new TestFile(file.bytes))
+    const channel = far = {
+      postMessage: data => channel !== far || site.drops(data) || setImmediate(() => near.onmessage({ data }))
+    }
+    const openFiles = async () => ({ keys, data, storeId: 'id', exists: async () => true })
+    const engine = await serve({ channel, name: 'test', code, openFiles, signals: [], connections: {}, awaitEnd () {}, onStopped: site.restart })
+    t.after(() => engine.close())
+  }
+  site.loseResults = count => new Promise(resolve => {
+    site.drops = data => {
+      if ((data.answer || data.failure) && --count === 0) resolve()
+      return !data.isTaken
+    }
+  })
+  await site.restart()
+  await site.client.open()
+  site.pleach = new Pleach(site.client, () => {})
+  site.todos = (await site.pleach.createDatabase()).collection('todos')
+  await site.todos.insertOne({ _id: 1, n: 0 })
+  return site
+}
+
+test('writes whose results were lost are applied once, and return their original results', async t => {
+  const { pleach, todos, loseResults, restart } = await connect(t)
+  const lost = loseResults(6)
+  const results = Promise.all([
+    todos.deleteMany({ _id: 2 }).then(result => result.deletedCount),
+    todos.insertOne({ _id: 1 }).catch(e => e.kind),
+    todos.insertOne({ _id: 2, n: 0 }).then(result => result.insertedId),
+    todos.updateOne({ _id: 2 }, { $inc: { n: 1 } }).then(result => result.modifiedCount),
+    todos.findOneAndDelete({ _id: 1 }),
+    pleach.createDatabase().then(database => database.isClosed)
+  ])
+  await lost
+  await restart()
+  assert.deepEqual(await results, [0, 'DuplicateId', 2, 1, { _id: 1, n: 0 }, false])
+  assert.deepEqual(await todos.find(), [{ _id: 2, n: 1 }])
+  assert.equal((await pleach.databases()).length, 2)
+})
+
+test('a page that has missed a result receives the result from the same engine', async t => {
+  const site = await connect(t)
+  const lost = site.loseResults(1)
+  const merged = site.todos.text(1, 'title').mergeChanges('', '🌱')
+  await lost
+  site.drops = () => false
+  site.client.reconnect()
+  assert.equal((await merged).text, '🌱')
+  assert.equal((await site.todos.findOne({})).title, '🌱')
+})
+
+test('an upload starts again on the next engine', async t => {
+  const { pleach, loseResults, restart } = await connect(t)
+  const upload = pleach.putAttachment(Object.assign(new Blob(['egg']), {
+    slice () {
+      delete this.slice
+      loseResults(1).then(restart)
+      return this
+    }
+  }))
+  assert.equal(await (await pleach.getAttachment(await upload)).text(), 'egg')
+})
+
+test('a failed flush rejects the write, and the next engine runs the later writes', async t => {
+  const { todos, files } = await connect(t)
+  files[1 + FILES.indexOf('log')].flush = () => { throw new Error('the disk fails') }
+  const [failed, later] = [todos.insertOne({ _id: 2 }), todos.insertOne({ _id: 3 })]
+  await assert.rejects(failed, { kind: 'Store', message: /was not saved.*the disk fails/ })
+  await later
+  assert.deepEqual(await todos.distinct('_id'), [1, 3])
+})
+
+test('no receipt contains an erased document after a compaction', async t => {
+  const { pleach, todos, files } = await connect(t)
+  await todos.insertOne({ _id: 2, title: 'SECRET' })
+  await Promise.all([todos.findOneAndUpdate({ _id: 2 }, { $set: { n: 1 } }), todos.erase({ _id: 2 })])
+  assert.ok(files.some(file => file.bytes.includes('"SECRET"')))
+  await pleach.compact()
+  assert.ok(!files.some(file => file.bytes.includes('SECRET')))
+})
+
+for (const [first, second] of [[undefined, true], [true, undefined]]) {
+  test(`a started write is not retried if the ${first ? 'next' : 'previous'} engine has no receipts`, async () => {
+    const sent = []
+    const channel = { postMessage: message => sent.push(message) }
+    const client = new Client(channel)
+    channel.onmessage({ data: { engine: 'first', hasReceipts: first } })
+    const [started] = [client.call('insert'), client.call('find'), client.call('update')]
+    for (const { id } of sent.splice(0).slice(0, 2)) channel.onmessage({ data: { to: client.self, id, isTaken: true } })
+    channel.onmessage({ data: { engine: 'second', hasReceipts: second } })
+    await assert.rejects(started, { kind: 'Interrupted' })
+    assert.deepEqual(sent.map(message => message.call), ['find', 'update'])
+  })
+}
+
+test('a client is closed if the next engine has another store', async () => {
+  const channel = { postMessage () {}, close () {} }
+  const client = new Client(channel)
+  channel.onmessage({ data: { engine: 'first', storeId: 'deleted' } })
+  const write = client.call('createDatabase')
+  channel.onmessage({ data: { engine: 'second', storeId: 'new' } })
+  await assert.rejects(write, { kind: 'Cleared' })
+})
+
+test('an engine that resumes skips cancelled calls, and keeps the order of the other calls', t => {
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  const delivered = []
+  const receive = skippingCancelled(({ from, id }) => delivered.push(from + id))
+  receive({ from: 'a', id: 1, sentAt: 0 })
+  receive({ from: 'b', id: 1, sentAt: 0 })
+  receive({ from: 'a', cancelled: [1] })
+  receive({ from: 'b', id: 2, sentAt: Date.now() })
+  t.mock.timers.runAll()
+  assert.deepEqual(delivered, ['b1', 'b2'])
+})
+
+test('requests during a check share the next check', async () => {
+  let checks = 0
+  const check = coalescing(async () => ++checks)
+  assert.deepEqual(await Promise.all([check(), check(), check()]), [1, 2, 2])
+})
+
+test('close() ends pending and later calls, and stops observations without an error', async () => {
+  const pleach = await open({ folder: process.argv[2] })
+  const todos = (await pleach.createDatabase()).collection('todos')
+  const photo = await pleach.putAttachment('egg')
+  assert.equal(await pleach.isPersistent(), true)
+  const failures = []
+  todos.find().observe(() => {}, e => failures.push(e))
+  const pending = [todos.insertOne({}), todos.countDocuments(), pleach.getAttachment(photo)]
+  pleach.close()
+  pleach.close()
+  const later = [todos.insertOne({}), new Promise((resolve, reject) => todos.find().observe(resolve, reject))]
+  const kinds = await Promise.all([...pending, ...later].map(call => call.catch(e => e.kind)))
+  assert.deepEqual(kinds, ['Interrupted', 'Closed', 'Closed', 'Closed', 'Closed'])
+  assert.deepEqual(failures, [])
+})
