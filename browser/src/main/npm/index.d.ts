@@ -12,13 +12,18 @@ export class PleachError extends Error {
    * - `BulkWrite`: some of several writes failed; the other writes remain in effect
    * - `Unavailable`: no connected peer has the bytes of an attachment
    * - `Timeout`: other peers did not respond in time
-   * - `Interrupted`: the tab that ran the engine was closed during a change; check whether the change was made
+   * - `Interrupted`: the outcome of a write is unknown, for example after `close()`; check whether the change was made
+   * - `Closed`: `close()` was called
+   * - `Cleared`: the browser has deleted the site's data; call `open` again
+   * - `LoadFailed`: `worker.js` or `pleach.wasm` cannot be loaded
+   * - `Unresponsive`: the browser has suspended the tab that runs the engine
    * - `Store`: the browser cannot store more data, or refuses to
-   * - `Unsupported`: the page is served without https, or the browser is too old
+   * - `Unsupported`: the page is served without https, or the browser is too old or gives the page no files
    * - `InvalidState`: the call is not valid in the current state; the message explains why
    */
   readonly kind: 'DuplicateId' | 'InvalidArgument' | 'InvalidQuery' | 'InvalidDocument' | 'InvalidJson' |
     'UnknownCollection' | 'UnknownDatabase' | 'NotAMember' | 'NotAllowed' | 'BulkWrite' | 'Unavailable' | 'Timeout' |
+    'Closed' | 'Cleared' | 'LoadFailed' | 'Unresponsive' |
     'Interrupted' | 'InUse' | 'Store' | 'Unsupported' | 'InvalidState' | (string & {})
 }
 
@@ -619,6 +624,9 @@ export interface Pleach {
   getAttachment (attachment: Attachment, options?: { timeout?: number }): Promise<Blob>
   /** Removes erased data from this device's files. This also happens automatically half a minute after an erasure. */
   compact (): Promise<void>
+  /** Returns true if only the user can delete the data, and false if the browser may delete the data by itself. */
+  isPersistent (): Promise<boolean>
+  /** Ends all observations. Pending writes fail with `Interrupted`, and all other pending or later calls with `Closed`. */
   close (): void
 }
 
