@@ -99,7 +99,9 @@ test('a retention can be set, read and removed', async () => {
   assert.equal(await drafts.retention(), null)
 })
 
-test('the runtime for web pages imports no Node modules', () => {
-  const runtime = fs.readFileSync(new URL('../../../target/npm/runtime.js', import.meta.url), 'utf8')
-  assert.ok(!runtime.includes('"node:'))
+test('the published module has no exports for tests', () => {
+  const module = new WebAssembly.Module(fs.readFileSync(new URL('../../../target/npm/pleach.wasm', import.meta.url)))
+  const names = WebAssembly.Module.exports(module).map(one => one.name)
+  assert.ok(names.includes('call'))
+  assert.deepEqual(names.filter(name => name.startsWith('random')), [])
 })

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url'
 
 const [folder, seeds, edits, calls] = process.argv.slice(2)
 const { load } = await import(pathToFileURL(path.join(folder, 'runtime.js')))
-const java = (await load(fs.readFileSync(path.join(folder, 'pleach.wasm')))).exports
+const java = (await load(fs.readFileSync(path.join(folder, '..', 'pleach-test.wasm')))).exports
 
 function print (run) {
   run((answer, failure, message) => process.stdout.write(failure ? `${failure}: ${message}\n` : answer))

@@ -94,6 +94,7 @@ final class AllocationOptimizer {
         && set.getFieldIndex() == 0)) {
       return;
     }
+    Patch.ALLOCATIONS.recordMatch();
     AllocationSite site =
         new AllocationSite(
             first.getType(),

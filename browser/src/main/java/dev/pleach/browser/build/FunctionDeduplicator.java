@@ -32,6 +32,7 @@ final class FunctionDeduplicator extends WasmDefaultInstructionVisitor {
         List<Object> body = List.of(function.getType(), ByteBuffer.wrap(next.next()));
         WasmFunction first = byBody.putIfAbsent(body, function);
         if (first != null && function.getExportName() == null) {
+          Patch.DUPLICATE_FUNCTIONS.recordMatch();
           functions.replacements.put(function, first);
         }
       }

@@ -77,6 +77,7 @@ final class LocalVariableOptimizer extends WasmDefaultInstructionVisitor {
         && method.getName().equals("requireNonNull")
         && method.parameterCount() == 1
         && instruction.getNext() instanceof WasmDrop) {
+      Patch.NULL_CHECKS.recordMatch();
       nullChecks.add(instruction);
     }
   }
@@ -91,6 +92,7 @@ final class LocalVariableOptimizer extends WasmDefaultInstructionVisitor {
       if (value instanceof WasmCall call
           && CLASS_OBJECT.equals(call.getFunction().getName())
           && call.getPrevious() instanceof WasmGetGlobal) {
+        Patch.CLASS_LITERAL_NULL_CHECKS.recordMatch();
         value = call.getPrevious();
         call.delete();
       }
@@ -106,6 +108,7 @@ final class LocalVariableOptimizer extends WasmDefaultInstructionVisitor {
     for (WasmSetLocal set : sets) {
       WasmLocal local = set.getLocal();
       if (set.getNext() instanceof WasmGetLocal get && get.getLocal() == local) {
+        Patch.SHORT_LIVED_VARIABLES.recordMatch();
         if (reads.merge(local, -1, Integer::sum) > 0) {
           set.insertPrevious(new WasmTeeLocal(local));
         }

@@ -116,9 +116,11 @@ final class ModuleOptimizer {
           public void visit(WasmCall instruction) {
             String name = String.valueOf(instruction.getFunction().getName());
             if (name.endsWith(TESTS_SUBTYPES)) {
+              Patch.SUBTYPE_TESTS.recordMatch();
               tested.add(name.substring(0, name.length() - TESTS_SUBTYPES.length()));
             } else if (name.equals(GETS_ARRAY_CLASS)
                 && instruction.getPrevious() instanceof WasmGetGlobal item) {
+              Patch.ARRAY_CLASS_LOOKUPS.recordMatch();
               classesWithSubtypeTest.add(item.getGlobal());
             }
           }
@@ -147,6 +149,7 @@ final class ModuleOptimizer {
           uninitializedClasses.add(pointer);
         }
         if (name.contains(LAMBDA)) {
+          Patch.LAMBDA_CLASSES.recordMatch();
           anonymousLambdas.add(pointer);
         }
       }
@@ -198,6 +201,7 @@ final class ModuleOptimizer {
         && tag.getNext() instanceof WasmInt32Constant flags
         && flags.getNext() instanceof WasmCall call
         && FILLS_CLASS.equals(call.getFunction().getName())) {
+      Patch.CLASS_INITIALIZATIONS.recordMatch();
       WasmInstruction next = call.getNext();
       List.of(at, tag, flags, call).forEach(WasmInstruction::delete);
       at = next;
@@ -221,6 +225,7 @@ final class ModuleOptimizer {
       fillAsObject(global, call.getFunction());
       recordTableEntry(global, 0, owner);
       if (isArrayClass(owner.getGlobal())) {
+        Patch.ARRAY_CLASSES.recordMatch();
         target.insertPrevious(new WasmGetGlobal(owner.getGlobal()));
         target.insertPrevious(new WasmGetGlobal(global));
         target.insertPrevious(new WasmStructSet(classInfo, table));
@@ -261,6 +266,7 @@ final class ModuleOptimizer {
     for (WasmInstruction one : function.getBody()) {
       if (one instanceof WasmStructSet set
           && set.getPrevious() instanceof WasmFunctionReference reference) {
+        Patch.OBJECT_METHOD_TABLES.recordMatch();
         recordTableEntry(table, set.getFieldIndex(), reference);
       }
     }

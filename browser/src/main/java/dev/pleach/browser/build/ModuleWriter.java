@@ -149,6 +149,7 @@ final class ModuleWriter {
       if (kind == 0) {
         String name = new String(readBytes(bytes, readLeb128(bytes)), StandardCharsets.UTF_8);
         if (name.startsWith(RUNTIME_SECTION_PREFIX)) {
+          Patch.RUNTIME_SECTIONS.recordMatch();
           sections.add(new WasmCustomSection(name, readBytes(bytes, end - bytes.position())));
         }
       }

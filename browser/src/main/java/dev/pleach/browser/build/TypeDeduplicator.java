@@ -37,9 +37,8 @@ final class TypeDeduplicator {
   static void merge(WasmModule module) {
     TypeDeduplicator types = new TypeDeduplicator(module);
     types.findDistinctTypes();
-    boolean hasChanged = true;
-    while (hasChanged) {
-      hasChanged = types.findDuplicates();
+    while (types.findDuplicates()) {
+      Patch.DUPLICATE_TYPES.recordMatch();
     }
     types.rewriteFunctionTypes();
     types.replace();

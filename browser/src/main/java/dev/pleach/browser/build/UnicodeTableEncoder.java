@@ -27,6 +27,7 @@ final class UnicodeTableEncoder {
     }
     for (MethodHolder method : type.getMethods()) {
       if (method.getName().startsWith("make_")) {
+        Patch.UNICODE_TABLES.recordMatch();
         method.setProgram(decodingBody(encode(table(method.getName()))));
       }
     }

@@ -104,6 +104,7 @@ final class WrapperRemover {
               && get.getLocal() == function.getLocalVariables().get(i);
     }
     if (isWrapper) {
+      Patch.WRAPPERS.recordMatch();
       WasmFunction called = ((WasmCall) body.get(parameters + 1)).getFunction();
       wrapped.put(function, called);
       inner.add(called);
