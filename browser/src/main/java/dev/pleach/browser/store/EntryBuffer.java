@@ -63,6 +63,15 @@ final class EntryBuffer {
     length += count;
   }
 
+  /** Replaces the bytes from an offset to the end with their encrypted form. */
+  void encryptFrom(int offset, FileCipher cipher, String location) {
+    if (cipher.isEnabled()) {
+      byte[] encrypted = cipher.encrypt(location, Arrays.copyOfRange(bytes, offset, length));
+      length = offset;
+      add(encrypted, encrypted.length);
+    }
+  }
+
   private void reserve(int count) {
     if (bytes.length - length < count) {
       bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + count));

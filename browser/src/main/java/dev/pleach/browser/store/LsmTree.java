@@ -60,12 +60,12 @@ final class LsmTree implements StoreTables.Records<Table> {
   /** The failure after which the memtable contains entries that are not in the log. */
   private Optional<StoreException> groupFailure = Optional.empty();
 
-  LsmTree(List<DiskFile> files, Limits limits) {
+  LsmTree(List<DiskFile> files, Limits limits, FileCipher cipher) {
     this.files = List.copyOf(files);
     this.limits = limits;
-    manifests = new ManifestFiles(files.get(0), files.get(1));
-    log = new WriteAheadLog(files.get(2));
-    segments = new SegmentFile(files.get(3), limits);
+    manifests = new ManifestFiles(files.get(0), files.get(1), cipher);
+    log = new WriteAheadLog(files.get(2), cipher);
+    segments = new SegmentFile(files.get(3), limits, cipher);
     merger = new RunMerger(segments, limits);
     Optional<Manifest> found = manifests.read();
     checkFilesConsistent(found.map(Manifest::number).orElse(0L), files.get(3).size());
@@ -311,14 +311,14 @@ final class LsmTree implements StoreTables.Records<Table> {
     commitStaged();
     List<SortedRun> runs = new ArrayList<>(manifest.runs());
     List<Segment> written = new ArrayList<>();
-    SegmentWriter segment = new SegmentWriter(limits);
+    SegmentWriter segment = segments.newWriter();
     for (Entry entry : memtable.values()) {
       if (entry.isTombstone() && runs.isEmpty()) {
         continue;
       }
       if (!segment.fits(entry)) {
         written.add(segments.write(segment));
-        segment = new SegmentWriter(limits);
+        segment = segments.newWriter();
       }
       segment.add(entry);
     }

@@ -1,6 +1,8 @@
 package dev.pleach.browser.store;
 
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StoreException;
+import dev.pleach.port.WrongPasswordException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -13,14 +15,20 @@ import java.util.Optional;
  * <table> <caption>The layout of a file</caption>
  * <tr><th>bytes</th><th>content</th></tr>
  * <tr><td>8</td><td>{@code pleachst}, ASCII</td></tr>
- * <tr><td>4</td><td>version of the format: 1</td></tr>
+ * <tr><td>4</td><td>version of the format: 1, or 2 if the store is encrypted</td></tr>
  * <tr><td>4</td><td>length of the manifest</td></tr>
  * <tr><td>4</td><td>CRC-32 of the manifest</td></tr>
  * <tr><td></td><td>the manifest, then zeros</td></tr>
  * </table>
  */
 final class ManifestFiles {
-  static final int VERSION = 1;
+  private static final int PLAIN_VERSION = 1;
+  private static final int ENCRYPTED_VERSION = 2;
+
+  /** The latest version that this class can read. */
+  static final int VERSION = ENCRYPTED_VERSION;
+
+  private static final String LOCATION = "manifest";
   private static final byte[] MAGIC = "pleachst".getBytes(StandardCharsets.US_ASCII);
 
   /**
@@ -32,10 +40,12 @@ final class ManifestFiles {
   private static final int HEADER_BYTES = MAGIC.length + 3 * Integer.BYTES;
 
   private final List<DiskFile> files;
+  private final FileCipher cipher;
   private int current;
   private boolean isWriteInDoubt;
 
-  ManifestFiles(DiskFile one, DiskFile other) {
+  ManifestFiles(DiskFile one, DiskFile other, FileCipher cipher) {
+    this.cipher = cipher;
     files = List.of(one, other);
   }
 
@@ -43,6 +53,7 @@ final class ManifestFiles {
    * Returns the current manifest, or empty if neither file contains one.
    *
    * @throws StoreException if a later version wrote a manifest
+   * @throws WrongPasswordException if the store was not created with the key of the cipher
    */
   Optional<Manifest> read() {
     Optional<Manifest> one = read(files.get(0));
@@ -53,7 +64,7 @@ final class ManifestFiles {
     return isOther ? other : one;
   }
 
-  private static Optional<Manifest> read(DiskFile file) {
+  private Optional<Manifest> read(DiskFile file) {
     byte[] bytes = new byte[(int) file.size()];
     int bytesRead = file.read(bytes, 0, bytes.length, 0);
     if (bytesRead < HEADER_BYTES
@@ -70,20 +81,37 @@ final class ManifestFiles {
     }
     int length = in.getInt();
     int checksum = in.getInt();
-    return length >= 0
+    return length > 0
             && length <= in.remaining()
             && EntryBuffer.checksum(bytes, HEADER_BYTES, HEADER_BYTES + length) == checksum
-        ? Optional.of(Manifest.of(in))
+        ? Optional.of(
+            decode(version, Arrays.copyOfRange(bytes, HEADER_BYTES, HEADER_BYTES + length)))
         : Optional.empty();
+  }
+
+  /**
+   * Decodes a manifest whose checksum is valid. A failed decryption therefore means a wrong key.
+   */
+  private Manifest decode(int version, byte[] stored) {
+    if (cipher.isEnabled() != (version == ENCRYPTED_VERSION)) {
+      throw new WrongPasswordException(
+          cipher.isEnabled() ? "the data is not encrypted" : "the data is encrypted");
+    }
+    try {
+      return Manifest.of(ByteBuffer.wrap(cipher.decrypt(LOCATION, stored)));
+    } catch (CorruptDataException e) {
+      throw new WrongPasswordException("the data is encrypted with another key");
+    }
   }
 
   /** Writes a manifest, and returns when it is durable. The manifest is then the current one. */
   void write(Manifest manifest) {
     discardFailedWrite();
-    byte[] content = manifest.bytes();
+    byte[] content = cipher.encrypt(LOCATION, manifest.bytes());
     int length = (HEADER_BYTES + content.length) / PAGE_BYTES * PAGE_BYTES + PAGE_BYTES;
     ByteBuffer bytes = ByteBuffer.allocate(length);
-    bytes.put(MAGIC).putInt(VERSION).putInt(content.length);
+    bytes.put(MAGIC).putInt(cipher.isEnabled() ? ENCRYPTED_VERSION : PLAIN_VERSION);
+    bytes.putInt(content.length);
     bytes.putInt(EntryBuffer.checksum(content, 0, content.length)).put(content);
     DiskFile file = files.get(1 - current);
     isWriteInDoubt = true;

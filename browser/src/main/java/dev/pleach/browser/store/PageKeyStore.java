@@ -4,27 +4,33 @@ import dev.pleach.dag.SigningKey;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
+import dev.pleach.port.StoreKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.CRC32;
 
 /**
  * Stores the keys of a web page in a file. The file contains the seed of the peer key, followed by
  * the seeds of all author keys. The last author key is the current one. Each seed has 32 bytes, is
- * followed by its CRC-32, and is written once.
+ * encrypted if the store is encrypted, is followed by its CRC-32, and is written once.
  */
 public final class PageKeyStore implements KeyStore {
   private static final int SEED_BYTES = 32;
-  private static final int RECORD_BYTES = SEED_BYTES + 4;
+  private static final int CHECKSUM_BYTES = 4;
 
   private final DiskFile file;
   private final Entropy entropy;
+  private final FileCipher cipher;
+  private final int recordBytes;
   private final List<SigningKey> keys = new ArrayList<>();
 
-  private PageKeyStore(DiskFile file, Entropy entropy) {
+  private PageKeyStore(DiskFile file, Entropy entropy, FileCipher cipher) {
     this.file = file;
     this.entropy = entropy;
+    this.cipher = cipher;
+    recordBytes = SEED_BYTES + cipher.overheadBytes() + CHECKSUM_BYTES;
   }
 
   /**
@@ -33,7 +39,17 @@ public final class PageKeyStore implements KeyStore {
    * @throws CorruptDataException if the keys are corrupt
    */
   public static PageKeyStore open(DiskFile file, Entropy entropy) {
-    PageKeyStore keys = new PageKeyStore(file, entropy);
+    return open(file, entropy, Optional.empty());
+  }
+
+  /**
+   * Opens or generates the keys, which are encrypted if a store key is given. Open the {@link
+   * PageStore} first, because only the store validates the store key.
+   *
+   * @throws CorruptDataException if the keys are corrupt
+   */
+  public static PageKeyStore open(DiskFile file, Entropy entropy, Optional<StoreKey> storeKey) {
+    PageKeyStore keys = new PageKeyStore(file, entropy, new FileCipher(storeKey));
     keys.read();
     while (keys.keys.size() < 2) {
       keys.add();
@@ -46,13 +62,13 @@ public final class PageKeyStore implements KeyStore {
    * because a key is returned only after it is durable.
    */
   private void read() {
-    long records = file.size() / RECORD_BYTES;
-    byte[] record = new byte[RECORD_BYTES];
+    long records = file.size() / recordBytes;
+    byte[] record = new byte[recordBytes];
     for (int i = 0; i < records; i++) {
-      file.read(record, 0, RECORD_BYTES, (long) i * RECORD_BYTES);
-      byte[] seed = Arrays.copyOf(record, SEED_BYTES);
+      file.read(record, 0, recordBytes, (long) i * recordBytes);
+      byte[] seed = Arrays.copyOf(record, recordBytes - CHECKSUM_BYTES);
       if (Arrays.equals(record, recordOf(seed))) {
-        keys.add(SigningKey.ofSeed(seed));
+        keys.add(SigningKey.ofSeed(cipher.decrypt("key " + i, seed)));
       } else if (i < records - 1) {
         throw new CorruptDataException(
             "the keys of this page are corrupt: clear the site's data, and join again");
@@ -62,10 +78,10 @@ public final class PageKeyStore implements KeyStore {
 
   private static byte[] recordOf(byte[] seed) {
     CRC32 check = new CRC32();
-    check.update(seed, 0, SEED_BYTES);
-    byte[] record = Arrays.copyOf(seed, RECORD_BYTES);
-    for (int i = 0; i < 4; i++) {
-      record[SEED_BYTES + i] = (byte) (check.getValue() >>> 8 * i);
+    check.update(seed, 0, seed.length);
+    byte[] record = Arrays.copyOf(seed, seed.length + CHECKSUM_BYTES);
+    for (int i = 0; i < CHECKSUM_BYTES; i++) {
+      record[seed.length + i] = (byte) (check.getValue() >>> 8 * i);
     }
     return record;
   }
@@ -73,7 +89,8 @@ public final class PageKeyStore implements KeyStore {
   private SigningKey add() {
     byte[] seed = new byte[SEED_BYTES];
     entropy.fill(seed);
-    file.write(recordOf(seed), 0, RECORD_BYTES, (long) keys.size() * RECORD_BYTES);
+    byte[] record = recordOf(cipher.encrypt("key " + keys.size(), seed));
+    file.write(record, 0, recordBytes, (long) keys.size() * recordBytes);
     file.flush();
     SigningKey key = SigningKey.ofSeed(seed);
     keys.add(key);

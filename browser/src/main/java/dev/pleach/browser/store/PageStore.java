@@ -13,6 +13,7 @@ import dev.pleach.port.IndexStore;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StateStore;
 import dev.pleach.port.Store;
+import dev.pleach.port.StoreKey;
 import dev.pleach.port.support.StoreTables;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -65,8 +66,23 @@ public final class PageStore implements Store {
     return open(files, Limits.DEFAULTS);
   }
 
+  /**
+   * Opens or creates a store like {@link #open(List)}. A store that is created with a key is
+   * encrypted.
+   *
+   * @throws dev.pleach.port.WrongPasswordException if the key is wrong or missing, or if a key is
+   *     given for an unencrypted store; the files are unchanged
+   */
+  public static PageStore open(List<DiskFile> files, Optional<StoreKey> key) {
+    return open(files, Limits.DEFAULTS, key);
+  }
+
   static PageStore open(List<DiskFile> files, Limits limits) {
-    return new PageStore(new LsmTree(files, limits));
+    return open(files, limits, Optional.empty());
+  }
+
+  static PageStore open(List<DiskFile> files, Limits limits, Optional<StoreKey> key) {
+    return new PageStore(new LsmTree(files, limits, new FileCipher(key)));
   }
 
   LsmTree tree() {

@@ -69,7 +69,7 @@ final class RunMerger {
   private List<Segment> merge(
       Cursor newer, Cursor older, List<Segment> olderSegments, boolean isOldest) {
     Cursor merged = new MergedCursor(List.of(newer, older), true);
-    SegmentWriter segment = new SegmentWriter(limits);
+    SegmentWriter segment = file.newWriter();
     List<Entry> entries = new ArrayList<>();
     boolean isFull = false;
     int next = 1;
@@ -107,12 +107,12 @@ final class RunMerger {
   private List<Segment> writeInHalves(List<Entry> entries) {
     long half = entries.stream().mapToLong(Entry::bytes).sum() / 2;
     List<Segment> written = new ArrayList<>();
-    SegmentWriter segment = new SegmentWriter(limits);
+    SegmentWriter segment = file.newWriter();
     long bytes = 0;
     for (Entry entry : entries) {
       if (!segment.fits(entry) || bytes >= half) {
         written.add(file.write(segment));
-        segment = new SegmentWriter(limits);
+        segment = file.newWriter();
         bytes = 0;
       }
       segment.add(entry);
@@ -132,7 +132,7 @@ final class RunMerger {
   /** Rewrites segments of the oldest run with only their live values. */
   List<Segment> rewriteLiveValues(List<Segment> segments) {
     List<Segment> written = new ArrayList<>();
-    SegmentWriter values = new SegmentWriter(limits);
+    SegmentWriter values = file.newWriter();
     Cursor cursor = RunCursor.forMerge(file, SortedRun.of(segments));
     for (; !cursor.isDone(); cursor.advance()) {
       if (cursor.entry().isTombstone()) {
@@ -140,7 +140,7 @@ final class RunMerger {
       }
       if (!values.fits(cursor.entry())) {
         written.add(file.write(values));
-        values = new SegmentWriter(limits);
+        values = file.newWriter();
       }
       values.add(cursor.entry());
     }

@@ -20,12 +20,14 @@ final class SegmentFile {
 
   private final DiskFile file;
   private final Limits limits;
+  private final FileCipher cipher;
   private final BlockCache cache;
   private BitSet usedSlots = new BitSet();
 
-  SegmentFile(DiskFile file, Limits limits) {
+  SegmentFile(DiskFile file, Limits limits, FileCipher cipher) {
     this.file = file;
     this.limits = limits;
+    this.cipher = cipher;
     cache = new BlockCache(limits.cacheBytes());
   }
 
@@ -55,6 +57,10 @@ final class SegmentFile {
   /** Returns true if no other segment follows this segment in the file. */
   boolean isLast(Segment segment) {
     return segment.slot() + slotCount(segment) == usedSlots.length();
+  }
+
+  SegmentWriter newWriter() {
+    return new SegmentWriter(limits, cipher);
   }
 
   /** Writes a segment into free slots. The segment is durable after {@link #flush}. */
@@ -215,7 +221,8 @@ final class SegmentFile {
                         + " and "
                         + to);
               }
-              List<Entry> entries = EntryBuffer.decode(bytes, 0, bytes.length);
+              byte[] plain = cipher.decrypt(SegmentWriter.location(from), bytes);
+              List<Entry> entries = EntryBuffer.decode(plain, 0, plain.length);
               return shouldCache ? cache.put(cacheKey, entries) : entries;
             });
   }

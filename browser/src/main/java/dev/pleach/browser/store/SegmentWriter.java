@@ -18,6 +18,7 @@ final class SegmentWriter {
   private static final int INDEX_VALUE_BYTES = 8;
 
   private final Limits limits;
+  private final FileCipher cipher;
   private final EntryBuffer data = new EntryBuffer(0);
   private final EntryBuffer index = new EntryBuffer(0);
   private byte[] first = Keys.LEAST;
@@ -26,8 +27,14 @@ final class SegmentWriter {
   private int blockOffset;
   private long freed;
 
-  SegmentWriter(Limits limits) {
+  SegmentWriter(Limits limits, FileCipher cipher) {
     this.limits = limits;
+    this.cipher = cipher;
+  }
+
+  /** Returns the location for {@link FileCipher} of the block or index at an offset. */
+  static String location(int offset) {
+    return "segment " + offset;
   }
 
   boolean isEmpty() {
@@ -44,7 +51,9 @@ final class SegmentWriter {
    */
   boolean fits(Entry entry) {
     int indexed = index.length() + indexBytes(blockKey) + indexBytes(entry.key());
-    return isEmpty() || data.length() + entry.bytes() + indexed <= limits.slotBytes();
+    // The current block, a new block for the entry, and the index are not encrypted yet.
+    int overhead = 3 * cipher.overheadBytes();
+    return isEmpty() || data.length() + entry.bytes() + indexed + overhead <= limits.slotBytes();
   }
 
   private static int indexBytes(byte[] key) {
@@ -65,6 +74,7 @@ final class SegmentWriter {
   }
 
   private void endBlock() {
+    data.encryptFrom(blockOffset, cipher, location(blockOffset));
     int checksum = EntryBuffer.checksum(data.bytes(), blockOffset, data.length());
     ByteBuffer value = ByteBuffer.allocate(INDEX_VALUE_BYTES).putInt(data.length());
     index.add(Entry.value(blockKey, value.putInt(checksum).array()));
@@ -79,6 +89,7 @@ final class SegmentWriter {
   Segment finish() {
     endBlock();
     int dataBytes = data.length();
+    index.encryptFrom(0, cipher, location(dataBytes));
     data.add(index.bytes(), index.length());
     int checksum = EntryBuffer.checksum(index.bytes(), 0, index.length());
     return new Segment(first, 0, dataBytes, index.length(), checksum, freed);

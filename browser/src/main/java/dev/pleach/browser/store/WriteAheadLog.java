@@ -3,6 +3,7 @@ package dev.pleach.browser.store;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StoreException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -33,6 +34,7 @@ final class WriteAheadLog {
   static final int HEADER_BYTES = 2 * Integer.BYTES;
 
   private final DiskFile file;
+  private final FileCipher cipher;
   private long number;
   private long end = BEGIN;
   private int checksum;
@@ -54,8 +56,9 @@ final class WriteAheadLog {
    */
   record DurabilityMarker(long manifest, long log, long end) {}
 
-  WriteAheadLog(DiskFile file) {
+  WriteAheadLog(DiskFile file, FileCipher cipher) {
     this.file = file;
+    this.cipher = cipher;
   }
 
   /** Starts the first log of a new store. */
@@ -97,6 +100,7 @@ final class WriteAheadLog {
    */
   void add(EntryBuffer entries, long manifest) {
     discardFailedWrite();
+    entries.encryptFrom(HEADER_BYTES, cipher, location(end));
     int length = entries.length();
     ByteBuffer header = ByteBuffer.wrap(entries.bytes());
     header.putInt(length - HEADER_BYTES).putInt(checksum);
@@ -118,7 +122,7 @@ final class WriteAheadLog {
   void stage(EntryBuffer entries) {
     discardFailedWrite();
     EntryBuffer record = staged.orElseGet(() -> new EntryBuffer(HEADER_BYTES));
-    allocate(end + record.length() + entries.length() + MARGIN_BYTES);
+    allocate(end + record.length() + entries.length() + cipher.overheadBytes() + MARGIN_BYTES);
     record.add(entries.bytes(), entries.length());
     staged = Optional.of(record);
   }
@@ -228,7 +232,9 @@ final class WriteAheadLog {
           || sum != chainedChecksum(bytes, at, next)) {
         break;
       }
-      EntryBuffer.decode(bytes, at + HEADER_BYTES, next).forEach(entries);
+      byte[] plain =
+          cipher.decrypt(location(end + at), Arrays.copyOfRange(bytes, at + HEADER_BYTES, next));
+      EntryBuffer.decode(plain, 0, plain.length).forEach(entries);
       at = next;
       checksum = sum;
     }
@@ -241,6 +247,11 @@ final class WriteAheadLog {
     if (at > 0) {
       file.flush(); // the last record may never have been flushed
     }
+  }
+
+  /** Returns the location for {@link FileCipher} of the record at an offset. */
+  private String location(long offset) {
+    return "log " + number + " " + offset;
   }
 
   private int chainedChecksum(byte[] bytes, int from, int to) {

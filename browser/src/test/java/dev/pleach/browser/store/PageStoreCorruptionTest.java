@@ -109,7 +109,7 @@ class PageStoreCorruptionTest {
     ByteBuffer.wrap(disk.files.get(MANIFEST).current).putInt(8, ManifestFiles.VERSION + 1);
     assertThatThrownBy(() -> PageStore.open(disk.open(), PageStoreCrashTest.SMALL))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("written by a later version (format 2, this version supports 1)");
+        .hasMessageContaining("written by a later version (format 3, this version supports 2)");
   }
 
   /**

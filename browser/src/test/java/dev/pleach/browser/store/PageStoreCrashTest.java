@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StoreException;
+import dev.pleach.port.StoreKey;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
@@ -17,7 +19,7 @@ import net.jqwik.api.PropertyDefaults;
 
 /**
  * Tests a store against a reference map across crashes. Acknowledged commits must survive, and all
- * other commits must be atomic.
+ * other commits must be atomic. The store is encrypted if the seed is odd.
  */
 @PropertyDefaults(tries = 25)
 class PageStoreCrashTest {
@@ -43,11 +45,13 @@ class PageStoreCrashTest {
   /** Runs a sequence of processes on one disk, and kills each process at a random point. */
   private static final class Scenario {
     private final Random random;
+    private final Optional<StoreKey> storeKey;
     private SimulatedDisk disk = new SimulatedDisk();
     private TreeMap<String, String> rows = new TreeMap<>();
 
     Scenario(long seed) {
       random = new Random(seed);
+      storeKey = seed % 2 == 0 ? Optional.empty() : PageStoreEncryptionTest.KEY;
     }
 
     void run(boolean hasPowerLosses) {
@@ -56,7 +60,7 @@ class PageStoreCrashTest {
         disk.killAfter(random.nextInt(1 << (8 + random.nextInt(12))));
         TreeMap<String, String> next = runProcess();
         disk = hasPowerLosses ? disk.afterPowerLoss(random) : disk.afterKill();
-        PageStore store = PageStore.open(disk.open(), SMALL);
+        PageStore store = PageStore.open(disk.open(), SMALL, storeKey);
         TreeMap<String, String> found = readAllRows(store);
         assertThat(found).isIn(rows, next);
         rows = found;
@@ -67,7 +71,7 @@ class PageStoreCrashTest {
     private TreeMap<String, String> runProcess() {
       TreeMap<String, String> next = rows;
       try {
-        PageStore store = PageStore.open(disk.open(), SMALL);
+        PageStore store = PageStore.open(disk.open(), SMALL, storeKey);
         for (int i = 0; i < COMMITS; i++) {
           List<IndexRow> changes = randomChanges();
           next = withChanges(changes);
