@@ -1,6 +1,7 @@
 // Connects a tab to the engine, which may run in the worker of another tab. Tabs of earlier versions of this package
 // use the same channel, so a message may gain fields but must keep its existing fields.
 import { DOWNLOADS, isIdempotent, isReadOnly, needsReceipt } from './calls.js'
+import { keyMismatchError } from './encryption.js'
 import { PleachError, reportFailure } from './error.js'
 import { clearedError } from './storage.js'
 import { read, write } from './values.js'
@@ -16,6 +17,7 @@ const PAUSE_MILLIS_MAX = 1000
 export class Client {
   #channel
   #monitor
+  #keyId
   #self = crypto.randomUUID()
   #engine
   #hasReceipts = false
@@ -30,10 +32,12 @@ export class Client {
    * @param {object} channel a BroadcastChannel, or an object with the same methods
    * @param {{ onWaiting: () => void, onMessage: (data: object) => void, onClosed: () => void }} [monitor] is notified
    *   when this client starts to wait for a response, receives any message, or is closed
+   * @param {string} [keyId] identifies this tab's encryption key, which must equal the key of the engine
    */
-  constructor (channel, monitor) {
+  constructor (channel, monitor, keyId) {
     this.#channel = channel
     this.#monitor = monitor
+    this.#keyId = keyId
     this.#channel.onmessage = ({ data }) => this.#onMessage(data)
   }
 
@@ -105,9 +109,10 @@ export class Client {
    * Switches to another engine, and resends the pending calls in order. An engine of an earlier version has no
    * receipts. If such an engine is involved, a write that has started is rejected, because its outcome is unknown.
    */
-  #switchEngine ({ engine, hasReceipts = false, storeId = this.#storeId }) {
+  #switchEngine ({ engine, hasReceipts = false, storeId = this.#storeId, keyId }) {
     if (this.#engine === engine) return
     if (this.#storeId && this.#storeId !== storeId) return this.close(clearedError())
+    if (this.#keyId !== keyId) return this.close(keyMismatchError(keyId, this.#keyId))
     const hasReceiptsInBoth = this.#hasReceipts && hasReceipts
     this.#engine = engine
     this.#hasReceipts = hasReceipts

@@ -1,6 +1,7 @@
 // The entry point for web pages: a document database that syncs with other devices. See README.md and index.d.ts.
+import { keyIdOf } from './encryption.js'
 import { PleachError } from './error.js'
-import { OPEN, optionsOf } from './options.js'
+import { openOptionsOf } from './options.js'
 import { Pleach } from './pleach.js'
 import { Tab } from './tab.js'
 
@@ -18,11 +19,13 @@ async function isPersistent (request) {
 
 /** Opens the peer of this site. All tabs of the site share one peer. */
 export async function open (given) {
-  const options = optionsOf('open', given, OPEN)
+  const options = openOptionsOf(given)
+  if (options.memory) options.name = `memory-${Math.random()}` // No other tab shares a peer in memory.
   const { name = 'default', peers = [], signals = [], persist = !options.memory } = options
   if (!globalThis.navigator?.locks) {
     throw new PleachError('Unsupported', 'a page needs https or localhost, and a browser of 2024 or later')
   }
+  options.keyId = await keyIdOf(options.encryptionKey)
   // The arrays are copied, because the reactive proxies of frameworks cannot be sent to a worker.
   const lists = { peers: [...peers], signals: [...signals] }
   const client = await new Tab({ name, signals: lists.signals, options: { ...options, ...lists } }).open()

@@ -2,6 +2,7 @@
 import { isReadOnly } from './calls.js'
 import { openEngine } from './engine.js'
 import { PleachError } from './error.js'
+import { memoryFiles } from './memory.js'
 import { SendQueue, coalescing, skippingCancelled } from './queues.js'
 
 /** The file names, as in PageStore.FILES. */
@@ -42,9 +43,9 @@ export async function serve ({ channel, name, code, openFiles, signals, connecti
     output.send({ to: observation.slice(0, observation.indexOf(' ')), observation, result })
   }
   try {
-    const files = await openFiles()
-    const java = await openEngine(code, files, signals, connections, sendEvent)
-    await new Server({ channel, output, java, files, awaitEnd, onStopped }).start()
+    const files = options.memory ? memoryFiles(FILES) : await openFiles()
+    const java = await openEngine(code, files, signals, connections, sendEvent, options)
+    await new Server({ channel, output, java, files, awaitEnd, onStopped, keyId: options.keyId }).start()
     return java
   } catch (e) {
     throw openingError(name, e)
@@ -59,18 +60,20 @@ class Server {
   #files
   #awaitEnd
   #onStopped
+  #keyId
   #engine = crypto.randomUUID()
   #hasReceipts = false
   #hasFailed = false
   #clients = new Map()
 
-  constructor ({ channel, output, java, files, awaitEnd, onStopped }) {
+  constructor ({ channel, output, java, files, awaitEnd, onStopped, keyId }) {
     this.#channel = channel
     this.#output = output
     this.#java = java
     this.#files = files
     this.#awaitEnd = awaitEnd
     this.#onStopped = onStopped
+    this.#keyId = keyId
   }
 
   async start () {
@@ -83,7 +86,7 @@ class Server {
   }
 
   #announce (check) {
-    this.#output.send({ engine: this.#engine, hasReceipts: this.#hasReceipts, storeId: this.#files.storeId }, check)
+    this.#output.send({ engine: this.#engine, hasReceipts: this.#hasReceipts, storeId: this.#files.storeId, keyId: this.#keyId }, check)
   }
 
   /** Stops this server if the browser has deleted the files. */

@@ -40,7 +40,7 @@ export class Tab {
       onWaiting: () => this.#startWatchdog(),
       onMessage: data => this.#onMessage(data),
       onClosed: () => this.#onClosed()
-    })
+    }, settings.options.keyId)
   }
 
   /** Returns the client when an engine is running. Closing the client releases all resources of this object. */
