@@ -1,5 +1,6 @@
 // Validates options, because a mistyped option would otherwise be ignored: { close: true } would create a public
 // database.
+import { keyToHex } from './encryption.js'
 import { describe, invalid } from './error.js'
 
 const kind = (what, fits) => ({ what, fits })
@@ -14,7 +15,7 @@ export const TIME = kind('a date or null', value => Number.isFinite(value instan
 /** Accepts any value. The code that uses the option validates it. */
 export const ANY = kind('anything', () => true)
 
-export const OPEN = { name: TEXT, folder: TEXT, peers: LIST, signals: LIST, persist: FLAG }
+const OPEN = { name: TEXT, folder: TEXT, peers: LIST, signals: LIST, persist: FLAG, memory: FLAG, encryptionKey: ANY }
 
 /** The options of MongoDB's driver that do not affect any result. */
 const HARMLESS = [
@@ -46,6 +47,14 @@ export function optionsOf (call, given, known, ignored = []) {
     if (!fits(value)) throw invalid(`the option '${name}' of ${call} must be ${what}, got ${describe(value)}`)
     options[name] = value
   }
+  return options
+}
+
+/** Validates the options of `open`. The result has the encryption key in hexadecimal. */
+export function openOptionsOf (given) {
+  const options = optionsOf('open', given, OPEN)
+  if (options.memory && options.folder !== undefined) throw invalid("a peer in memory has no folder: remove the option 'memory' or 'folder'")
+  if (options.encryptionKey !== undefined) options.encryptionKey = keyToHex(options.encryptionKey)
   return options
 }
 

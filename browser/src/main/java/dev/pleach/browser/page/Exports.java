@@ -11,6 +11,7 @@ import dev.pleach.browser.store.PageStore;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
+import dev.pleach.port.StoreKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +50,8 @@ public final class Exports {
    *     JSON array
    * @param keys the open key file
    * @param data the open files of {@link PageStore#FILES}
+   * @param encryptionKey the key of the files in hexadecimal, or an empty string for no encryption
+   * @param network creates the sockets for libp2p
    * @param window creates WebRTC connections
    */
   @JSExport
@@ -56,6 +59,8 @@ public final class Exports {
       String signals,
       JSObject keys,
       JSArray<JSObject> data,
+      String encryptionKey,
+      Network network,
       WindowConnections.Window window,
       Events events,
       Answer answer) {
@@ -66,10 +71,13 @@ public final class Exports {
           for (int i = 0; i < data.getLength(); i++) {
             files.add(new OpfsFile(data.get(i)));
           }
-          KeyStore seeds = PageKeyStore.open(new OpfsFile(keys), Entropy.system());
-          PleachOptions.Builder options =
-              PleachOptions.builder(Outbox.register(PageStore.open(files)), seeds);
-          PageTransports.create(seeds.peerKey(), signals, window).forEach(options::transport);
+          Optional<StoreKey> key =
+              encryptionKey.isEmpty() ? Optional.empty() : Optional.of(new StoreKey(encryptionKey));
+          PageStore store = PageStore.open(files, key);
+          KeyStore seeds = PageKeyStore.open(new OpfsFile(keys), Entropy.system(), key);
+          PleachOptions.Builder options = PleachOptions.builder(Outbox.register(store), seeds);
+          PageTransports.create(seeds.peerKey(), signals, network, window)
+              .forEach(options::transport);
           engine = Optional.of(createEngine(options, events::tell));
           return "null";
         });
@@ -106,7 +114,7 @@ public final class Exports {
 
   /**
    * Returns the result of {@link RandomDocuments#generate}. A test compares the result with that of
-   * a JVM.
+   * a JVM. The published module does not have this export.
    */
   @JSExport
   public static void randomDocuments(int firstSeed, int seeds, int edits, Answer answer) {
@@ -115,7 +123,7 @@ public final class Exports {
 
   /**
    * Returns the result of {@link RandomCalls#generate} for an in-memory peer. A test compares the
-   * result with that of a JVM.
+   * result with that of a JVM. The published module does not have this export.
    */
   @JSExport
   public static void randomCalls(int seed, int calls, Answer answer) {

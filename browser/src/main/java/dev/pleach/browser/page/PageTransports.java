@@ -34,9 +34,9 @@ final class PageTransports {
    *     are none
    */
   static List<Transport> create(
-      SigningKey identity, String signals, WindowConnections.Window window) {
+      SigningKey identity, String signals, Network network, WindowConnections.Window window) {
     List<Transport> transports = new ArrayList<>();
-    transports.add(libp2p(identity));
+    transports.add(libp2p(identity, network));
     URI[] servers = servers(signals);
     if (servers.length > 0) {
       transports.add(webRtc(identity, servers, window));
@@ -51,7 +51,7 @@ final class PageTransports {
             .toArray(URI[]::new);
   }
 
-  private static Transport libp2p(SigningKey identity) {
+  private static Transport libp2p(SigningKey identity, Network network) {
     Libp2pOptions options = Libp2pOptions.defaults();
     Switch host =
         new Switch(
@@ -60,7 +60,7 @@ final class PageTransports {
             Entropy.system(),
             Ticker.system(),
             LOG::warn,
-            new PageSockets(),
+            new PageSockets(network),
             IpAddresses::isPublic);
     Libp2pTransport transport = new Libp2pTransport(host, options);
     PageNetwork.setDialer(transport::networkChanged);

@@ -18,14 +18,17 @@ final class WebSocket {
   private final JSObject socket;
 
   @JSBody(
-      params = {"url", "opened", "received", "closed"},
+      params = {"socket", "opened", "received", "closed"},
       script =
-          "var socket = new WebSocket(url); socket.binaryType = 'arraybuffer';"
+          "socket.binaryType = 'arraybuffer';"
               + "socket.onopen = function() { opened(); };"
               + "socket.onmessage = function(e) { received(e.data); };"
-              + "socket.onclose = function() { closed(); }; return socket;")
-  private static native JSObject open(
-      String url, EventLoop.Callback opened, MessageCallback received, EventLoop.Callback closed);
+              + "socket.onclose = function() { closed(); };")
+  private static native void addListeners(
+      JSObject socket,
+      EventLoop.Callback opened,
+      MessageCallback received,
+      EventLoop.Callback closed);
 
   @JSBody(
       params = {"socket", "data"},
@@ -41,16 +44,16 @@ final class WebSocket {
   @JSBody(params = "socket", script = "return socket.readyState === 1;")
   private static native boolean isOpen(JSObject socket);
 
-  WebSocket(String url, Runnable opened, Consumer<byte[]> received, Runnable closed) {
-    socket =
-        open(
-            url,
-            () -> EventLoop.execute(opened),
-            data -> {
-              byte[] bytes = PageBytes.toJava(new Int8Array(data));
-              EventLoop.execute(() -> received.accept(bytes));
-            },
-            () -> EventLoop.execute(closed));
+  WebSocket(JSObject socket, Runnable opened, Consumer<byte[]> received, Runnable closed) {
+    this.socket = socket;
+    addListeners(
+        socket,
+        () -> EventLoop.execute(opened),
+        data -> {
+          byte[] bytes = PageBytes.toJava(new Int8Array(data));
+          EventLoop.execute(() -> received.accept(bytes));
+        },
+        () -> EventLoop.execute(closed));
   }
 
   void send(byte[] data) {

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.teavm.jso.JSObject;
 
 /** Carries a libp2p link over a WebSocket of the browser. */
 final class WebSocketCarrier implements Carrier {
@@ -30,18 +31,19 @@ final class WebSocketCarrier implements Carrier {
   private boolean isClosed;
 
   private WebSocketCarrier(
-      String url,
+      JSObject socket,
       InetSocketAddress remote,
       Function<Carrier, Link> connected,
       Consumer<String> failed) {
     this.remote = remote;
     this.connected = connected;
     this.failed = failed;
-    this.socket = new WebSocket(url, this::opened, this::received, this::closed);
+    this.socket = new WebSocket(socket, this::opened, this::received, this::closed);
     PageNetwork.register(closeAction);
   }
 
   static void connect(
+      Network network,
       TcpTarget target,
       TcpTarget.WebSocket webSocket,
       Function<Carrier, Link> connected,
@@ -50,7 +52,13 @@ final class WebSocketCarrier implements Carrier {
     String url =
         (webSocket.secure() ? "wss://" : "ws://") + host + ":" + target.port() + webSocket.path();
     InetSocketAddress remote = new InetSocketAddress(target.host(), target.port());
-    var unused = new WebSocketCarrier(url, remote, connected, failed);
+    var unused = new WebSocketCarrier(network.connect(url), remote, connected, failed);
+  }
+
+  /** Accepts a socket from another peer in the same process. */
+  static void accept(JSObject socket, Function<Carrier, Link> accepted) {
+    InetSocketAddress remote = new InetSocketAddress("127.0.0.1", 0);
+    var unused = new WebSocketCarrier(socket, remote, accepted, reason -> {});
   }
 
   // ---- events from the browser

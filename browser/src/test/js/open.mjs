@@ -1,0 +1,101 @@
+// Tests the options of open and the test network: node open.mjs FOLDER. FOLDER is an empty folder for the data.
+import assert from 'node:assert/strict'
+import fs from 'node:fs'
+import path from 'node:path'
+import { test } from 'node:test'
+import { open } from '../../../target/npm/node.js'
+import { TestNetwork } from '../../../target/npm/testing.js'
+
+process.chdir(process.argv[2])
+
+const randomKey = () => crypto.getRandomValues(new Uint8Array(32))
+const contents = folder => fs.readdirSync(folder).map(name => fs.readFileSync(path.join(folder, name), 'latin1')).join('')
+
+function createNetwork (context) {
+  const network = new TestNetwork()
+  context.after(() => network.close())
+  return network
+}
+
+test('peers in memory are separate, and create no files', async context => {
+  const before = fs.readdirSync('.')
+  const peers = [await open({ memory: true }), await open({ memory: true })]
+  context.after(() => peers.forEach(peer => peer.close()))
+  const todos = (await peers[0].createDatabase()).collection('todos')
+  const documents = Array.from({ length: 12 }, (_, _id) => ({ _id, bytes: crypto.getRandomValues(new Uint8Array(60_000)) }))
+  await todos.insertMany(documents)
+  await peers[0].compact()
+  assert.deepEqual(await todos.find().sort({ _id: 1 }), documents)
+  assert.deepEqual(await peers[1].databases(), [])
+  assert.equal(await peers[0].isPersistent(), false)
+  assert.deepEqual(fs.readdirSync('.'), before)
+  await assert.rejects(open({ memory: true, folder: 'data' }), { kind: 'InvalidArgument', message: /has no folder/ })
+})
+
+test('an old version of Node is rejected with the required version', async context => {
+  const original = Object.getOwnPropertyDescriptor(process.versions, 'node')
+  context.after(() => Object.defineProperty(process.versions, 'node', original))
+  Object.defineProperty(process.versions, 'node', { value: '20.1.0' })
+  await assert.rejects(open(), { kind: 'Unsupported', message: /Node 20\.1\.0 .* use Node 22 or later/ })
+})
+
+test('a test network merges the edits of a disconnected peer', async context => {
+  const network = createNetwork(context)
+  const [alice, bob, stranger] = await Promise.all([network.open(), network.open(), network.open()])
+  const database = await alice.createDatabase({ closed: true, owner: 'Alice' })
+  const atAlice = database.collection('todos')
+  await atAlice.insertOne({ _id: 1, times: 0 })
+  const atBob = await (await bob.join(await database.invite({ role: 'write' }))).awaitCollection('todos')
+  const times = () => Promise.all([atAlice, atBob].map(async todos => (await todos.findOne()).times))
+  await network.awaitInSync()
+  for (const [peer, base] of [[bob, 0], [alice, 3], [bob, 6]]) {
+    await network.disconnect(peer)
+    await atAlice.updateOne({}, { $inc: { times: 1 } })
+    await atBob.updateOne({}, { $inc: { times: 2 } })
+    await network.awaitInSync()
+    assert.deepEqual(await times(), [base + 1, base + 2])
+    await network.reconnect(peer)
+    await network.awaitInSync()
+    assert.deepEqual(await times(), [base + 3, base + 3])
+  }
+  assert.deepEqual(await stranger.databases(), [])
+  bob.close()
+  await assert.rejects(network.disconnect(bob), { kind: 'InvalidArgument', message: /an open peer/ })
+})
+
+test('an encrypted peer hides its data, and needs the same key to reopen and sync', async context => {
+  const network = createNetwork(context)
+  const [folder, encryptionKey] = ['encrypted', randomKey()]
+  const first = await network.open({ folder, encryptionKey })
+  const { peer } = await first.status()
+  const people = (await first.createDatabase()).collection('people')
+  await people.createIndex({ name: 1 })
+  await people.insertOne({ name: 'Rumpelstiltskin' })
+  await first.compact()
+  await people.insertOne({ name: 'Rumpelstiltskin II' })
+  first.close()
+
+  const before = contents(folder)
+  assert.ok(!/Rumpelstiltskin|people/.test(before))
+  await assert.rejects(open({ folder }), { kind: 'WrongKey', message: /is encrypted: pass the original key/ })
+  await assert.rejects(open({ folder, encryptionKey: randomKey() }), { kind: 'WrongKey', message: /another key: pass/ })
+  assert.ok(contents(folder) === before)
+
+  const second = await network.open({ folder, encryptionKey: Buffer.from([0, ...encryptionKey]).subarray(1) })
+  assert.equal((await second.status()).peer, peer)
+  const [database] = await second.databases()
+  const copy = await (await network.open()).join(database.address)
+  await network.awaitInSync()
+  assert.equal(await copy.collection('people').countDocuments({ name: /^Rumpel/ }), 2)
+})
+
+test('a key is rejected for unencrypted data', async () => {
+  (await open({ folder: 'plain' })).close()
+  await assert.rejects(open({ folder: 'plain', encryptionKey: randomKey().buffer }), { kind: 'WrongKey', message: /not encrypted: omit/ })
+})
+
+test('an invalid key is rejected without being shown', async () => {
+  await assert.rejects(open({ encryptionKey: new Uint8Array(16) }), { kind: 'InvalidArgument', message: /32 bytes, got 16 bytes/ })
+  await assert.rejects(open({ encryptionKey: 'swordfish' }), e => e.kind === 'InvalidArgument' && !e.message.includes('swordfish'))
+  await assert.rejects(open({ encryptionKey: '' }), { kind: 'InvalidArgument' })
+})
