@@ -41,6 +41,7 @@ final class TestSite implements AutoCloseable {
   private final NodeRuntime node;
   private final Database database;
   private final Collection todos;
+  private final Map<String, String> headers = new ConcurrentHashMap<>();
 
   TestSite(Path folder) throws IOException {
     assumeTrue(Files.exists(PACKAGE.resolve("pleach.wasm")), "skipped: the page is not built");
@@ -80,6 +81,7 @@ final class TestSite implements AutoCloseable {
 
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
+      headers.forEach(exchange.getResponseHeaders()::set);
       String name = exchange.getRequestURI().getPath().substring(1);
       boolean isFile = name.matches("\\w+\\.(js|wasm)");
       byte[] body = isFile ? readFile(name) : "<!doctype html>".getBytes(UTF_8);
@@ -91,6 +93,11 @@ final class TestSite implements AutoCloseable {
       exchange.sendResponseHeaders(body.length == 0 ? 404 : 200, body.length);
       exchange.getResponseBody().write(body);
     }
+  }
+
+  /** Adds a header to all later responses. */
+  void addHeader(String name, String value) {
+    headers.put(name, value);
   }
 
   String origin() {

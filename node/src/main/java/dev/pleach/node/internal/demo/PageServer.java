@@ -42,12 +42,9 @@ final class PageServer implements AutoCloseable {
           "webmanifest", "application/manifest+json",
           "wasm", "application/wasm");
 
-  /**
-   * The policy allows {@code unsafe-eval}, because the engine's loader creates functions from
-   * strings.
-   */
+  /** The policy allows {@code wasm-unsafe-eval}, because the engine is WebAssembly. */
   private static final String POLICY =
-      "default-src 'self'; script-src 'self' 'unsafe-eval'; style-src 'unsafe-inline';"
+      "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; style-src 'unsafe-inline';"
           + " connect-src *; base-uri 'none'; frame-ancestors 'none'";
 
   private final HttpServer server;
