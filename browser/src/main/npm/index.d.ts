@@ -9,6 +9,7 @@ export class PleachError extends Error {
    * - `UnknownCollection`, `UnknownDatabase`: this device does not know the collection or database, or not yet
    * - `NotAMember`, `NotAllowed`: in a private database, this device has no role yet (`awaitCollection` waits for the
    *   role), or its role does not allow the call
+   * - `WrongKey`: the `encryptionKey` of `open` is wrong or missing, or the data is not encrypted
    * - `BulkWrite`: some of several writes failed; the other writes remain in effect
    * - `Unavailable`: no connected peer has the bytes of an attachment
    * - `Timeout`: other peers did not respond in time
@@ -21,7 +22,7 @@ export class PleachError extends Error {
    * - `Unsupported`: the page is served without https, or the browser is too old or gives the page no files
    * - `InvalidState`: the call is not valid in the current state; the message explains why
    */
-  readonly kind: 'DuplicateId' | 'InvalidArgument' | 'InvalidQuery' | 'InvalidDocument' | 'InvalidJson' |
+  readonly kind: 'DuplicateId' | 'InvalidArgument' | 'InvalidQuery' | 'InvalidDocument' | 'InvalidJson' | 'WrongKey' |
     'UnknownCollection' | 'UnknownDatabase' | 'NotAMember' | 'NotAllowed' | 'BulkWrite' | 'Unavailable' | 'Timeout' |
     'Closed' | 'Cleared' | 'LoadFailed' | 'Unresponsive' |
     'Interrupted' | 'InUse' | 'Store' | 'Unsupported' | 'InvalidState' | (string & {})
@@ -635,6 +636,13 @@ export function open (options?: {
   name?: string
   /** In Node, the folder for the peer's files. The default is `pleach/NAME` in the current folder. */
   folder?: string
+  /** Keeps all data in memory until the peer is closed. Each call then opens a separate peer, whatever its name. */
+  memory?: boolean
+  /**
+   * A key of 32 bytes that encrypts the documents and this device's keys on disk. The first `open` decides whether the
+   * data is encrypted. Every later `open`, in any tab, needs the same key, and otherwise fails with `WrongKey`.
+   */
+  encryptionKey?: Uint8Array | ArrayBuffer
   /** The addresses of peers, in the form that `addPeer` accepts. */
   peers?: string[]
   /** Signalling servers, such as `wss://signal.example.org`. Pages that use the same server connect directly. */
