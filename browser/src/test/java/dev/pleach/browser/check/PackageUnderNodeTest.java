@@ -23,6 +23,18 @@ class PackageUnderNodeTest {
 
   @Test
   @Timeout(300)
+  void scriptsDeclarationsAndExamples_passChecks(@TempDir Path folder) throws Exception {
+    assertScriptPasses("sources.mjs", folder.toString());
+  }
+
+  @Test
+  @Timeout(300)
+  void openTests_underNode_pass(@TempDir Path folder) throws Exception {
+    assertScriptPasses("open.mjs", folder.toString());
+  }
+
+  @Test
+  @Timeout(300)
   void packageTests_underNode_pass(@TempDir Path folder) throws Exception {
     assertScriptPasses("package.mjs", folder.toString());
   }

@@ -1,0 +1,63 @@
+// Lints the package's scripts, compiles its declarations, and checks the examples of its README:
+// node sources.mjs FOLDER. FOLDER is an empty folder, which becomes a project that has the package installed.
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import fs from 'node:fs'
+import path from 'node:path'
+import { test } from 'node:test'
+import { pathToFileURL } from 'node:url'
+
+/** Matches the examples that need a DOM or a Java node. These examples are only type-checked. */
+const CANNOT_RUN = /\b(document|window|location|navigator|input|img)\.\w|'pleach\/(?!testing)|\bhostAt\(/
+
+const inFixture = (...names) => path.join(import.meta.dirname, ...names)
+const inProject = (...names) => path.resolve(process.argv[2], ...names)
+const importFromProject = name => import(pathToFileURL(inProject(name)))
+
+fs.cpSync(inFixture('../../../target/npm'), inProject('node_modules/pleach'), { recursive: true })
+fs.cpSync(inFixture('readme'), inProject(), { recursive: true })
+fs.writeFileSync(inProject('package.json'), '{ "type": "module" }')
+for (const name of fs.readdirSync(inFixture('node_modules'))) {
+  fs.symlinkSync(inFixture('node_modules', name), inProject('node_modules', name))
+}
+
+function assertToolPasses (tool, args, cwd = inProject()) {
+  const result = spawnSync(process.execPath, [inFixture('node_modules/.bin', tool), ...args], { cwd, encoding: 'utf8' })
+  assert.ok(result.status === 0, result.stdout + result.stderr)
+}
+
+const assertCompiles = (...args) => assertToolPasses('tsc', ['--noEmit', '--target', 'es2023', '--module', 'nodenext', ...args])
+
+const readme = fs.readFileSync(inProject('node_modules/pleach/README.md'), 'utf8')
+const examples = [...readme.matchAll(/^ *```([jt]sx?)\n(.*?)^ *```/gms)].map(({ 1: language, 2: code, index }) => {
+  const line = readme.slice(0, index).split('\n').length
+  const imports = /\bopen\b.*from 'pleach'/.test(code) ? '' : "import { open } from 'pleach';"
+  // The empty lines make the line numbers of errors equal to the line numbers of the README.
+  return { file: `README-${line}.${language}`, code: imports + '\n'.repeat(line) + code }
+})
+const runnable = examples.filter(({ file, code }) => file.endsWith('.js') && !CANNOT_RUN.test(code))
+assert.ok(runnable.length > 0, 'the README has no example that can run')
+
+test('the scripts pass the linter', () => {
+  assertToolPasses('oxlint', ['--config', inFixture('oxlint.json'), '--deny-warnings', 'main/npm', 'test/js'], inFixture('../..'))
+})
+
+test('all declarations compile in strict mode', () => {
+  assertCompiles('--strict', ...fs.globSync('node_modules/pleach/*.d.ts', { cwd: inProject() }))
+})
+
+test('all examples match the declarations', () => {
+  for (const { file, code } of examples) fs.writeFileSync(inProject(file), code)
+  assertCompiles('--checkJs', '--strict', 'false', '--skipLibCheck', '--jsx', 'react-jsx', 'prelude.d.ts', ...examples.map(one => one.file))
+})
+
+for (const { file, code } of runnable) {
+  test(`the example ${file} runs`, { timeout: 120_000 }, async context => {
+    const { defineVariables, network } = await importFromProject('prelude.mjs')
+    context.after(() => network.close())
+    const invite = await defineVariables()
+    fs.writeFileSync(inProject(file), code.replaceAll("from 'pleach'", "from './prelude.mjs'").replaceAll('pleach:…', invite))
+    await importFromProject(file)
+    await network.awaitInSync() // completes the calls that the example did not await
+  })
+}
