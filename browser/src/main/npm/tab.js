@@ -113,7 +113,8 @@ export class Tab {
    * Chromium delivers messages to a frozen window, but runs neither the timers nor the worker of that window.
    */
   #scheduleHeartbeat () {
-    this.#heartbeat ??= setTimeout(() => {
+    if (this.#heartbeat !== undefined) return
+    this.#heartbeat = setTimeout(() => {
       this.#heartbeat = undefined
       const { isLeader, isLoading } = this.#candidate
       if (isLeader) this.#channel.postMessage(isLoading ? { loading: true } : { alive: true })

@@ -94,7 +94,7 @@ public final class PageStore implements Store {
     if (receipts.isEmpty()) {
       receipts = Optional.of(new Receipts(tree));
     }
-    return receipts.get();
+    return receipts.orElseThrow();
   }
 
   /**
