@@ -140,6 +140,9 @@ public final class PeerLink {
    */
   private final Set<ScopeId> equalToStaleClaim = new HashSet<>();
 
+  /** The scopes that were shared and then left. The peer does not answer a second join of them. */
+  private final Set<ScopeId> leftScopes = new HashSet<>();
+
   private boolean open = true;
   private boolean isHandshakeDone;
   private final Instant connectedAt;
@@ -409,7 +412,10 @@ public final class PeerLink {
 
   void scopesChanged() {
     subscriptions.updateAll();
+    Set<ScopeId> sharedBefore = session.sharedScopes();
     step(() -> session.scopesChanged(now()));
+    sharedBefore.stream().filter(scope -> !shares(scope)).forEach(leftScopes::add);
+
     inSync.retainAll(session.sharedScopesView());
     equalToStaleClaim.retainAll(session.sharedScopesView());
   }
@@ -417,6 +423,9 @@ public final class PeerLink {
   void scopeChanged(ScopeId scope) {
     inSync.remove(scope);
     equalToStaleClaim.remove(scope);
+    if (shares(scope)) {
+      leftScopes.add(scope);
+    }
     step(() -> session.scopeChanged(scope, now()));
   }
 
@@ -457,7 +466,9 @@ public final class PeerLink {
   }
 
   private boolean isInSync() {
-    return hasNothingToTransfer() && !listener.hidesChanges(session.sharedScopesView());
+    return hasNothingToTransfer()
+        && leftScopes.containsAll(equalToStaleClaim)
+        && !listener.hidesChanges(session.sharedScopesView());
   }
 
   boolean isIdleWithSubscriptions() {
