@@ -67,6 +67,7 @@ export class Database {
     return new UndoManager(this.#client, { ...options, database: this.address })
   }
 
+  async setName (name) { await this.#call('setName', { name }) }
   async delete (options) { return this.#call('deleteDatabase', optionsOf('delete', options, { discardUnsent: FLAG })) }
   async leave (options) { return this.#call('leave', optionsOf('leave', options, { discardUnsent: FLAG })) }
 

@@ -25,7 +25,7 @@ export class PleachError extends Error {
   readonly kind: 'DuplicateId' | 'InvalidArgument' | 'InvalidQuery' | 'InvalidDocument' | 'InvalidJson' | 'WrongKey' |
     'UnknownCollection' | 'UnknownDatabase' | 'NotAMember' | 'NotAllowed' | 'BulkWrite' | 'Unavailable' | 'Timeout' |
     'Closed' | 'Cleared' | 'LoadFailed' | 'Unresponsive' |
-    'Interrupted' | 'InUse' | 'Store' | 'Unsupported' | 'InvalidState' | (string & {})
+    'Interrupted' | 'TransactionConflict' | 'InUse' | 'Store' | 'Unsupported' | 'InvalidState' | (string & {})
 }
 
 // ---------------------------------------------------------------- values
@@ -502,9 +502,11 @@ export interface Database {
   dropCollection (name: string, options?: { everywhere?: boolean, discardUnsent?: boolean }): Promise<boolean>
   /** Stops syncing the database on this device. Changes that no peer has are sent first, unless `discardUnsent` is set. */
   leave (options?: { discardUnsent?: boolean }): Promise<void>
+  /** Sets the name by which `pleach.database(name)` opens the database on this device. The name must be unused. */
+  setName (name: string): Promise<void>
   /**
    * Leaves the database, and deletes its documents from this device. Returns false if the deletion waits until a peer
-   * has the unsent changes; `discardUnsent` deletes them at once.
+   * has the unsent changes; `discardUnsent` deletes them at once. Opening the database again cancels a waiting deletion.
    */
   delete (options?: { discardUnsent?: boolean }): Promise<boolean>
 
@@ -563,6 +565,7 @@ export interface Database {
 export interface Status {
   /** The peer id of this browser. */
   peer: string
+  /** The stored documents, including one internal document for each collection. Backups count in the same way. */
   documents: number
   /** False after `setOnline(false)`. */
   isOnline: boolean

@@ -81,7 +81,15 @@ export class Pleach {
   }
 
   async awaitInSync (options) {
-    return this.#client.call('awaitInSync', { timeoutMillis: optionsOf('awaitInSync', options, { timeout: NUMBER }).timeout })
+    const { timeout } = optionsOf('awaitInSync', options, { timeout: NUMBER })
+    const start = performance.now()
+    let scopeCount = await this.#client.call('awaitInSync', { timeoutMillis: timeout })
+    // A sync can deliver the names of new collections, whose documents need another sync.
+    for (let previous; scopeCount !== previous;) {
+      previous = scopeCount
+      const timeoutMillis = timeout && Math.max(1, timeout - Math.round(performance.now() - start))
+      scopeCount = await this.#client.call('awaitInSync', { timeoutMillis })
+    }
   }
 
   /** Stores a file, and returns the reference to put into a document. */

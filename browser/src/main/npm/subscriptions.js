@@ -1,3 +1,4 @@
+import { invalid } from './error.js'
 import { NUMBER, optionsOf } from './options.js'
 import { filterOf } from './values.js'
 
@@ -15,7 +16,11 @@ export class Subscriptions {
 
   #call (call, args) { return this.#client.call(call, { ...args, ...this.#target }) }
 
-  async subscribe (name, filter) { await this.#call('addSubscription', { name, filter: filterOf(filter) }) }
+  async subscribe (name, filter) {
+    if (typeof name !== 'string') throw invalid("subscribe takes a name and a filter, as in subscribe('north', { region: 'north' })")
+    await this.#call('addSubscription', { name, filter: filterOf(filter) })
+  }
+
   unsubscribe (name) { return this.#call('removeSubscription', { name }) }
   list () { return this.#call('subscriptions') }
   async syncAll () { await this.#call('syncAll') }

@@ -64,5 +64,6 @@ export async function runTransaction (client, database, work) {
     if (await client.call('commitTransaction', { database, reads: recorder.reads, writes: recorder.writes })) return result
   }
   throw new PleachError('TransactionConflict',
-    `the reads of a transaction changed in each of ${ATTEMPTS_MAX} attempts: read fewer documents, and avoid $sample and $$NOW`)
+    `the reads of a transaction changed in each of ${ATTEMPTS_MAX} attempts: write only through tx.collection(), ` +
+    'because any other write in the function is repeated at each attempt; read fewer documents, and avoid $sample and $$NOW')
 }

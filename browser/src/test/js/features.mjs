@@ -5,6 +5,7 @@ import fs from 'node:fs'
 import path from 'node:path'
 import { after, test } from 'node:test'
 import { Decimal, open } from '../../../target/npm/node.js'
+import { TestNetwork } from '../../../target/npm/testing.js'
 import { read, write } from '../../../target/npm/values.js'
 
 const [folder, url, token, http] = process.argv.slice(2)
@@ -31,6 +32,29 @@ test('a name and a room always give the same database', async () => {
   assert.equal((await alice.database('features')).address, database.address)
   const secret = 'café with a long random secret'
   assert.equal((await alice.room(secret)).address, (await bob.room(secret.normalize('NFD'))).address)
+})
+
+test('a restored database can take the name of a new database', async t => {
+  const [lost, fresh] = [await open({ memory: true }), await open({ memory: true })]
+  t.after(() => Promise.all([lost.close(), fresh.close()]))
+  await (await lost.database('todos')).collection('todos').insertOne({ _id: 1 })
+  const current = await fresh.database('todos')
+  const { databases: [restored], warnings } = await fresh.restore((await lost.backup()).archive)
+  assert.match(warnings.join(), /without its name/)
+  await current.setName('former')
+  await restored.setName('todos')
+  assert.deepEqual(ids(await (await fresh.database('todos')).collection('todos').find()), [1])
+})
+
+test('awaitInSync after a join waits for the documents of new collections', async t => {
+  const network = new TestNetwork()
+  t.after(() => network.close())
+  const [owner, guest] = [await network.open(), await network.open()]
+  const original = await owner.createDatabase()
+  await original.collection('todos').insertOne({ _id: 1 })
+  const copy = await guest.join(await original.invite())
+  await guest.awaitInSync()
+  assert.deepEqual(ids(await copy.collection('todos').find()), [1])
 })
 
 test('a live list equals its query, and reuses unchanged documents', { timeout: 120_000 }, async () => {

@@ -48,6 +48,7 @@ final class DatabaseCalls {
         Map.entry("createCollection", in -> Value.of(collection(in).name())),
         Map.entry("dropCollection", this::dropCollection),
         Map.entry("namedDatabase", in -> onJoined(pleach.database(in.string("name")))),
+        Map.entry("setName", in -> toDocument(database(in).setName(in.string("name"))).toValue()),
         Map.entry("room", in -> onJoined(pleach.room(in.string("secret")))),
         Map.entry("deleteDatabase", this::delete));
   }

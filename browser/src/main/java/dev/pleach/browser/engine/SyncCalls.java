@@ -128,11 +128,13 @@ final class SyncCalls {
             Value.of(problem.count())));
   }
 
+  /** Completes with the number of scopes that were joined when the wait began. */
   private CompletionStage<Value> awaitInSync(Arguments in) {
     return pleach
         .replica()
-        .awaitInSync()
-        .thenApply(nothing -> CallHandler.noResult())
+        .scopes()
+        .<Value>thenCompose(
+            scopes -> pleach.replica().awaitInSync().thenApply(synced -> Value.of(scopes.size())))
         .toCompletableFuture()
         .orTimeout(in.timeout().toMillis(), TimeUnit.MILLISECONDS);
   }
