@@ -5,17 +5,18 @@
 const READ_ONLY = new Set([
   'find', 'explain', 'count', 'distinct', 'indexes', 'schema', 'misfits', 'spans', 'cursor', 'indexOf',
   'conflicts', 'history', 'at', 'databases', 'collections', 'status', 'members', 'trouble', 'ownUncounted', 'share',
-  'awaitCollection', 'awaitInSync', 'stopObserving', 'retention', 'shareValues'
+  'awaitCollection', 'awaitInSync', 'stopObserving', 'retention', 'shareValues', 'aggregate', 'readForTransaction',
+  'awaitPeers', 'canUndo', 'canRedo', 'subscriptions', 'coverage', 'awaitComplete', 'queryPeers', 'setOnline'
 ])
 
 /** The idempotent writes that run in several steps. Any other asynchronous write runs at most once. */
-const IDEMPOTENT_WRITES = new Set(['createIndex', 'compact'])
+const IDEMPOTENT_WRITES = new Set(['createIndex', 'compact', 'hostAt', 'fetch'])
 
 /** The calls whose effect is outside the store, so that a receipt cannot record the effect. */
-const NEVER_RETRIED = new Set(['publish', 'writeAttachment'])
+const NEVER_RETRIED = new Set(['publish', 'writeAttachment', 'writeRestore'])
 
 /** The observations that deliver one result in parts. A caller waits for the end of such an observation. */
-export const DOWNLOADS = new Set(['readAttachment'])
+export const DOWNLOADS = new Set(['readAttachment', 'backup'])
 
 export const isReadOnly = message => message.observation !== undefined || READ_ONLY.has(message.call)
 export const isIdempotent = message => isReadOnly(message) || IDEMPOTENT_WRITES.has(message.call)

@@ -117,13 +117,14 @@ export class Client {
     this.#engine = engine
     this.#hasReceipts = hasReceipts
     this.#storeId = storeId
-    for (const [id, call] of this.#calls) {
+    const pending = [...this.#calls]
+    for (const observation of this.#observations.values()) observation.begin() // A call may refer to an observation.
+    for (const [id, call] of pending) {
       const { message } = call
-      if (this.#observations.has(message.observation)) this.#calls.delete(id) // The observation restarts below.
+      if (this.#observations.has(message.observation)) this.#calls.delete(id) // The observation has restarted.
       else if (!call.isTaken || isIdempotent(message) || (hasReceiptsInBoth && needsReceipt(message))) this.#send(call)
       else this.#reject(id, new PleachError('Interrupted', ENGINE_STOPPED))
     }
-    for (const observation of this.#observations.values()) observation.begin()
     this.#opening?.resolve()
     this.#opening = undefined
   }

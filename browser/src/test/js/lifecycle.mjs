@@ -78,6 +78,21 @@ test('writes whose results were lost are applied once, and return their original
   assert.equal((await pleach.databases()).length, 2)
 })
 
+test('a transaction and an undo whose results were lost are applied once', async t => {
+  const { pleach, todos, loseResults, restart } = await connect(t)
+  const [database] = await pleach.databases()
+  const manager = database.undoManager()
+  await todos.updateOne({}, { $inc: { n: 10 } })
+  loseResults(3).then(restart)
+  const [, canUndo] = await Promise.all([
+    manager.undo(),
+    manager.canUndo(),
+    database.transaction(tx => tx.collection('todos').updateOne({}, { $inc: { n: 1 } }))
+  ])
+  assert.equal(canUndo, false)
+  assert.deepEqual(await todos.find(), [{ _id: 1, n: 1 }])
+})
+
 test('a page that has missed a result receives the result from the same engine', async t => {
   const site = await connect(t)
   const lost = site.loseResults(1)
