@@ -34,7 +34,7 @@ export class Candidate {
   #isLoading = false
   #ready
 
-  /** Resolves when this tab first runs the engine, or is able to take over offline. Rejects after a failed attempt. */
+  /** Resolves when this tab first runs the engine, or has tried to preload the engine. Rejects if the start fails. */
   ready = new Promise((resolve, reject) => { this.#ready = { resolve, reject } })
 
   /**
@@ -76,10 +76,9 @@ export class Candidate {
     const worker = this.#ensureStandby()
     this.#isLoading = true
     if (!await holdLock(lock, signal, true)) {
-      await worker.preload()
+      await worker.preload().finally(this.#ready.resolve) // After a failure, this tab can still use the leading tab.
       signal.throwIfAborted()
       this.#isLoading = false
-      this.#ready.resolve()
       await holdLock(lock, signal)
     }
     this.#isLoading = true

@@ -1,9 +1,12 @@
 package dev.pleach.node.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.pleach.docdb.Document;
 import dev.pleach.node.internal.text.Json;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -93,6 +96,28 @@ class ChromiumLifecycleTest extends TabLifecycleContract<BrowserTab> {
 
     hidden.await("window.hasTerminated", "true");
     assertThat(hidden.run("return " + COUNTER)).isEqualTo("1");
+  }
+
+  @Test
+  void logWriteFails_changeReachesNoPeer_andEngineRestarts() throws Exception {
+    appendToWorker(
+        """
+        const { write } = FileSystemSyncAccessHandle.prototype
+        FileSystemSyncAccessHandle.prototype.write = function (bytes, options) {
+          if (new TextDecoder().decode(bytes.slice()).includes('"unsaved"')) throw new Error('EIO')
+          return write.call(this, bytes, options)
+        }
+        """);
+    BrowserTab tab = openPeer(emptyTab());
+    tab.run(site.join(site.nodePort()) + "await pleach.awaitInSync({ timeout: 120000 })");
+
+    assertThat(failureOf(tab, "todos.text(1, 'title').mergeChanges('', 'unsaved')"))
+        .startsWith("Store: this change was not saved");
+    tab.run("await todos.insertOne({ title: 'saved' })");
+    await("the node has the later write")
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> site.todos().countDocuments(Document.of("title", "saved")) == 1);
+    assertThat(site.todos().countDocuments()).isEqualTo(1);
   }
 
   @Test

@@ -162,6 +162,14 @@ abstract class TabLifecycleContract<T extends ScriptRunner> {
   }
 
   @Test
+  void open_workerCannotLoadButLeaderRuns_usesLeader() throws Exception {
+    T tab = openPeer(emptyTab());
+    stopServingWorker();
+
+    assertThat(openPeer(tab).run("return " + COUNTER)).isEqualTo("0");
+  }
+
+  @Test
   void pageShow_workerCannotLoad_failsCallsAndRecovers() throws Exception {
     T tab = openPeer(emptyTab());
     tab.run("todos.find().observe(([todo]) => { window.observed = todo.n })");
