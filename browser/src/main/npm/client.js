@@ -107,7 +107,7 @@ export class Client {
 
   /**
    * Switches to another engine, and resends the pending calls in order. An engine of an earlier version has no
-   * receipts. If such an engine is involved, a write that has started is rejected, because its outcome is unknown.
+   * receipts. If such an engine is involved, a write that may have started is rejected, because its outcome is unknown.
    */
   #switchEngine ({ engine, hasReceipts = false, storeId = this.#storeId, keyId }) {
     if (this.#engine === engine) return
@@ -133,6 +133,7 @@ export class Client {
     const { message } = call
     const oldest = needsReceipt(message) ? this.#oldestWrite() : undefined
     call.isSent = true
+    if (oldest && this.#hasReceipts) call.isTaken = true // The engine does not acknowledge a call with a receipt.
     this.#channel.postMessage({ ...message, engine: this.#engine, oldest, sentAt: Date.now() })
   }
 

@@ -124,10 +124,11 @@ class Server {
     running.add(id)
     if (observation) observations.add(observation)
     if (call === 'stopObserving') observations.delete(JSON.parse(message.args).observation)
-    this.#channel.postMessage({ to, id, isTaken: true }) // acknowledges the call before it runs
+    const hasReceipt = this.#hasReceipts && message.oldest !== undefined
+    if (!hasReceipt) this.#channel.postMessage({ to, id, isTaken: true }) // acknowledges the call before it runs
     const check = isReadOnly(message) ? undefined : this.#checkFiles() // The browser checks while the call runs.
     try {
-      const answer = await this.#java.call(call, this.#hasReceipts && message.oldest ? withReceipt(message) : message.args)
+      const answer = await this.#java.call(call, hasReceipt ? withReceipt(message) : message.args)
       this.#output.send({ to, id, answer }, check)
     } catch (e) {
       this.#reportFailure(to, id, e)

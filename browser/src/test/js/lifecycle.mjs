@@ -140,11 +140,11 @@ for (const [first, second] of [[undefined, true], [true, undefined]]) {
     const channel = { postMessage: message => sent.push(message) }
     const client = new Client(channel)
     channel.onmessage({ data: { engine: 'first', hasReceipts: first } })
-    const [started] = [client.call('insert'), client.call('find'), client.call('update')]
-    for (const { id } of sent.splice(0).slice(0, 2)) channel.onmessage({ data: { to: client.self, id, isTaken: true } })
+    const [started] = [client.call('insert'), client.call('find'), client.call('publish')]
+    for (const { id } of sent.splice(0).slice(first ? 1 : 0, 2)) channel.onmessage({ data: { to: client.self, id, isTaken: true } })
     channel.onmessage({ data: { engine: 'second', hasReceipts: second } })
     await assert.rejects(started, { kind: 'Interrupted' })
-    assert.deepEqual(sent.map(message => message.call), ['find', 'update'])
+    assert.deepEqual(sent.map(message => message.call), ['find', 'publish'])
   })
 }
 
