@@ -1,5 +1,7 @@
 package dev.pleach.verification.docs;
 
+import java.util.List;
+import java.util.stream.Stream;
 import dev.pleach.verification.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +17,21 @@ record DocPage(String name) {
   private static final String COMMAND =
       "./mvnw -pl verification -am -Dtest='dev/pleach/verification/docs/*'"
           + " -Dsurefire.failIfNoSpecifiedTests=false -Dpleach.docs.write package";
+
+    /** Returns the pages below the folder docs, and the pages that introduce a part of the project. */
+  static List<DocPage> all() throws IOException {
+    Path root = Repository.root();
+    try (Stream<Path> manual = Files.walk(root.resolve("docs"));
+        Stream<Path> topLevel = Files.list(root)) {
+      return Stream.of(manual, topLevel, Stream.of(root.resolve("browser/src/main/npm/README.md")))
+          .flatMap(files -> files)
+          .map(file -> root.relativize(file).toString().replace('\\', '/'))
+          .filter(file -> file.endsWith(".md"))
+          .sorted()
+          .map(DocPage::new)
+          .toList();
+    }
+  }
 
   String text() {
     try {
@@ -64,7 +81,7 @@ record DocPage(String name) {
     return String.join("\n", Arrays.copyOfRange(fresh, from, fresh.length - commonSuffix));
   }
 
-  private Path path() {
+    Path path() {
     return Repository.root().resolve(name);
   }
 }
