@@ -122,7 +122,7 @@
   </dependencies>
 
   <build>
-    <!-- target/benchmarks.jar runs all benchmarks and needs target/lib. See docs/benchmarks.md. -->
+    <!-- target/benchmarks.jar runs all benchmarks and needs target/lib. See docs/reference/benchmarks.md. -->
     <finalName>benchmarks</finalName>
     <plugins>
       <plugin>

@@ -1,4 +1,4 @@
-# Rules of Prometheus for nodes that are scraped as the job "pleach"; see OPERATING.md.
+# Rules of Prometheus for nodes that are scraped as the job "pleach"; see how-to/operate/production.md.
 groups:
   - name: pleach
     rules:
@@ -15,7 +15,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} is not healthy: {{ $labels.reason }}"
-          description: "'pleach client status' says more; OPERATING.md says what helps."
+          description: "'pleach client status' says more; how-to/operate/production.md says what helps."
       - alert: PleachStartsSlowly
         # A standby also reports "starting". A standby that cannot reach PostgreSQL raises the alert.
         expr: pleach_unhealthy{reason="starting"} == 1 unless ignoring(reason) pleach_standby == 1

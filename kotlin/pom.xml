@@ -129,7 +129,7 @@
               <classifier>javadoc</classifier>
               <classesDirectory>${maven.multiModuleProjectDirectory}/docs</classesDirectory>
               <includes>
-                <include>KOTLIN.md</include>
+                <include>how-to/kotlin.md</include>
               </includes>
             </configuration>
           </execution>

@@ -1,4 +1,4 @@
-// Implements the peer protocol of docs/SIGNALLING.md without any library. Runs in a browser, and on
+// Implements the peer protocol of docs/spec/signalling.md without any library. Runs in a browser, and on
 // Node.js if the caller supplies an RTCPeerConnection implementation.
 
 const utf8 = new TextEncoder();

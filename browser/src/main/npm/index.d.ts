@@ -116,7 +116,7 @@ type FieldsOf<T, Kind, Value> = { [F in keyof T as NonNullable<T[F]> extends Kin
 type Lists<T, More = never> =
   { [F in keyof T as NonNullable<T[F]> extends readonly any[] ? F : never]?: Element<NonNullable<T[F]>> | More } & { [path: Path]: any }
 
-/** The changes to a document, as in MongoDB. docs/CONFLICTS.md describes how concurrent changes are merged. */
+/** The changes to a document, as in MongoDB. docs/explanation/conflicts.md describes how concurrent changes are merged. */
 export interface Update<T = any> {
   $set?: Fields<T>
   $setOnInsert?: Fields<T>
@@ -137,7 +137,7 @@ export interface Update<T = any> {
   $move?: Lists<T, { $from: number, $to: number }>
   /** Edits a text character by character: see {@link Collection.text}. */
   $editText?: FieldsOf<T, string, string | object>
-  /** Adds a node to a tree: see docs/TREES.md. */
+  /** Adds a node to a tree: see docs/how-to/trees.md. */
   $addNode?: { [path: string]: object }
   $moveNode?: { [path: string]: object }
 }
@@ -145,7 +145,7 @@ export interface Update<T = any> {
 export type Direction = 1 | -1 | 'asc' | 'desc' | 'ascending' | 'descending'
 export type Order = string | { [path: string]: Direction | { $meta: 'textScore' } } | Map<string, Direction> | (string | [string, Direction])[]
 
-/** Aggregation stages, as in MongoDB. docs/AGGREGATION.md lists the stages and operators. */
+/** Aggregation stages, as in MongoDB. docs/reference/aggregation.md lists the stages and operators. */
 export type Pipeline = readonly object[]
 
 /** Selects fields with 1 or 0, or computes fields with expressions. */
@@ -450,7 +450,7 @@ export interface UndoManager {
   close (): void
 }
 
-/** Whether all requested documents have arrived. docs/SUBSCRIPTIONS.md describes the other values. */
+/** Whether all requested documents have arrived. docs/how-to/subscriptions.md describes the other values. */
 export type Coverage = 'complete' | 'syncing' | 'offline' | 'unknown_collection' | 'too_many_documents' |
   'peer_cannot_filter' | 'peer_too_old' | 'peer_incomplete'
 
@@ -577,7 +577,7 @@ export interface Status {
   peersKeepingPurged: string[]
   /**
    * Up to 100 documents whose purge is incomplete, or has changed what they show. `collection` and `id` are null if
-   * they are unknown. docs/PURGING.md of Pleach describes the kinds.
+   * they are unknown. docs/how-to/purge.md of Pleach describes the kinds.
    */
   purgeProblems: {
     kind: 'waiting' | 'revoked' | 'needs_admin' | 'value_missing' | 'withheld_from_peer'

@@ -116,7 +116,7 @@ final class ImageBase {
     if (Programs.output(List.of("ldd", webRtc.toString())).contains("not found")) {
       System.out.println(
           "WebRTC cannot be added to the image: this machine lacks the system libraries"
-              + " listed in docs/WEBRTC.md");
+              + " listed in docs/how-to/operate/webrtc.md");
     } else {
       programs.add(webRtc);
     }

@@ -83,7 +83,7 @@ class ArchiveContentsTest {
 
   @Test
   void webRtcGuide_namesTheVersionThatTheNodeNeeds() throws IOException {
-    assertThat(SOURCES.root().resolve("docs/WEBRTC.md"))
+    assertThat(SOURCES.root().resolve("docs/how-to/operate/webrtc.md"))
         .content(StandardCharsets.UTF_8)
         .contains(BuildOutput.webRtcJarName(Platform.LINUX_X86_64), Jars.OPERATOR_FOLDER);
   }

@@ -62,7 +62,7 @@ class DebianPackageTest {
     BuildOutput.skipUnless(
         BuildOutput.program("systemd-analyze").isPresent(), "systemd-analyze is missing");
     Path file = Files.write(scratch.resolve("pleach.service"), unit);
-    String guide = Files.readString(root.resolve("usr/share/doc/pleach/INSTALL.md"));
+    String guide = Files.readString(root.resolve("usr/share/doc/pleach/how-to/operate/install.md"));
     String dropIn =
         Pattern.compile("(?s)```ini\n(.*?)```")
             .matcher(guide)

@@ -39,7 +39,7 @@ import java.util.function.BooleanSupplier;
  *
  * <p>The content is deleted one day after the last local document has stopped referencing it.
  * Content that was stored with {@code put} and never referenced is retained. See
- * docs/ATTACHMENTS.md for the rules.
+ * docs/how-to/attachments.md for the rules.
  *
  * <p>An attachment can be read by exactly those who can read the document, because the content is
  * encrypted and the key is stored in the document.

@@ -568,7 +568,7 @@ public final class Collection {
 
   /**
    * Returns an aggregation pipeline over this collection. The stages can group documents, compute
-   * sums, and join documents of other collections. See docs/AGGREGATION.md.
+   * sums, and join documents of other collections. See docs/reference/aggregation.md.
    *
    * @throws InvalidQueryException if a stage or an operator is unknown; the message names the stage
    *     or operator
@@ -605,7 +605,7 @@ public final class Collection {
    * Permanently erases the document with the given {@code _id}, and its history, on all devices.
    * The document may be deleted already. Edits that other devices make concurrently are erased too.
    * The {@code _id} can be used again afterwards. In a private database, erasing requires admin
-   * rights. See docs/ERASING.md.
+   * rights. See docs/how-to/erase.md.
    *
    * @return false if the document was not on this device; the document is still erased on every
    *     device that has it
@@ -646,7 +646,7 @@ public final class Collection {
    * Permanently removes former values from the histories of the matching documents, on all devices,
    * relays and remote storages. The documents do not change, and every commit stays in the history.
    * Deleted documents are skipped: {@link #erase} them. In a private database, purging requires
-   * admin rights. See docs/PURGING.md.
+   * admin rights. See docs/how-to/purge.md.
    *
    * <p><b>A purge removes</b> the values, characters, list elements, set members, mark values and
    * field names that were overwritten or removed. The bytes leave the files of a store at its next
@@ -703,7 +703,7 @@ public final class Collection {
    * {@linkplain #purgeHistory purges} older values in the background, and all other devices receive
    * those purges. The setting itself is not synced. If several devices have a retention, the
    * shortest period applies. In a private database, the setting has no effect while this device
-   * lacks admin rights. See docs/PURGING.md.
+   * lacks admin rights. See docs/how-to/purge.md.
    */
   public void setRetention(Retention retention) {
     erasing().setRetention(Optional.of(retention));
@@ -756,7 +756,7 @@ public final class Collection {
    * Durably sets the JSON Schema against which this node validates each document that it writes to
    * this collection. An empty schema accepts every document. A local write whose result would
    * violate the schema throws {@link InvalidDocumentException}. Changes from peers are merged
-   * without validation. See docs/SCHEMAS.md.
+   * without validation. See docs/how-to/schemas.md.
    *
    * <p>A schema may have a {@code "version"}, which is an integer of at least 1. The version number
    * is shared with peers if this device has write access. With a versioned schema, replacing a

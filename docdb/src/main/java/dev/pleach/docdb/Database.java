@@ -171,7 +171,7 @@ public final class Database {
   /**
    * Asks a node that {@linkplain #hostAt hosts} this database to delete its copy, which frees the
    * user's quota. The replicator to the node and the node's role in a private database remain. This
-   * method is idempotent. See docs/HOSTING.md.
+   * method is idempotent. See docs/how-to/operate/hosting.md.
    *
    * @param token a token of the user who first registered the database with the node
    * @param unsent with {@link UnsentChanges#KEEP}, this device syncs for up to 30 seconds, and the
@@ -534,7 +534,7 @@ public final class Database {
    * Runs a function in a transaction, and commits its writes atomically and durably. The function
    * reads and writes through the given {@link Transaction}, and may use any collections of this
    * database. If the function throws an exception, nothing is written and this method rethrows the
-   * exception. The changes also become visible together on peers. See docs/TRANSACTIONS.md.
+   * exception. The changes also become visible together on peers. See docs/how-to/transactions.md.
    *
    * <p><b>The function may run several times.</b> The function is retried whenever a document that
    * it has read changes before the commit. This check covers only the state of this device: writes
@@ -565,7 +565,7 @@ public final class Database {
    * background. Each result is an ordinary write, which undo managers do not record. The
    * conflicting values stay in the history. If the handler throws or the write is refused, the
    * failure is logged, and the conflict stays until the document changes again. See
-   * docs/CONFLICTS.md.
+   * docs/explanation/conflicts.md.
    *
    * <p>The handler runs on its own thread until the result is closed, the collection is removed
    * from this device, or the node closes. Register the handler after each start. Each registration
@@ -683,7 +683,7 @@ public final class Database {
    * Waits until the given number of peers have each acknowledged that they store a write durably.
    * The method never returns true earlier. The peers need not be connected at the same time, or at
    * the time of the call. The wait covers the documents of the write in their current local state.
-   * Remote storages are not counted as peers. See docs/SYNC.md.
+   * Remote storages are not counted as peers. See docs/how-to/monitor-sync.md.
    *
    * @param peers the number of peers, at least 1
    * @param timeout the maximum time to wait; zero checks only the acknowledgements received so far
@@ -851,7 +851,7 @@ public final class Database {
    * Permanently erases a collection and its name on all devices. Anything that a device writes to
    * the collection before it learns of the erasure is erased too. If the collection is created
    * again, it starts empty. In a private database, erasing requires admin rights. See
-   * docs/ERASING.md.
+   * docs/how-to/erase.md.
    *
    * @throws UnknownCollectionException if the collection was never known on this device, or is
    *     already erased

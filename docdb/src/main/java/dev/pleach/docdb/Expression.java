@@ -22,7 +22,8 @@ import java.util.Map;
  * of a type that {@link Document} accepts. A constant is never interpreted as a path or an
  * operator.
  *
- * <p>{@link #parse} accepts all operators of docs/AGGREGATION.md. Immutable and thread-safe.
+ * <p>{@link #parse} accepts all operators of docs/reference/aggregation.md. Immutable and
+ * thread-safe.
  */
 public abstract sealed class Expression
     permits Expression.Untyped,

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * Defines how Java objects of one class are converted to and from documents. A mapping specifies
  * the class, converters for custom types, the fields that are stored as trees, and upcasts from the
  * formats that earlier versions of the application store. Apply a mapping with {@link
- * Collection#as(Mapping)}. See docs/TYPES.md and docs/SCHEMAS.md.
+ * Collection#as(Mapping)}. See docs/how-to/classes-and-types.md and docs/how-to/schemas.md.
  *
  * <p>The functions given to a mapping, and the constructors of the mapped classes, may be called on
  * any thread, including the engine thread. They must be pure and must return quickly.
@@ -147,10 +147,10 @@ public final class Mapping<T> {
   }
 
   /**
-   * Returns a copy of this mapping that stores a field as a tree (see docs/TREES.md). The field
-   * must be a list of nodes. Each node has an {@code id} that is stored as a string, and a list
-   * {@code children} of child nodes. This setting is needed only to create trees; an existing tree
-   * is read and updated as a tree without it.
+   * Returns a copy of this mapping that stores a field as a tree (see docs/how-to/trees.md). The
+   * field must be a list of nodes. Each node has an {@code id} that is stored as a string, and a
+   * list {@code children} of child nodes. This setting is needed only to create trees; an existing
+   * tree is read and updated as a tree without it.
    *
    * @param field the stored name of a top-level field
    * @throws IllegalArgumentException if the name is a dotted path

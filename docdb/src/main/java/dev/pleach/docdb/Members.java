@@ -50,7 +50,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Manages the members of a private database: their invites, roles and devices. Each change is
  * written to the member log, which is replicated to all members. All devices therefore eventually
- * agree on the members, even after conflicting concurrent changes. See docs/MEMBERS.md.
+ * agree on the members, even after conflicting concurrent changes. See
+ * docs/how-to/access-control.md.
  *
  * <p>Revoking a right affects only the future. A removed member retains the data that it has
  * already read, and its earlier writes remain in effect.

@@ -623,7 +623,7 @@ public final class Pleach implements AutoCloseable {
    * Leaves a database, and deletes its documents, histories, indexes and local name from this
    * device. Other devices retain the database. The database may have been left earlier. The disk
    * space is freed at the next {@linkplain #compact compaction}. This method is idempotent. See
-   * docs/OPENING.md.
+   * docs/how-to/open.md.
    *
    * <p>With {@link UnsentChanges#KEEP}, no document is deleted until a peer or a remote storage has
    * the changes that exist only on this device, and the attachments that were added on this device
@@ -677,7 +677,7 @@ public final class Pleach implements AutoCloseable {
    * Replica#via}.
    *
    * @param address the address of the storage, such as {@code folder:/home/ann/Dropbox/notes}; see
-   *     docs/SYNC-FOLDERS.md for the other forms
+   *     docs/how-to/sync-folders.md for the other forms
    * @return a handle that reports the status of the sync; the sync ends when this node is closed
    * @throws IllegalArgumentException if the address cannot be used; the message includes the
    *     address
@@ -694,7 +694,7 @@ public final class Pleach implements AutoCloseable {
    * method dials absent peers, syncs the remote storages, and waits until each shared collection
    * has been in sync with each peer once. The method then waits one more second for further
    * collections, so a shorter timeout never gives a complete result. The background sync continues
-   * afterwards. See docs/SYNC.md.
+   * afterwards. See docs/how-to/monitor-sync.md.
    *
    * @return the reason why the sync ended, and what is still missing
    */
@@ -706,7 +706,8 @@ public final class Pleach implements AutoCloseable {
    * Turns the connections to peers off or on. An offline node closes and refuses connections, and
    * stops the timers for dialling and discovery, to save battery. Reads and writes work as usual. A
    * node that goes online dials its peers at once. Every node starts online. This method is
-   * idempotent, and does not affect {@linkplain #syncThrough remote storages}. See docs/SYNC.md.
+   * idempotent, and does not affect {@linkplain #syncThrough remote storages}. See
+   * docs/how-to/monitor-sync.md.
    */
   public void setOnline(boolean isOnline) {
     executor.await(() -> replica.setOnline(isOnline));

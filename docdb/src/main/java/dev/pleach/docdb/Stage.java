@@ -19,8 +19,8 @@ import java.util.Map;
 
 /**
  * One stage of an {@link Aggregation} pipeline, which transforms the documents that the previous
- * stage outputs. Stages have the same meaning as in MongoDB. See docs/AGGREGATION.md for their
- * document syntax.
+ * stage outputs. Stages have the same meaning as in MongoDB. See docs/reference/aggregation.md for
+ * their document syntax.
  *
  * <p>The factory methods take paths without a leading $, and throw {@link InvalidQueryException}
  * for an invalid path, name or count.

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Provides undo and redo for the writes that this device has made since the manager was created,
  * without reverting the writes of other devices. Obtain an instance from {@link
- * Database#undoManager}. See docs/HISTORY.md.
+ * Database#undoManager}. See docs/how-to/history-and-undo.md.
  *
  * <p><b>Steps.</b> Each undo reverts one step. A step is one write call, one {@linkplain
  * Database#runInTransaction transaction}, or all writes since {@link #beginStep}, regardless of the

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests the sync API that docs/SYNC.md describes. */
+/** Tests the sync API that docs/how-to/monitor-sync.md describes. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SyncTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

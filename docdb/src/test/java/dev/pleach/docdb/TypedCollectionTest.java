@@ -107,7 +107,7 @@ class TypedCollectionTest {
 
   // Example ends
 
-  /** Runs the example from docs/TYPES.md. */
+  /** Runs the example from docs/how-to/classes-and-types.md. */
   @Test
   void todoListExampleFromDocs_insertsUpdatesAndQueries() {
     try (Node node = Node.isolated()) {

@@ -40,7 +40,7 @@ class UndoProperties {
         List.of(collection.spans("a", "t"), collection.spans("a", "s")));
   }
 
-  /** After a delete, an undone increment may leave a zero (docs/HISTORY.md). */
+  /** After a delete, an undone increment may leave a zero (docs/how-to/history-and-undo.md). */
   private static void assertState(Collection collection, State expected, List<String> scenario) {
     boolean mayHaveZeros = scenario.stream().anyMatch(step -> step.contains("delete "));
     State actual = visibleState(collection);

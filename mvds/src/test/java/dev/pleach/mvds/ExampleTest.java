@@ -22,7 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Tests the example code of docs/MESSAGES.md on real threads. */
+/** Tests the example code of docs/how-to/messages.md on real threads. */
 class ExampleTest {
   private final InMemNetwork network = InMemNetwork.create();
   private final KeyStore aliceKeys = InMemKeyStore.create();

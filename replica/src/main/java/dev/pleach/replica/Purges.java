@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
  * lengths of strings, the steps of increments, the ids and positions of tree nodes, the names and
  * ranges of marks, and the top-level field {@code _id}. Anybody who can read the document can test
  * a guess of a short value against a CID, so use {@link Erasures} for short secrets. See
- * docs/PURGING.md.
+ * docs/how-to/purge.md.
  *
  * <p>In a private database only an admin may purge. Documents of custom data types cannot be
  * purged. A purge is stored as further documents of the same scope, which have no state and which

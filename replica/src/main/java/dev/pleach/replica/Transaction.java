@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 /**
  * Collects edits and commits them atomically. A peer stores the transaction's blocks as they
  * arrive. The peer makes the changes visible to readers, views and subscribers only after the
- * blocks of all documents have arrived. See docs/TRANSACTIONS.md for the other conditions that end
- * this wait.
+ * blocks of all documents have arrived. See docs/how-to/transactions.md for the other conditions
+ * that end this wait.
  *
  * <p>A transaction holds no lock or other resource of the replica, so an uncommitted transaction
  * can simply be abandoned. Thread-safe. Results complete on the engine thread.

@@ -68,7 +68,7 @@ class ChangesTest {
     return device.await(stage);
   }
 
-  /** Follows the change feed. docs/DATABASES.md quotes this code. */
+  /** Follows the change feed. docs/how-to/extend/database.md quotes this code. */
   private void follow(Replica replica, ScopeId scope, Map<DocumentId, String> search) {
     Position position =
         await(replica.state("search/position")).map(Position::of).orElse(Position.START);

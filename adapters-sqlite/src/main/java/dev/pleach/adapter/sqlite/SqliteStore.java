@@ -74,7 +74,7 @@ public final class SqliteStore implements Store {
   /**
    * Opens or creates an encrypted store, and otherwise behaves like {@link #open(Path)}. Documents,
    * names and indexed values are encrypted. Internal ids, hashes, the public keys of authors, sizes
-   * and the order of commits stay visible, as docs/STORES.md describes.
+   * and the order of commits stay visible, as docs/how-to/operate/stores.md describes.
    *
    * @throws dev.pleach.port.WrongPasswordException if the store has another key; no data is changed
    * @throws StoreException if the store exists and is not encrypted; see {@link #encrypt}

@@ -1,7 +1,7 @@
 /**
  * Implements the {@link dev.pleach.port.Transport} port with WebRTC data channels. Peers find each
- * other in the rooms of a signalling server (docs/SIGNALLING.md), which relays their offers and
- * sees no application data.
+ * other in the rooms of a signalling server (docs/spec/signalling.md), which relays their offers
+ * and sees no application data.
  *
  * <p>All state of a transport (its rooms, connection attempts and connection table) is confined to
  * one thread, its {@code EventLoop}. Only frames bypass that thread, as {@code DataConnection}

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** An in-memory signalling server that implements the protocol in docs/SIGNALLING.md. */
+/** An in-memory signalling server that implements the protocol in docs/spec/signalling.md. */
 final class InMemSignallingServer {
   private final Map<String, Map<String, Client>> rooms = new HashMap<>();
   private int nextMemberNumber;

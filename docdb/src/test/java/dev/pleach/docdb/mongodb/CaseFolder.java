@@ -12,8 +12,8 @@ import java.util.List;
  * <p>Each line of {@code cases.jsonl} has a {@code name}, a {@code collection}, and one of {@code
  * aggregate}, {@code find}, {@code distinct} and {@code update}, with MongoDB's options. The
  * optional fields {@code ordered} and {@code sets} are the arguments of {@link Answer#normalize}.
- * The optional field {@code differs} quotes the text in {@code docs/AGGREGATION.md} that documents
- * why the answers differ.
+ * The optional field {@code differs} quotes the text in {@code docs/reference/aggregation.md} that
+ * documents why the answers differ.
  */
 record CaseFolder(Path path) {
   static final Path ROOT = Path.of(System.getProperty("pleach.root", ".."));

@@ -12,7 +12,8 @@ import java.util.stream.IntStream;
 
 /** Compares answers, and writes the failures to a file in {@code target}. */
 final class ComparisonReport {
-  private static final Path DOCUMENTATION = CaseFolder.ROOT.resolve("docs/AGGREGATION.md");
+  private static final Path DOCUMENTATION =
+      CaseFolder.ROOT.resolve("docs/reference/aggregation.md");
   private static final int MISMATCHES_PER_CASE_MAX =
       Integer.getInteger("pleach.mongodb.mismatches", 4);
 
@@ -52,7 +53,8 @@ final class ComparisonReport {
       } else if (isDocumented(options.string("differs"))) {
         documentedCount++;
       } else {
-        addFailure(title, "docs/AGGREGATION.md does not contain " + options.json("differs"));
+        addFailure(
+            title, "docs/reference/aggregation.md does not contain " + options.json("differs"));
       }
     } else if (mismatches.isEmpty()) {
       equalCount++;

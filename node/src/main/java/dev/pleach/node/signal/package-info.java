@@ -1,6 +1,6 @@
 /**
- * Contains the signalling server (docs/SIGNALLING.md), which provides rooms in which peers find
- * each other. {@link dev.pleach.node.signal.SignalServer} runs the server in any process, and
+ * Contains the signalling server (docs/spec/signalling.md), which provides rooms in which peers
+ * find each other. {@link dev.pleach.node.signal.SignalServer} runs the server in any process, and
  * {@code pleach signal} runs the server in its own process.
  */
 @NullMarked

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Measures the figures for web pages in docs/benchmarks.md. The class runs only if it is selected
- * explicitly.
+ * Measures the figures for web pages in docs/reference/benchmarks.md. The class runs only if it is
+ * selected explicitly.
  */
 @Timeout(900)
 class PageFigures {

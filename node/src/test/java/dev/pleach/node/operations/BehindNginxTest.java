@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests a node behind nginx with the settings and the nginx configuration from OPERATING.md. Only
- * the ports and the files are replaced.
+ * Tests a node behind nginx with the settings and the nginx configuration from
+ * how-to/operate/production.md. Only the ports and the files are replaced.
  */
 @Tag("long")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -60,7 +60,7 @@ class BehindNginxTest {
 
   private static List<String> blocks(String language) throws IOException {
     return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-        .matcher(Files.readString(OperatorClient.docsFile("OPERATING.md")))
+        .matcher(Files.readString(OperatorClient.docsFile("how-to/operate/production.md")))
         .results()
         .map(block -> block.group(1))
         .toList();

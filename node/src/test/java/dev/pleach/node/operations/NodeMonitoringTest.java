@@ -127,7 +127,8 @@ class NodeMonitoringTest {
   void metrics_inDocsAndAlerts_matchNodeMetrics() throws IOException {
     String metrics = metrics();
     List<String> families = metricNames(metrics.replaceAll("(?m)^(?!# TYPE).*", ""));
-    assertThat(metricNames(Files.readString(OperatorClient.docsFile("OPERATING.md"))))
+    assertThat(
+            metricNames(Files.readString(OperatorClient.docsFile("how-to/operate/production.md"))))
         .hasSameElementsAs(families);
     assertThat(metricNames(Files.readString(OperatorClient.docsFile("alerts.yml"))))
         .isNotEmpty()

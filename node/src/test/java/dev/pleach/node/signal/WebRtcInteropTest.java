@@ -40,7 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests third-party WebRTC implementations with the signalling server: a page in headless Chromium,
- * and werift on Node. Both run {@code pleach-peer.mjs}, which is based only on docs/SIGNALLING.md.
+ * and werift on Node. Both run {@code pleach-peer.mjs}, which is based only on
+ * docs/spec/signalling.md.
  */
 @Tag("interop")
 @Timeout(400)

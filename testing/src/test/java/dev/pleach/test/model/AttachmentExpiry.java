@@ -9,7 +9,7 @@ import java.util.Set;
 
 /**
  * Tracks the attachments that an undo has restored, although the device that added them had not
- * referenced them for a day. docs/HISTORY.md allows that their bytes are deleted.
+ * referenced them for a day. docs/how-to/history-and-undo.md allows that their bytes are deleted.
  */
 final class AttachmentExpiry {
   private final Map<Attachment, String> authors = new HashMap<>();

@@ -55,7 +55,8 @@ final class Model {
   final Set<DocumentLocation> undone = new HashSet<>();
 
   /**
-   * Documents that undo has deleted or restored; docs/HISTORY.md allows duplicates in that case.
+   * Documents that undo has deleted or restored; docs/how-to/history-and-undo.md allows duplicates
+   * in that case.
    */
   final Set<DocumentLocation> recreatedByUndo = new HashSet<>();
 

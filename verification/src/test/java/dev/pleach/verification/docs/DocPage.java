@@ -1,13 +1,13 @@
 package dev.pleach.verification.docs;
 
-import java.util.List;
-import java.util.stream.Stream;
 import dev.pleach.verification.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A documentation page with generated sections. If such a section is out of date, a test fails and
@@ -18,7 +18,9 @@ record DocPage(String name) {
       "./mvnw -pl verification -am -Dtest='dev/pleach/verification/docs/*'"
           + " -Dsurefire.failIfNoSpecifiedTests=false -Dpleach.docs.write package";
 
-    /** Returns the pages below the folder docs, and the pages that introduce a part of the project. */
+  /**
+   * Returns the pages below the folder docs, and the pages that introduce a part of the project.
+   */
   static List<DocPage> all() throws IOException {
     Path root = Repository.root();
     try (Stream<Path> manual = Files.walk(root.resolve("docs"));
@@ -81,7 +83,7 @@ record DocPage(String name) {
     return String.join("\n", Arrays.copyOfRange(fresh, from, fresh.length - commonSuffix));
   }
 
-    Path path() {
+  Path path() {
     return Repository.root().resolve(name);
   }
 }

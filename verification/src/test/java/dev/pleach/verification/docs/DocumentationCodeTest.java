@@ -23,25 +23,25 @@ class DocumentationCodeTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "CORE.md",
-        "DATA-TYPES.md",
-        "DATABASES.md",
-        "ERASING.md",
-        "HISTORY.md",
-        "KOTLIN.md",
-        "MEMBERS.md",
-        "MESSAGES.md",
-        "OPENING.md",
-        "QUERIES.md",
-        "SPRING.md",
-        "STORES.md",
-        "SUBSCRIPTIONS.md",
-        "SYNC-FOLDERS.md",
-        "TESTING.md",
-        "TEXTS.md",
-        "TRANSACTIONS.md",
-        "TRANSPORT.md",
-        "TYPES.md"
+        "tutorial/core-only.md",
+        "how-to/extend/data-type.md",
+        "how-to/extend/database.md",
+        "how-to/erase.md",
+        "how-to/history-and-undo.md",
+        "how-to/kotlin.md",
+        "how-to/access-control.md",
+        "how-to/messages.md",
+        "how-to/open.md",
+        "how-to/queries.md",
+        "how-to/spring.md",
+        "how-to/operate/stores.md",
+        "how-to/subscriptions.md",
+        "how-to/sync-folders.md",
+        "how-to/testing.md",
+        "how-to/texts.md",
+        "how-to/transactions.md",
+        "how-to/extend/transport.md",
+        "how-to/classes-and-types.md"
       })
   void codeBlock_isPartOfItsSourceFile(String page) throws IOException {
     String text = Files.readString(Repository.root().resolve("docs").resolve(page));

@@ -66,7 +66,7 @@ class NatTraversalTest {
     return peer;
   }
 
-  /** Tests the router combinations in the table of docs/NODE.md. */
+  /** Tests the router combinations in the table of docs/how-to/operate/node.md. */
   @ParameterizedTest
   @CsvSource({
     "keeps-ports, keeps-ports, direct",

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The expression operators by name. A new operator must also be listed in docs/AGGREGATION.md. */
+/**
+ * The expression operators by name. A new operator must also be listed in
+ * docs/reference/aggregation.md.
+ */
 final class OperatorTable {
   /** The maximum number of arguments of an operator that takes any number. */
   static final int ANY = Integer.MAX_VALUE;
@@ -64,7 +67,7 @@ final class OperatorTable {
                   .filter(name::equalsIgnoreCase)
                   .findFirst()
                   .map(known -> "write " + known)
-                  .orElse("docs/AGGREGATION.md lists the supported operators"));
+                  .orElse("docs/reference/aggregation.md lists the supported operators"));
     }
     return definition.compile(parser, call);
   }

@@ -41,7 +41,7 @@ class EvaluationTest {
 
   @Test
   void operators_areAllInTheManual() throws IOException {
-    String manual = Files.readString(Path.of("../docs/AGGREGATION.md"));
+    String manual = Files.readString(Path.of("../docs/reference/aggregation.md"));
     assertThat(OperatorTable.ALL.names()).isSubsetOf(manual.split("[^$\\w]+"));
   }
 }

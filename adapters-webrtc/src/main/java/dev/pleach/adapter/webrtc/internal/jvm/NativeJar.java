@@ -52,7 +52,7 @@ record NativeJar(String classifier) {
         String.format(
             "the native library is not installed. For an installed node, copy"
                 + " webrtc-java-%1$s-%2$s.jar (Maven: dev.onvoid.webrtc:webrtc-java:%1$s:jar:%2$s)"
-                + " into %3$s; for a program, add the jar to the class path. See WEBRTC.md",
+                + " into %3$s; for a program, add the jar to the class path. See how-to/operate/webrtc.md",
             version, classifier, folder));
   }
 

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 
 /**
  * A client of one signalling server, which provides rooms, members and messages between members as
- * specified in docs/SIGNALLING.md. The client maintains its connection automatically and rejoins
- * its rooms after an interruption. All methods must be called on the event loop, and return
+ * specified in docs/spec/signalling.md. The client maintains its connection automatically and
+ * rejoins its rooms after an interruption. All methods must be called on the event loop, and return
  * immediately.
  */
 public interface SignallingClient extends AutoCloseable {

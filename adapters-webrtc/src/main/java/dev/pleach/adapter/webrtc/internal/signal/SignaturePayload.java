@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The bytes that a peer signs, in the format that docs/SIGNALLING.md specifies. The format is the
- * name of the kind, a zero byte, and then each field prefixed with its length as a big-endian
+ * The bytes that a peer signs, in the format that docs/spec/signalling.md specifies. The format is
+ * the name of the kind, a zero byte, and then each field prefixed with its length as a big-endian
  * uint32.
  */
 public final class SignaturePayload {

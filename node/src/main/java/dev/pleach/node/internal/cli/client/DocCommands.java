@@ -141,7 +141,7 @@ final class DocCommands extends CommandGroup {
       name = "aggregate",
       description = {
         "Groups, sums and joins documents with MongoDB's pipeline stages and expressions."
-            + " docs/AGGREGATION.md lists them.",
+            + " docs/reference/aggregation.md lists them.",
         "For example: '[{\"$group\": {\"_id\": \"$flat\", \"total\": {\"$sum\": \"$cost\"}}}]'"
       })
   void aggregate(
