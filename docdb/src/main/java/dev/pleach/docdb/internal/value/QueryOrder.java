@@ -49,18 +49,16 @@ public record QueryOrder(Optional<Comparator<String>> strings, boolean usesWritt
         : DocumentOrder.INSTANCE.compare(left, right);
   }
 
-  /** Compares each pair of fields by type, then by name and then by value, as MongoDB does. */
+  /** Compares each pair of fields by name and then by value, as index keys do. */
   private int compareFields(Value.MapValue left, Value.MapValue right) {
     Iterator<String> leftNames = Fields.names(left).iterator();
     Iterator<String> rightNames = Fields.names(right).iterator();
     while (leftNames.hasNext() && rightNames.hasNext()) {
       String leftName = leftNames.next();
       String rightName = rightNames.next();
-      Value one = Fields.get(left, leftName);
-      Value other = Fields.get(right, rightName);
-      int order = Integer.compare(DocumentOrder.bracket(one), DocumentOrder.bracket(other));
-      order = order != 0 ? order : leftName.compareTo(rightName);
-      order = order != 0 ? order : compare(one, other);
+      int order = Value.KEY_ORDER.compare(leftName, rightName);
+      order =
+          order != 0 ? order : compare(Fields.get(left, leftName), Fields.get(right, rightName));
       if (order != 0) {
         return order;
       }
