@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests that each row of docs/explanation/guarantees.md refers to existing tests. */
+/** Tests that each row of docs/reference/guarantee-tests.md refers to existing tests. */
 @Tag("long")
 class GuaranteesTest {
   private static final Pattern TEST_REFERENCE = Pattern.compile("`([a-z0-9-]+)/(\\w+)\\.(\\w+)`");
@@ -20,7 +20,7 @@ class GuaranteesTest {
   @Test
   void everyGuarantee_refersToExistingTests() throws IOException {
     List<String> rows =
-        Files.readAllLines(Repository.root().resolve("docs/explanation/guarantees.md")).stream()
+        Files.readAllLines(Repository.root().resolve("docs/reference/guarantee-tests.md")).stream()
             .filter(line -> line.startsWith("| ") && !line.startsWith("| guarantee "))
             .toList();
     assertThat(rows).isNotEmpty();

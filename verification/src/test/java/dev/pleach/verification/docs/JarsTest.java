@@ -27,7 +27,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * Tests the published jars: their metadata, the BOM, and the README's table of the number and size
+ * Tests the published jars: their metadata, the BOM, and the documented table of the number and size
  * of the jars that each module needs. A size may deviate by 5 %.
  */
 class JarsTest {
@@ -55,17 +55,17 @@ class JarsTest {
       value = OS.LINUX,
       architectures = "amd64",
       disabledReason = "native libraries differ in size")
-  void readmeModuleTable_matchesJarCountsAndSizes() throws IOException {
+  void moduleTable_matchesJarCountsAndSizes() throws IOException {
     TreeMap<String, Jars> measured = new TreeMap<>();
     for (Path module : Repository.publishedJavaModules()) {
       measured.put(artifact(module), Jars.of(files(module.resolve("target"))));
     }
 
-    DocPage readme = new DocPage("README.md");
-    assertThat(ROW.matcher(readme.text()).results().map(row -> row.group(2)))
+    DocPage page = new DocPage("docs/reference/modules.md");
+    assertThat(ROW.matcher(page.text()).results().map(row -> row.group(2)))
         .containsExactlyInAnyOrderElementsOf(measured.keySet());
-    readme.assertOrUpdate(
-        ROW.matcher(readme.text())
+    page.assertOrUpdate(
+        ROW.matcher(page.text())
             .replaceAll(row -> Matcher.quoteReplacement(row(row, measured.get(row.group(2))))));
   }
 

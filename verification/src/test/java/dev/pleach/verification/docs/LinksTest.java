@@ -51,6 +51,21 @@ class LinksTest {
     assertThat(broken).isEmpty();
   }
 
+  @Test
+  void everyPage_isLinkedFromTheNearestIndex() throws IOException {
+    for (DocPage page : DocPage.all()) {
+      if (page.name().startsWith("docs/") && !page.path().endsWith("index.md")) {
+        Path folder = page.path().getParent();
+        while (!Files.exists(folder.resolve("index.md"))) {
+          folder = folder.getParent();
+        }
+        assertThat(folder.resolve("index.md"))
+            .content()
+            .contains("](" + folder.relativize(page.path()).toString().replace('\\', '/'));
+      }
+    }
+  }
+
   private static boolean exists(Path page, String link) throws IOException {
     String[] parts = link.split("#", 2);
     Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);

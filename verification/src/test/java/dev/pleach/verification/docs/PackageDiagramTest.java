@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the package diagrams in docs/ARCHITECTURE.md match the compiled classes. */
+/** Tests that the package diagrams in docs/reference/packages.md match the compiled classes. */
 @Tag("long")
 class PackageDiagramTest {
   private static final String BEGIN = "<!-- made by PackageDiagramTest -->\n";
@@ -35,7 +35,7 @@ class PackageDiagramTest {
   }
 
   @Test
-  void architectureDoc_diagrams_matchTheCompiledClasses() {
+  void packageDiagrams_matchTheCompiledClasses() {
     StringBuilder diagrams = new StringBuilder();
     MODULES.forEach(
         (module, root) -> {
@@ -44,7 +44,7 @@ class PackageDiagramTest {
           assertThat(graph.nodesInCycles()).as("cycles in " + module).isEmpty();
           diagrams.append("\n**").append(module).append("**\n\n").append(graph.toMermaid());
         });
-    DocPage page = new DocPage("docs/ARCHITECTURE.md");
+    DocPage page = new DocPage("docs/reference/packages.md");
     String text = page.text();
     int from = text.indexOf(BEGIN) + BEGIN.length();
     assertThat(text).contains(BEGIN, END);
