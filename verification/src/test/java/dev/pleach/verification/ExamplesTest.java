@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that the examples in the README and in Javadoc match test code word for word, which proves
+ * Tests that the examples in Javadoc match test code word for word, which proves
  * that they compile and run. A comment before each example names the test and a section of the
  * test. That section is marked with {@code // Example: NAME} and {@code // Example ends}, and may
  * consist of several pieces.
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ExamplesTest {
   private static final Pattern EXAMPLE =
       Pattern.compile(
-          "<!-- (\\w+): (\\w+) -->[\\s*]*(?:```java|<pre>\\{@code)(.*?)(?:```|\\}</pre>)",
+          "<!-- (\\w+): (\\w+) -->[\\s*]*<pre>\\{@code(.*?)\\}</pre>",
           Pattern.DOTALL);
 
   private static final Pattern MARGIN = Pattern.compile("^ +\\*", Pattern.MULTILINE);
@@ -30,15 +30,13 @@ class ExamplesTest {
   void documentedExamples_matchTheirTestCode() throws IOException {
     List<Path> documents = new ArrayList<>(Repository.javaSources());
     documents.removeIf(source -> !source.toString().replace('\\', '/').contains("/src/main/"));
-    documents.add(Repository.root().resolve("README.md"));
     List<String> found = new ArrayList<>();
     for (Path document : documents) {
-      boolean isJava = document.toString().endsWith(".java");
       String text = Files.readString(document);
       for (MatchResult example : EXAMPLE.matcher(text).results().toList()) {
         String name = example.group(1) + ": " + example.group(2);
         String code = example.group(3);
-        assertThat(withoutWhitespace(isJava ? MARGIN.matcher(code).replaceAll("") : code))
+        assertThat(withoutWhitespace(MARGIN.matcher(code).replaceAll("")))
             .as(document.getFileName() + " contains the example " + name)
             .isEqualTo(withoutWhitespace(testCode(example.group(1), example.group(2))));
         found.add(name);
@@ -46,8 +44,6 @@ class ExamplesTest {
     }
     assertThat(found)
         .containsExactlyInAnyOrder(
-            "ReadmeTest: alice",
-            "ReadmeTest: bob",
             "PeerSessionExampleTest: driver",
             "TypedCollectionTest: tasks");
   }

@@ -1,0 +1,38 @@
+package dev.pleach.starter;
+
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.Update;
+import dev.pleach.docdb.UpdateOptions;
+import dev.pleach.docdb.Watch;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Scanner;
+import java.util.function.Consumer;
+
+/** Shares a shopping list. The arguments are a data folder and an optional invite link. */
+public final class ShoppingList {
+  private ShoppingList() {}
+
+  public static void main(String[] args) {
+    run(args, new Scanner(System.in, StandardCharsets.UTF_8), System.out::println);
+  }
+
+  static void run(String[] args, Scanner input, Consumer<String> output) {
+    try (Pleach pleach = Pleach.open(Path.of(args[0]))) {
+      Database database =
+          args.length > 1 ? pleach.join(args[1]).setName("home") : pleach.database("home");
+      Collection items = database.createCollection("items");
+      output.accept(database.invite().link());
+
+      Watch watch = items.find().watch((documents, changes) -> output.accept(documents.toString()));
+      while (input.hasNext() && !input.hasNext("quit")) {
+        items.updateOne(
+            Filter.eq("_id", input.next()), Update.inc("count", 1), UpdateOptions.upsert());
+      }
+      watch.close();
+    }
+  }
+}
