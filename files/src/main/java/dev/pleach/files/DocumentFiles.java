@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * Imports and exports documents as CSV, JSON lines and JSON arrays;
- * docs/how-to/import-and-backup.md has the rules. Importing an exported file restores the documents
+ * docs/how-to/import-export.md has the rules. Importing an exported file restores the documents
  * unchanged. Thread-safe. All methods block, so they must not be called on the engine thread.
  */
 public final class DocumentFiles {
