@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The type of a container. The type numbers are hashed into blocks and document ids, so they must
- * never change. docs/spec/index.md lists the reserved numbers.
+ * never change. docs/spec/data.md lists the reserved numbers.
  */
 public enum ContainerType {
   /** A map with string keys. An update wins over a concurrent delete (update-wins). */

@@ -2,7 +2,7 @@ package dev.pleach.crdt;
 
 /**
  * Defines the one-byte numbers of the op kinds. The numbers must never change, and
- * docs/spec/index.md lists them.
+ * docs/spec/data.md lists them.
  *
  * <p>The upper six bits specify which payload columns the kind uses, so that a reader can preserve
  * and re-encode unknown kinds. The lower two bits distinguish kinds that use the same columns. The

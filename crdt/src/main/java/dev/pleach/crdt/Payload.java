@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *       followed by the bytes. Trailing empty columns are omitted.
  * </ul>
  *
- * <p>docs/spec/index.md describes the columns. To guarantee a unique encoding, the decoder
+ * <p>docs/spec/data.md describes the columns. To guarantee a unique encoding, the decoder
  * re-encodes the ops and compares the bytes. If the bytes differ, the payload is invalid (see
  * {@link #isVoid}). An invalid payload has no effect, but still consumes its op numbers.
  *

@@ -6,7 +6,7 @@ package dev.pleach.dag;
  * ++ scopeId ++ root type ++ idHash)}.
  *
  * @param scope the scope that contains the document
- * @param rootType the type of container 0, one byte (docs/spec/index.md lists the types)
+ * @param rootType the type of container 0, one byte (docs/spec/data.md lists the types)
  * @param idHash the keyed hash of the document's {@code _id} ({@link ScopeSecret#idHash})
  */
 public record DocumentName(ScopeId scope, int rootType, Digest idHash) {

@@ -170,7 +170,7 @@ class StrictEd25519Test {
     assertThat(key.toString()).doesNotContainIgnoringCase("5a5a");
   }
 
-  /** Implements the verification rule of docs/spec/index.md with the reference arithmetic. */
+  /** Implements the verification rule of docs/spec/blocks.md with the reference arithmetic. */
   private static boolean verifyByReference(Case crafted) {
     if (crafted.signature().length != 64) {
       return false;

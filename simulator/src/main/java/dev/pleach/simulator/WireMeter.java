@@ -21,8 +21,7 @@ import java.util.function.BiPredicate;
 /**
  * Decodes the frames on the simulated network and counts the bytes of blocks and signatures, the
  * bytes of protocol overhead, and the blocks sent to a peer that already had them. The meter
- * implements the wire format (docs/spec/index.md) independently and does not use the engine's
- * codec.
+ * implements the wire format (docs/spec/wire.md) independently and does not use the engine's codec.
  *
  * <p>Lost frames are counted as sent. The meter expects frames from one connection at a time in
  * each direction. A message that is interrupted before its last frame is not counted.

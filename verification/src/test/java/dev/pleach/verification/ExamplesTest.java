@@ -13,16 +13,14 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that the examples in Javadoc match test code word for word, which proves
- * that they compile and run. A comment before each example names the test and a section of the
- * test. That section is marked with {@code // Example: NAME} and {@code // Example ends}, and may
- * consist of several pieces.
+ * Tests that the examples in Javadoc match test code word for word, which proves that they compile
+ * and run. A comment before each example names the test and a section of the test. That section is
+ * marked with {@code // Example: NAME} and {@code // Example ends}, and may consist of several
+ * pieces.
  */
 class ExamplesTest {
   private static final Pattern EXAMPLE =
-      Pattern.compile(
-          "<!-- (\\w+): (\\w+) -->[\\s*]*<pre>\\{@code(.*?)\\}</pre>",
-          Pattern.DOTALL);
+      Pattern.compile("<!-- (\\w+): (\\w+) -->[\\s*]*<pre>\\{@code(.*?)\\}</pre>", Pattern.DOTALL);
 
   private static final Pattern MARGIN = Pattern.compile("^ +\\*", Pattern.MULTILINE);
 
@@ -43,9 +41,7 @@ class ExamplesTest {
       }
     }
     assertThat(found)
-        .containsExactlyInAnyOrder(
-            "PeerSessionExampleTest: driver",
-            "TypedCollectionTest: tasks");
+        .containsExactlyInAnyOrder("PeerSessionExampleTest: driver", "TypedCollectionTest: tasks");
   }
 
   private static String testCode(String test, String name) throws IOException {

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the example in docs/how-to/access-control.md, which quotes the code below verbatim. */
+/** Tests the Java calls that invite and remove the members of a private database. */
 @Tag("integration")
 class MembersPageTest {
   @Test

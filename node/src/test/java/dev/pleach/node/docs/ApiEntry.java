@@ -10,7 +10,11 @@ import java.util.stream.Stream;
 
 /** A route or a named type of the HTTP API. The file {@link #SOURCE} explains the syntax. */
 public record ApiEntry(
-    String section, boolean isRoute, String name, String description, Map<String, List<Field>> properties) {
+    String section,
+    boolean isRoute,
+    String name,
+    String description,
+    Map<String, List<Field>> properties) {
   /** The file that describes the routes, relative to the root of the repository. */
   public static final String SOURCE = "node/src/test/resources/docs/http-api.txt";
 
@@ -32,7 +36,8 @@ public record ApiEntry(
   public static List<ApiEntry> readAll() throws IOException {
     List<ApiEntry> entries = new ArrayList<>();
     String section = "";
-    for (String block : Files.readString(ReferenceFile.ROOT.resolve(SOURCE)).split("\n(?=\\S)", -1)) {
+    for (String block :
+        Files.readString(ReferenceFile.ROOT.resolve(SOURCE)).split("\n(?=\\S)", -1)) {
       if (block.startsWith("section ")) {
         section = block.substring("section ".length()).strip();
       } else if (!block.startsWith("#")) {
@@ -48,12 +53,14 @@ public record ApiEntry(
             .map(part -> part.strip().replaceAll("\\s+", " "))
             .toList();
     if (parts.size() < 2 || !parts.get(0).matches("(route|type) \\S+ .+\\.")) {
-      throw new IllegalArgumentException("an entry needs a name, a description and a property: " + block);
+      throw new IllegalArgumentException(
+          "an entry needs a name, a description and a property: " + block);
     }
     Map<String, List<Field>> properties = new HashMap<>();
     for (String part : parts.subList(1, parts.size())) {
       String[] property = part.split(": ", 2);
-      properties.put(property[0], Stream.of(property[1].split(", ", -1)).map(Field::parse).toList());
+      properties.put(
+          property[0], Stream.of(property[1].split(", ", -1)).map(Field::parse).toList());
     }
     String[] header = parts.get(0).split(" ", 3);
     return new ApiEntry(section, header[0].equals("route"), header[1], header[2], properties);

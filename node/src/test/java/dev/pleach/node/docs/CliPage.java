@@ -25,13 +25,17 @@ public final class CliPage {
 
   /** Matches the parts of a description that the page formats as code. */
   private static final Pattern CODE =
-      Pattern.compile(QUOTED_TEXT + "|(" + String.join("|", JSON_OBJECT, IDENTIFIER, URL_OR_PATTERN) + ")");
+      Pattern.compile(
+          QUOTED_TEXT + "|(" + String.join("|", JSON_OBJECT, IDENTIFIER, URL_OR_PATTERN) + ")");
 
   private final Markdown page = new Markdown();
   private final Map<Argument, List<String>> commandsByOption = new LinkedHashMap<>();
 
   private record Argument(String name, String syntax, String description) {
- String listItem() { return Markdown.code(syntax) + ": " + description; } }
+    String listItem() {
+      return Markdown.code(syntax) + ": " + description;
+    }
+  }
 
   private CliPage() {}
 
@@ -52,7 +56,9 @@ public final class CliPage {
         .distinct()
         .map(CommandLine::getCommandSpec)
         .filter(command -> !command.usageMessage().hidden())
-        .sorted(Comparator.comparing((CommandSpec command) -> !command.subcommands().isEmpty()).thenComparing(command -> command.name()))
+        .sorted(
+            Comparator.comparing((CommandSpec command) -> !command.subcommands().isEmpty())
+                .thenComparing(command -> command.name()))
         .flatMap(command -> Stream.concat(Stream.of(command), descendants(command)));
   }
 
@@ -71,13 +77,18 @@ public final class CliPage {
     if (isTopLevel || !command.subcommands().isEmpty()) {
       page.heading(isTopLevel ? 2 : 3, name(command));
     }
-    page.paragraph("**" + Markdown.code(synopsis(command)) + "** " + prose(command.usageMessage().description()));
+    page.paragraph(
+        "**"
+            + Markdown.code(synopsis(command))
+            + "** "
+            + prose(command.usageMessage().description()));
     List<String> items = new ArrayList<>();
     Stream.concat(
             parameters(command).filter(parameter -> !parameter.description().isEmpty()),
             options(command).stream().filter(option -> !isShared(option)))
         .forEach(argument -> items.add(argument.listItem()));
-    List<String> shared = options(command).stream().filter(this::isShared).map(Argument::name).toList();
+    List<String> shared =
+        options(command).stream().filter(this::isShared).map(Argument::name).toList();
     if (!shared.isEmpty()) {
       items.add("[Shared options](#shared-options): " + codeList(shared) + ".");
     }

@@ -13,7 +13,8 @@ public final class HttpPage {
   public static String render(List<ApiEntry> entries) {
     Markdown page = new Markdown();
     for (String section : entries.stream().map(ApiEntry::section).distinct().toList()) {
-      List<ApiEntry> rows = entries.stream().filter(entry -> entry.section().equals(section)).toList();
+      List<ApiEntry> rows =
+          entries.stream().filter(entry -> entry.section().equals(section)).toList();
       page.heading(2, section);
       if (rows.get(0).isRoute()) {
         page.tableHeader("Route", "Purpose", "Request", "Response");

@@ -40,7 +40,9 @@ final class Markdown {
 
   void row(String... cells) {
     text.append(
-        Stream.of(cells).map(cell -> cell.replace("|", "\\|")).collect(joining(" | ", "| ", " |\n")));
+        Stream.of(cells)
+            .map(cell -> cell.replace("|", "\\|"))
+            .collect(joining(" | ", "| ", " |\n")));
   }
 
   @Override

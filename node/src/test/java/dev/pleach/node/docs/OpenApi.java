@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /** Generates the OpenAPI 3.1 description of the HTTP API. */
 public final class OpenApi {
-  private static final Set<String> JSON_TYPES = Set.of("string", "integer", "boolean", "object", "null");
+  private static final Set<String> JSON_TYPES =
+      Set.of("string", "integer", "boolean", "object", "null");
 
   /** Objects at this depth take one line, which keeps the file and the diffs short. */
   private static final int SINGLE_LINE_DEPTH = 4;
@@ -70,7 +71,8 @@ public final class OpenApi {
     ObjectNode success =
         body("application/x-ndjson", route.response())
             .put("description", route.hasManyLines() ? "One value per line." : "One value.");
-    return operation.set("responses", node("200", success, "default", reference("responses/Error")));
+    return operation.set(
+        "responses", node("200", success, "default", reference("responses/Error")));
   }
 
   private static boolean isBinary(List<Field> fields) {
@@ -136,7 +138,9 @@ public final class OpenApi {
     }
     String indent = "  ".repeat(depth);
     return value.properties().stream()
-        .map(field -> indent + "  \"" + field.getKey() + "\": " + format(field.getValue(), depth + 1))
+        .map(
+            field ->
+                indent + "  \"" + field.getKey() + "\": " + format(field.getValue(), depth + 1))
         .collect(joining(",\n", "{\n", "\n" + indent + "}"));
   }
 }

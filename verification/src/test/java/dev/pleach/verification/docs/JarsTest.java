@@ -27,8 +27,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * Tests the published jars: their metadata, the BOM, and the documented table of the number and size
- * of the jars that each module needs. A size may deviate by 5 %.
+ * Tests the published jars: their metadata, the BOM, and the documented table of the number and
+ * size of the jars that each module needs. A size may deviate by 5 %.
  */
 class JarsTest {
   private static final Pattern ROW =

@@ -367,10 +367,6 @@ final class DatabaseApi {
     return json;
   }
 
-  /**
-   * Sends the differences between two revisions. Without "to", the second revision is the current
-   * revision.
-   */
   private void revert(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     RevertResult result = database(in).revert(commits(in, "commits"));
     out.send(
@@ -381,6 +377,10 @@ final class DatabaseApi {
             toStrings(result.commits())));
   }
 
+  /**
+   * Sends the differences between two revisions. Without "to", the second revision is the current
+   * revision.
+   */
   private void diff(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Collection collection = collection(in);
     List<Cid> to = in.has("to") ? commits(in, "to") : collection.heads(id(in));

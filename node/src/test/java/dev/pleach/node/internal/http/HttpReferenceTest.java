@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class HttpReferenceTest {
-  private static final Path SOURCES = ReferenceFile.ROOT.resolve("node/src/main/java/dev/pleach/node/internal");
+  private static final Path SOURCES =
+      ReferenceFile.ROOT.resolve("node/src/main/java/dev/pleach/node/internal");
 
   /** Matches {@code in.path("name")} and {@code helper(in, "name")}, but no rejected field. */
   private static final Pattern FIELD_ACCESS =
@@ -32,7 +33,8 @@ class HttpReferenceTest {
 
   private static final Pattern STRING_LITERAL = Pattern.compile("\"(\\w+)\"");
   private static final Set<String> FIELDS_READ_BY_CONSTANT = Set.of("databaseName", "attachment");
-  private static final Set<String> FIELDS_WRITTEN_BY_LIBRARY = Set.of("_id", "$attachment", "insert", "attributes");
+  private static final Set<String> FIELDS_WRITTEN_BY_LIBRARY =
+      Set.of("_id", "$attachment", "insert", "attributes");
 
   private final List<ApiEntry> entries;
 
@@ -60,7 +62,9 @@ class HttpReferenceTest {
     Set<String> read = findInHandlers(FIELD_ACCESS);
     read.addAll(FIELDS_READ_BY_CONSTANT);
 
-    assertThat(fieldNames(entry -> entry.name().endsWith("Request") ? entry.fields() : entry.request()))
+    assertThat(
+            fieldNames(
+                entry -> entry.name().endsWith("Request") ? entry.fields() : entry.request()))
         .as("the request fields in " + ApiEntry.SOURCE)
         .hasSameElementsAs(read);
   }
@@ -86,14 +90,22 @@ class HttpReferenceTest {
   }
 
   private Set<String> fieldNames(Function<ApiEntry, List<Field>> fields) {
-    return entries.stream().map(fields).flatMap(List::stream).filter(Field::hasName).map(Field::name).collect(toSet());
+    return entries.stream()
+        .map(fields)
+        .flatMap(List::stream)
+        .filter(Field::hasName)
+        .map(Field::name)
+        .collect(toSet());
   }
 
   private static Set<String> findInHandlers(Pattern pattern) throws IOException {
     Set<String> names = new HashSet<>();
     try (Stream<Path> files = Files.walk(SOURCES)) {
       for (Path file : files.filter(HttpReferenceTest::isHandlerSource).toList()) {
-        pattern.matcher(Files.readString(file)).results().forEach(match -> names.add(match.group(1)));
+        pattern
+            .matcher(Files.readString(file))
+            .results()
+            .forEach(match -> names.add(match.group(1)));
       }
     }
     return names;

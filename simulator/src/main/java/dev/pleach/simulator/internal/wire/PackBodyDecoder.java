@@ -12,7 +12,7 @@ import java.util.zip.Inflater;
 
 /**
  * Decodes the body of a pack or push message for {@link WireMeter}. This is an independent
- * implementation that follows only docs/spec/index.md, and that does not validate its input.
+ * implementation that follows only docs/spec/wire.md, and that does not validate its input.
  *
  * @param document the 32-byte document id, or an empty array if no message has identified the
  *     document
