@@ -32,7 +32,7 @@ class SharingTest {
     bob.call("join", "'invite': '" + alice.callForString("share", "") + "'");
     bob.select(database, "notes");
     assertThat(bob.call("awaitCollection", "'timeoutMillis': 60000")).isEqualTo("\"notes\"");
-    assertThat(bob.call("awaitInSync", "'timeoutMillis': 60000")).isEqualTo("null");
+    assertThat(bob.call("awaitInSync", "'timeoutMillis': 60000")).containsOnlyDigits();
   }
 
   @Test
