@@ -21,6 +21,7 @@ import dev.pleach.port.KeyStore;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Coverage;
+import dev.pleach.replica.Thresholds;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,6 +48,10 @@ import java.util.stream.Stream;
 @SuppressWarnings("exports")
 public final class ApiBridge {
   private ApiBridge() {}
+
+  public static Pleach open(PleachOptions options, Thresholds thresholds) {
+    return Pleach.open(options, thresholds, () -> {});
+  }
 
   // ---------------------------------------------------------------- documents
 

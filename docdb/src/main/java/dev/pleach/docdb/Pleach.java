@@ -40,6 +40,7 @@ import dev.pleach.replica.RoomUsage;
 import dev.pleach.replica.StorageSync;
 import dev.pleach.replica.Subscription;
 import dev.pleach.replica.SyncResult;
+import dev.pleach.replica.Thresholds;
 import dev.pleach.replica.TransferProgress;
 import java.io.IOException;
 import java.io.InputStream;
@@ -99,7 +100,7 @@ public final class Pleach implements AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
   private final List<RemoteStorage> storages = new CopyOnWriteArrayList<>();
 
-  private Pleach(PleachOptions options, Runnable afterClose) {
+  private Pleach(PleachOptions options, Thresholds thresholds, Runnable afterClose) {
     this.afterClose = afterClose;
     this.options = options;
     thread = options.scheduler().isPresent() ? Optional.empty() : Optional.of(new EngineThread());
@@ -107,7 +108,7 @@ public final class Pleach implements AutoCloseable {
         new TrackingScheduler(options.scheduler().orElseGet(thread::orElseThrow));
     listenerExecutor = Tasks.newWorker(tracker, "pleach-events");
     try {
-      replica = openReplica(tracker);
+      replica = openReplica(tracker, thresholds);
       executor = new EngineInvoker(replica.scheduler(), tracker);
       chunkSets = openChunkSets(replica, executor);
       attachments = new Attachments(replica, executor, chunkSets, options.entropy());
@@ -150,7 +151,7 @@ public final class Pleach implements AutoCloseable {
     }
   }
 
-  private Replica openReplica(Scheduler scheduler) {
+  private Replica openReplica(Scheduler scheduler, Thresholds thresholds) {
     ReplicaPorts ports =
         new ReplicaPorts(
             options.store(),
@@ -160,7 +161,7 @@ public final class Pleach implements AutoCloseable {
             options.wallClock(),
             options.entropy(),
             options.transports());
-    return Replica.open(ports, options.replica());
+    return Replica.open(ports, options.replica(), thresholds);
   }
 
   private ChunkSets openChunkSets(Replica replica, EngineInvoker executor) {
@@ -242,7 +243,7 @@ public final class Pleach implements AutoCloseable {
     try {
       PleachOptions.Builder options = defaults.builder();
       configuration.accept(options);
-      return open(options.build(), defaults::close);
+      return open(options.build(), Thresholds.DEFAULT, defaults::close);
     } catch (RuntimeException | Error e) {
       defaults.close();
       throw e;
@@ -258,11 +259,11 @@ public final class Pleach implements AutoCloseable {
    * @throws IllegalArgumentException if a transport does not use the peer key of this device
    */
   public static Pleach open(PleachOptions options) {
-    return open(options, () -> {});
+    return open(options, Thresholds.DEFAULT, () -> {});
   }
 
-  private static Pleach open(PleachOptions options, Runnable afterClose) {
-    Pleach pleach = new Pleach(options, afterClose);
+  static Pleach open(PleachOptions options, Thresholds thresholds, Runnable afterClose) {
+    Pleach pleach = new Pleach(options, thresholds, afterClose);
     try {
       pleach.databases.resume().forEach(pleach::findPeers);
       for (PendingRemoval removal : pleach.pendingRemovals()) {

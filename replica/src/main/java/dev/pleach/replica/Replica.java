@@ -68,16 +68,19 @@ public final class Replica implements AutoCloseable {
   final ReplicaPorts ports;
   final EngineExecutor executor;
   final Engine engine;
+  private final Thresholds thresholds;
   private final ProblemDispatcher problems = new ProblemDispatcher();
 
   private final Set<String> featuresWithoutDiscovery = ConcurrentHashMap.newKeySet();
   private final List<StorageWorker> storages = new CopyOnWriteArrayList<>();
 
-  private Replica(ReplicaPorts providedPorts, ReplicaOptions options) {
+  private Replica(ReplicaPorts providedPorts, ReplicaOptions options, Thresholds thresholds) {
+    this.thresholds = thresholds;
     this.executor = new EngineExecutor(providedPorts.scheduler(), providedPorts.ticker());
     this.ports =
         providedPorts.with(
-            LogicalStore.of(problems.reportingFailures(providedPorts.store())), executor);
+            LogicalStore.of(problems.reportingFailures(providedPorts.store()), thresholds),
+            executor);
     this.engine = new Engine(ports, executor, options);
     engine.events().addListener(problems);
     executor.failure().thenAccept(this::stop);
@@ -98,9 +101,19 @@ public final class Replica implements AutoCloseable {
    * @throws IllegalArgumentException if a transport does not use the peer key of the key store
    */
   public static Replica open(ReplicaPorts ports, ReplicaOptions options) {
+    return open(ports, options, Thresholds.DEFAULT);
+  }
+
+  /**
+   * Opens a replica like {@link #open(ReplicaPorts, ReplicaOptions)}, with the given thresholds.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public static Replica open(ReplicaPorts ports, ReplicaOptions options, Thresholds thresholds) {
     ports.validateTransportKeys();
     ExcludedBlockMigration.migrate(ports.store());
-    Replica replica = new Replica(ports, options);
+    Replica replica = new Replica(ports, options, thresholds);
     replica.executor.initialize(replica.engine::resume);
     replica.engine.links().start();
 
@@ -270,7 +283,7 @@ public final class Replica implements AutoCloseable {
   public CompletionStage<Optional<List<List<Cid>>>> editInSteps(List<DocumentEdit> edits) {
     List<LocalEdit<List<Cid>>> all = edits.stream().map(LocalEdit::withCommitsOnly).toList();
     // A short request shares its disk sync with other requests instead.
-    return all.size() <= SteppedEdits.STEP_SIZE
+    return all.size() <= thresholds.editsPerStep()
         ? engine.commits().submit(all).thenApply(Optional::of)
         : engine.commits().submit(SteppedEdits.of(all));
   }

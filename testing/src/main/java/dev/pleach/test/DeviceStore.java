@@ -5,15 +5,20 @@ import dev.pleach.port.CommitResult;
 import dev.pleach.port.ForwardingStore;
 import dev.pleach.port.Store;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
-/** Refuses writes while the disk is full, as the SQLite store does. */
+/** Refuses writes while the disk is full, as the SQLite store does, and can fail after a write. */
 final class DeviceStore implements ForwardingStore {
   private final Store inner;
   private final BooleanSupplier isDiskFull;
 
-  DeviceStore(Store inner, BooleanSupplier isDiskFull) {
+  /** Receives each written batch, and may throw. */
+  private final Consumer<Batch> afterWrite;
+
+  DeviceStore(Store inner, BooleanSupplier isDiskFull, Consumer<Batch> afterWrite) {
     this.inner = inner;
     this.isDiskFull = isDiskFull;
+    this.afterWrite = afterWrite;
   }
 
   @Override
@@ -24,10 +29,12 @@ final class DeviceStore implements ForwardingStore {
   @Override
   public CommitResult commit(Batch batch) {
     if (isDiskFull.getAsBoolean()) {
-
       throw new DiskFullException("the simulated disk is full; call TestDevice.freeDisk");
     }
-
-    return inner.commit(batch);
+    CommitResult result = inner.commit(batch);
+    if (!(result instanceof CommitResult.HeadsMoved)) {
+      afterWrite.accept(batch);
+    }
+    return result;
   }
 }

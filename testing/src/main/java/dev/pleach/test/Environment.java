@@ -4,6 +4,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.ReplicaStatus;
+import dev.pleach.replica.Thresholds;
 import dev.pleach.simulator.NetworkConditions;
 import dev.pleach.simulator.ProcessEndedException;
 import dev.pleach.simulator.SeededRandom;
@@ -70,6 +71,7 @@ final class Environment {
   private Duration deadline = WAIT_MAX;
   private int writes;
   private int crashes;
+  private Thresholds thresholds = Thresholds.DEFAULT;
   private boolean hasFailed;
 
   Environment(long seed) {
@@ -98,6 +100,15 @@ final class Environment {
 
   Broadcasts broadcasts() {
     return broadcasts;
+  }
+
+  Thresholds thresholds() {
+    return thresholds;
+  }
+
+  /** Sets the thresholds of each device that starts later. */
+  void setThresholds(Thresholds newThresholds) {
+    thresholds = newThresholds;
   }
 
   SeededRandom random(String device) {
@@ -277,7 +288,9 @@ final class Environment {
 
   /** Records the exception of a background task, because application code might swallow it. */
   void recordUncaught(String device, Throwable thrown) {
-    if (!hasCause(thrown, DiskFullException.class) && uncaught.isEmpty()) {
+    if (!hasCause(thrown, DiskFullException.class)
+        && !hasCause(thrown, InDoubtCommitException.class)
+        && uncaught.isEmpty()) {
       uncaught.add(
           thrown instanceof ScenarioFailure known
               ? known

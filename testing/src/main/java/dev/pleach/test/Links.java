@@ -4,6 +4,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.simulator.NetworkConditions;
 import dev.pleach.simulator.SimulatedNetwork;
 import dev.pleach.simulator.Timeline;
+import dev.pleach.simulator.Traffic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,12 +104,21 @@ final class Links {
         never -> {
           Set<PeerId> pair = Set.of(one.peerId(), other.peerId());
           long[] sent = {0};
+          long[] bytes = {0};
           network.loseIf(
-              (from, to, frame) -> pair.contains(from) && pair.contains(to) && ++sent[0] > frames);
+              (from, to, frame) -> {
+                if (!pair.contains(from) || !pair.contains(to)) {
+                  return false;
+                }
+                boolean isLost = ++sent[0] > frames;
+                bytes[0] += isLost ? 0 : Traffic.bytesOf(frame.length);
+                return isLost;
+              });
           try {
             settle.accept(() -> sent[0] > frames);
             NetworkConditions conditions = network.conditions();
-            timeline.runFor(conditions.latency().plus(conditions.jitter()));
+            Duration sending = Duration.ofSeconds(bytes[0]).dividedBy(conditions.bytesPerSecond());
+            timeline.runFor(sending.plus(conditions.latency()).plus(conditions.jitter()));
           } finally {
             network.loseIf((from, to, frame) -> false);
           }
@@ -153,11 +163,16 @@ final class Links {
 
   void resetConditions() {
     setLoss(0);
+    setBandwidth(NetworkConditions.UNLIMITED);
     setDelay(Duration.ofMillis(5), Duration.ofMillis(10));
   }
 
   void setLoss(double probability) {
     network.setConditions(network.conditions().withLoss(probability));
+  }
+
+  void setBandwidth(long bytesPerSecond) {
+    network.setConditions(network.conditions().withBytesPerSecond(bytesPerSecond));
   }
 
   void setDelay(Duration latency, Duration jitter) {

@@ -1,7 +1,9 @@
 package dev.pleach.test;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
+import dev.pleach.port.Batch;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StoreException;
@@ -40,6 +42,7 @@ public final class TestDevice {
   private final SimulatedClock clock;
   private SimulatedDisk disk;
   private boolean isDiskFull;
+  private boolean failsAfterNextWrite;
   private boolean hasCrashed;
   private int starts;
   private @Nullable SimulatedProcess process;
@@ -181,7 +184,7 @@ public final class TestDevice {
           }
           environment.notifyCommit(disk, batch);
         });
-    DeviceStore store = new DeviceStore(disk.open(), () -> isDiskFull);
+    DeviceStore store = new DeviceStore(disk.open(), () -> isDiskFull, this::failIfScheduled);
     PleachOptions.Builder builder =
         PleachOptions.builder(store, keys)
             .scheduler(new DeviceScheduler(started.scheduler(), environment, name))
@@ -200,7 +203,7 @@ public final class TestDevice {
     if (chosen.keepsAttachments()) {
       environment.expectAttachmentRetries();
     }
-    Pleach pleach = Pleach.open(chosen);
+    Pleach pleach = ApiBridge.open(chosen, environment.thresholds());
     if (started.isAlive()) {
       running = new Running(pleach, started, store);
       List.copyOf(startActions).forEach(action -> action.accept(pleach));
@@ -324,6 +327,27 @@ public final class TestDevice {
     isDiskFull = false;
   }
 
+  /** Makes the store write its next batch with blocks or rows, and then throw once. */
+  void failAfterNextWrite() {
+    environment.log(name + " will get a store failure after its next write");
+    failsAfterNextWrite = true;
+  }
+
+  /** Cancels {@link #failAfterNextWrite}. Returns true if the failure was still scheduled. */
+  boolean cancelFailureAfterWrite() {
+    boolean wasScheduled = failsAfterNextWrite;
+    failsAfterNextWrite = false;
+    return wasScheduled;
+  }
+
+  private void failIfScheduled(Batch written) {
+    boolean hasData = !written.blocks().isEmpty() || !written.indexRows().isEmpty();
+    if (hasData && cancelFailureAfterWrite()) {
+      environment.logEvent("the store of " + name + " failed after a write");
+      throw new InDoubtCommitException(name);
+    }
+  }
+
   /**
    * Sets the difference of the device's time of day from the right time. Timers are not affected.
    */
@@ -346,6 +370,7 @@ public final class TestDevice {
 
   void recover() {
     disk.crashNoMore();
+    failsAfterNextWrite = false;
     isDiskFull = false;
     clock.setSkew(Duration.ZERO);
     if (!isRunning()) {

@@ -180,6 +180,21 @@ public final class TestNetwork implements AutoCloseable {
     environment.log("delay frames by " + StepLog.format(min) + " to " + StepLog.format(max));
   }
 
+  /**
+   * Limits the bandwidth of each direction of each connection. The default is {@link
+   * Long#MAX_VALUE}, which means no limit. Frames in transit keep their arrival times.
+   *
+   * @throws IllegalArgumentException if the bandwidth is not positive
+   */
+  public void limitBandwidth(long bytesPerSecond) {
+    if (bytesPerSecond < 1) {
+      throw new IllegalArgumentException(
+          "bytesPerSecond must be positive, but is " + bytesPerSecond);
+    }
+    environment.links().setBandwidth(bytesPerSecond);
+    environment.log("limit the bandwidth to " + bytesPerSecond + " bytes per second");
+  }
+
   /** Advances virtual time by at least a duration, and runs everything that becomes due. */
   public void pass(Duration duration) {
     if (duration.isNegative()) {
@@ -294,6 +309,8 @@ public final class TestNetwork implements AutoCloseable {
     } catch (Exception | AssertionError e) {
       if (Environment.hasCause(e, DiskFullException.class)) {
         environment.logEvent("the step was not completed: the disk is full");
+      } else if (Environment.hasCause(e, InDoubtCommitException.class)) {
+        environment.logEvent("the step was not completed: a commit is in doubt");
       } else if (environment.crashes() > crashesBefore && Environment.isCausedByCrash(e)) {
         environment.logEvent("the step was not completed: the device crashed");
       } else {
@@ -309,19 +326,20 @@ public final class TestNetwork implements AutoCloseable {
           device.start();
         }
       } catch (RuntimeException e) {
-        if (!Environment.hasCause(e, DiskFullException.class)) {
+        if (Environment.hasCause(e, DiskFullException.class)) {
+          device.freeDisk();
+        } else if (!Environment.hasCause(e, InDoubtCommitException.class)) {
           throw e;
         }
-        device.freeDisk();
         device.start();
       }
     }
   }
 
   /**
-   * Ends all faults, so that the devices can converge: heals the network, resets frame loss and
-   * delay, cancels scheduled crashes, frees full disks, corrects the clocks, and starts or restarts
-   * the devices that need it.
+   * Ends all faults, so that the devices can converge: heals the network, resets frame loss, delay
+   * and bandwidth, cancels scheduled crashes, frees full disks, corrects the clocks, and starts or
+   * restarts the devices that need it.
    */
   public void recover() {
     environment.logStep(

@@ -18,6 +18,7 @@ import dev.pleach.simulator.ProcessEndedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -98,6 +99,52 @@ class FaultsTest {
     }
 
     assertThat(counts).containsExactly(10L, 10L, 11L);
+  }
+
+  @Test
+  void limitBandwidth_slowsTheSync_untilRecovered() {
+    network.limitBandwidth(1_000);
+    assertThat(timeToSend(20_000)).isBetween(Duration.ofSeconds(20), Duration.ofSeconds(60));
+    network.settle();
+
+    network.recover();
+    assertThat(timeToSend(20_001)).isLessThan(Duration.ofSeconds(5));
+    assertThatThrownBy(() -> network.limitBandwidth(0))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  private Duration timeToSend(int bytes) {
+    byte[] noise = new byte[bytes];
+    new Random(bytes).nextBytes(noise);
+    Duration start = network.elapsed();
+    var write = shop(ann).collection("stock").insertOne(Document.of("noise", noise));
+    assertThat(shop(ann).awaitPeers(write, 1, Duration.ofHours(1))).isTrue();
+    return network.elapsed().minus(start);
+  }
+
+  @Test
+  void failAfterNextWrite_throwsOnce_andKeepsTheWrite() {
+    NetworkInspector.failAfterNextWrite(ann);
+
+    assertThatThrownBy(() -> add(ann, 1))
+        .isInstanceOf(StoreException.class)
+        .matches(NetworkInspector::isInDoubtCommit);
+    assertThat(NetworkInspector.cancelFailureAfterWrite(ann)).isFalse();
+    add(ann, 2);
+    network.assertConverged();
+    assertThat(count(bob)).isEqualTo(13);
+  }
+
+  @Test
+  void failAfterNextWrite_cancelledOrRecovered_hasNoEffect() {
+    NetworkInspector.failAfterNextWrite(ann);
+    assertThat(NetworkInspector.cancelFailureAfterWrite(ann)).isTrue();
+    add(ann, 1);
+    NetworkInspector.failAfterNextWrite(ann);
+    network.recover();
+    add(ann, 1);
+
+    assertThat(count(ann)).isEqualTo(12);
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.pleach.test;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.Batch;
+import dev.pleach.replica.Thresholds;
 import dev.pleach.simulator.SimulatedDisk;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -14,6 +15,30 @@ public final class NetworkInspector {
   /** Sets the listener that receives each batch that becomes durable on any device. */
   public static void onCommit(TestNetwork network, BiConsumer<SimulatedDisk, Batch> listener) {
     network.environment().onCommit(listener);
+  }
+
+  /** Gives each device that starts or restarts from now on {@link Thresholds#SMALL}. */
+  public static void useSmallThresholds(TestNetwork network) {
+    network.environment().setThresholds(Thresholds.SMALL);
+  }
+
+  /**
+   * Makes a device's store write its next batch with blocks or rows, and then throw a {@code
+   * StoreException} once. The failure stays scheduled over restarts, until {@link
+   * TestNetwork#recover}.
+   */
+  public static void failAfterNextWrite(TestDevice device) {
+    device.failAfterNextWrite();
+  }
+
+  /** Cancels {@link #failAfterNextWrite}. Returns true if the failure was still scheduled. */
+  public static boolean cancelFailureAfterWrite(TestDevice device) {
+    return device.cancelFailureAfterWrite();
+  }
+
+  /** Returns true if {@link #failAfterNextWrite} has caused an exception. */
+  public static boolean isInDoubtCommit(Throwable thrown) {
+    return Environment.hasCause(thrown, InDoubtCommitException.class);
   }
 
   public static SimulatedDisk disk(TestDevice device) {

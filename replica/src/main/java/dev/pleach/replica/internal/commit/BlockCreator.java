@@ -18,11 +18,6 @@ import java.util.Optional;
  * thread.
  */
 final class BlockCreator {
-  /**
-   * A request with at least this many edits adds no document to the cache. Few of its documents are
-   * edited next, and the garbage collector would have to copy each of them.
-   */
-  private static final int BULK_EDITS_MIN = 32;
 
   private final EngineExecutor executor;
   private final DocumentCache documents;
@@ -85,7 +80,7 @@ final class BlockCreator {
       DocumentName name = local.tombstones().current(edit.name());
       committer.prepareEdit(name.documentId());
       boolean isTransient =
-          edits.size() >= BULK_EDITS_MIN
+          edits.size() >= local.thresholds().bulkEditsMin()
               && blocks.blocksOf(name).isEmpty()
               && documents
                   .findCached(name.documentId())

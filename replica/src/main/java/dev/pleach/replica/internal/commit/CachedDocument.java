@@ -49,9 +49,6 @@ public final class CachedDocument {
   /** The memory of a block whose payload is released, in bytes. */
   private static final int RELEASED_BLOCK_WEIGHT = 250;
 
-  /** The weight of the retained payloads above which they are released, in bytes. */
-  private static final long RETAINED_WEIGHT_MAX = 1 << 20;
-
   private static final int NONCE_BYTES = 8;
   private static final long SECONDS_MAX = (1L << Integer.SIZE) - 1;
 
@@ -186,7 +183,7 @@ public final class CachedDocument {
     merge(blocks);
     publishedState = snapshot();
     releasePayloadsIfLarge();
-    if (retainedWeight == 0 && weight > 2 * estimatedWeight + RETAINED_WEIGHT_MAX) {
+    if (retainedWeight == 0 && weight > 2 * estimatedWeight + retainedWeightMax()) {
       estimateWeight();
     }
   }
@@ -203,7 +200,7 @@ public final class CachedDocument {
           releasePayloadsIfLarge();
         });
     publishedState = snapshot();
-    if (weight > RETAINED_WEIGHT_MAX && retainedWeight < weight - DOCUMENT_WEIGHT) {
+    if (weight > retainedWeightMax() && retainedWeight < weight - DOCUMENT_WEIGHT) {
       estimateWeight();
     }
   }
@@ -213,10 +210,14 @@ public final class CachedDocument {
    * content.
    */
   private void releasePayloadsIfLarge() {
-    if (retainedWeight > RETAINED_WEIGHT_MAX && ContainerType.of(name.rootType()).isPresent()) {
+    if (retainedWeight > retainedWeightMax() && ContainerType.of(name.rootType()).isPresent()) {
       merged.releasePayloads();
       retainedWeight = 0;
     }
+  }
+
+  private long retainedWeightMax() {
+    return histories.thresholds().retainedWeightMax();
   }
 
   private void estimateWeight() {

@@ -28,9 +28,6 @@ import org.slf4j.LoggerFactory;
 public final class DerivedRows {
   private static final Logger LOG = LoggerFactory.getLogger(DerivedRows.class);
 
-  /** The number of documents whose states are in memory at once while their rows are computed. */
-  private static final int DOCUMENTS_AT_A_TIME = 256;
-
   private final DocumentCache documents;
   private final HistoryReader histories;
   private final TransactionGate gate;
@@ -70,7 +67,7 @@ public final class DerivedRows {
                     && isVisible.test(id)) {
                   pending(write, isRemote).ifPresent(pending::add);
                 }
-                if (pending.size() == DOCUMENTS_AT_A_TIME) {
+                if (pending.size() == histories.thresholds().derivedDocumentsMax()) {
                   batches.add(indexes.update(pending));
                   pending.clear();
                 }

@@ -126,7 +126,7 @@ final class SteppedCommit<R> {
 
   private void applyEdits(WriteBatch writeBatch) {
     try {
-      for (int i = 0; i < SteppedEdits.STEP_SIZE && run.hasNext(); i++) {
+      for (int i = 0; i < context.local().thresholds().editsPerStep() && run.hasNext(); i++) {
         DocumentName requested = edits.get(run.results().size()).name();
         DocumentName name = run.applyNext(writeBatch);
         bases.computeIfAbsent(

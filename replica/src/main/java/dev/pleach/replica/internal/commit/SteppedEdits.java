@@ -21,8 +21,6 @@ public record SteppedEdits<R>(
     int size,
     Supplier<Optional<List<LocalEdit<R>>>> prepare,
     Finisher finish) {
-  /** The maximum number of edits in one task. */
-  public static final int STEP_SIZE = 16;
 
   /** Wraps the final write of a request. */
   public interface Finisher {

@@ -115,7 +115,9 @@ public final class TransactionWorkspace {
     public Optional<List<EditResult>> step(BooleanSupplier isTimeUp) {
       try {
         committer.recoverInDoubtCommits();
-        for (int i = 0; i < SteppedEdits.STEP_SIZE && results.size() < edits.size(); i++) {
+        for (int i = 0;
+            i < local.thresholds().editsPerStep() && results.size() < edits.size();
+            i++) {
           apply(edits.get(results.size()));
           if (isTimeUp.getAsBoolean()) {
             break;

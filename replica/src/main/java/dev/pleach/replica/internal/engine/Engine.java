@@ -339,7 +339,8 @@ public final class Engine {
         fetches,
         clocks,
         partial,
-        gate::scopes);
+        gate::scopes,
+        local.thresholds());
   }
 
   private BlockReceiver newBlockReceiver(ReplicaOptions options) {

@@ -211,7 +211,7 @@ final class RootHashCalculator implements ReplicaEvents.Listener {
    */
   private DocumentSnapshot readState(DocumentId id) {
     DocumentRows.Entry entry = local.rows().entry(id).orElseThrow();
-    if (HistoryCompactor.hasLongHistory(entry)) {
+    if (compactor.hasLongHistory(entry)) {
       documents.trim();
       return compactor.read(id).orElseThrow();
     }

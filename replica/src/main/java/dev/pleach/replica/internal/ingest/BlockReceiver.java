@@ -153,7 +153,8 @@ public final class BlockReceiver implements PeerLink.BlockSink {
   public List<DeliveryResult> receive(List<Delivery> deliveries, PeerId from) {
     List<DeliveryResult> results = new ArrayList<>();
     Map<DocumentId, ValidatedDelivery> ready = new LinkedHashMap<>();
-    SignatureBatches signatures = new SignatureBatches(deliveries);
+    SignatureBatches signatures =
+        new SignatureBatches(deliveries, local.thresholds().signatureBatchMin());
     for (Delivery delivery : deliveries) {
       if (ready.containsKey(delivery.document()) || needsPendingRecord(delivery, ready.values())) {
         results.addAll(

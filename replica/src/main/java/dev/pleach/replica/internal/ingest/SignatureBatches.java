@@ -21,13 +21,14 @@ import java.util.Optional;
  */
 final class SignatureBatches {
   /** A smaller batch is not faster than separate verifications. */
-  static final int BATCH_MIN = 32;
+  private final int batchMin;
 
   private final Map<AuthorId, Map<Cid, Signature>> batches = new HashMap<>();
   private final Map<AuthorId, Boolean> results = new HashMap<>();
 
-  SignatureBatches(List<Delivery> deliveries) {
-    if (deliveries.size() >= BATCH_MIN) {
+  SignatureBatches(List<Delivery> deliveries, int batchMin) {
+    this.batchMin = batchMin;
+    if (deliveries.size() >= batchMin) {
       deliveries.stream()
           .map(Delivery::records)
           .filter(records -> !records.isEmpty())
@@ -49,7 +50,7 @@ final class SignatureBatches {
     AuthorId author = signed.block().author();
     Map<Cid, Signature> batch = batches.getOrDefault(author, Map.of());
     boolean isInBatch =
-        batch.size() >= BATCH_MIN
+        batch.size() >= batchMin
             && signed
                 .signature()
                 .filter(own -> own.equals(batch.get(signed.block().cid())))

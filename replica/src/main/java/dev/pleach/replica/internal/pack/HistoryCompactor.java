@@ -88,7 +88,8 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
     this.scopes = scopes;
     this.documents = documents;
 
-    this.packer = new Packer(local.store(), local.rows(), executor);
+    this.packer =
+        new Packer(local.store(), local.rows(), executor, local.thresholds().packBlocksMin());
     this.snapshots = new SnapshotCache(local.store());
   }
 
@@ -134,7 +135,7 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
   @Override
   public void changed(ChangeEvent change) {
     boolean mayBeLong =
-        change.added().stream().anyMatch(signed -> Packer.mayBeEnough(signed.block()));
+        change.added().stream().anyMatch(signed -> packer.mayBeEnough(signed.block()));
     // Nearly all documents are short and cost nothing here. An archive may contain documents that
     // cannot be read yet.
     if (mayBeLong && scopes.find(change.scope()).isPresent()) {
@@ -150,7 +151,7 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
   /** Stubs of unpacked blocks take five times as much space as packed ones. */
   @Override
   public void blocksReplaced(ScopeId scope, List<Block> before, List<Block> after) {
-    if (after.stream().anyMatch(Packer::mayBeEnough)) {
+    if (after.stream().anyMatch(packer::mayBeEnough)) {
       markChanged(after.get(0).document());
     }
   }
@@ -233,7 +234,7 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
    * every read, however large the blocks are.
    */
   private boolean shouldCacheState(DocumentId document) {
-    return local.rows().entry(document).filter(HistoryCompactor::hasLongHistory).isPresent()
+    return local.rows().entry(document).filter(this::hasLongHistory).isPresent()
         && !hasWriteRule(document);
   }
 
@@ -250,8 +251,8 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
   }
 
   /** Returns true if a document has enough blocks for a pack. */
-  public static boolean hasLongHistory(DocumentRows.Entry entry) {
-    return entry.blockCount() >= Packer.BLOCKS_MIN;
+  public boolean hasLongHistory(DocumentRows.Entry entry) {
+    return entry.blockCount() >= local.thresholds().packBlocksMin();
   }
 
   /** Returns the state of a document, or empty if none of its blocks is stored here. */

@@ -32,7 +32,7 @@ final class Packer {
    * The minimum number of blocks for a pack. Fewer blocks are packed only if there are at least two
    * and they total {@link #BYTES_MIN}.
    */
-  static final int BLOCKS_MIN = 64;
+  private final int blocksMin;
 
   static final int BYTES_MIN = 32 << 10;
 
@@ -53,7 +53,8 @@ final class Packer {
   /** The remaining blocks of the current document that are not in a pack. */
   private List<BlockPosition> unpacked = List.of();
 
-  Packer(Store store, DocumentRows rows, EngineExecutor executor) {
+  Packer(Store store, DocumentRows rows, EngineExecutor executor, int blocksMin) {
+    this.blocksMin = blocksMin;
     this.store = store;
     this.rows = rows;
     this.executor = executor;
@@ -128,8 +129,8 @@ final class Packer {
   }
 
   /** Returns true if this block may give its document enough blocks for a pack. */
-  static boolean mayBeEnough(Block block) {
-    return block.height() >= BLOCKS_MIN
+  boolean mayBeEnough(Block block) {
+    return block.height() >= blocksMin
         || (block.height() > 1 && block.length() >= LARGE_BLOCK_BYTES);
   }
 
@@ -138,7 +139,7 @@ final class Packer {
     // a corrupt pack have the ordinal 0, and therefore no position among the other blocks.
     unpacked =
         rows.unpackedBlocks(document).stream().filter(placed -> placed.ordinal() > 0).toList();
-    if (unpacked.size() >= BLOCKS_MIN || areLargeEnough(document)) {
+    if (unpacked.size() >= blocksMin || areLargeEnough(document)) {
       enqueueStep(() -> readRun(document, new ArrayList<>(), 0));
     }
   }
@@ -159,8 +160,7 @@ final class Packer {
   /** Reads blocks from the oldest up to the first gap, or until a pack is full. */
   private void readRun(DocumentId document, List<SignedBlock> blocks, int bytesBefore) {
     int bytes = bytesBefore;
-    int minimumCount =
-        blocks.size() + BLOCKS_MIN; // also on close, when everything runs in one task
+    int minimumCount = blocks.size() + blocksMin; // also on close, when everything runs in one task
     Optional<SignedBlock> next = nextBlock(document, blocks.size(), bytes);
     while (next.isPresent() && (blocks.size() < minimumCount || !executor.isTimeUp())) {
       blocks.add(next.get());

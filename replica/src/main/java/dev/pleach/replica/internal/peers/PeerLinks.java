@@ -19,6 +19,7 @@ import dev.pleach.replica.Problem;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Replicator;
+import dev.pleach.replica.Thresholds;
 import dev.pleach.replica.UnknownScopeException;
 import dev.pleach.replica.internal.chunk.ChunkFetcher;
 import dev.pleach.replica.internal.partial.PartialSyncService;
@@ -97,7 +98,8 @@ public final class PeerLinks implements ReplicaEvents.Listener {
       ChunkFetcher fetcher,
       PeerClocks clocks,
       PartialSyncService partial,
-      Supplier<Set<ScopeId>> waitingScopes) {
+      Supplier<Set<ScopeId>> waitingScopes,
+      Thresholds thresholds) {
     this.waitingScopes = waitingScopes;
     this.notices = new PeerNotices(executor, links);
     this.ports = ports;
@@ -118,7 +120,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     this.syncStates = new SyncStateCache(ports.store(), clocks, replica.events());
     this.acks = new ReplicationAcks(executor, jobs, ports.store(), replica, advertiser::linksFor);
 
-    this.fairScheduler = new FairScheduler(ports.scheduler(), ports.ticker());
+    this.fairScheduler = new FairScheduler(ports.scheduler(), ports.ticker(), thresholds);
   }
 
   /** Starts to listen on every transport. */

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.scheduling;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Ticker;
+import dev.pleach.replica.Thresholds;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -67,15 +68,6 @@ public final class FairScheduler {
    */
   static final long SLICE_CHARGE_MAX = 1_000_000_000L;
 
-  /** The maximum number of frames, and of their blocks, that share one time slice. */
-  static final int BATCH_MAX = 64;
-
-  /**
-   * The same limit for a peer that has had the engine to itself for {@link #ALONE_NANOS}. Larger
-   * commits write each page of the store less often.
-   */
-  static final int BATCH_MAX_WHEN_ALONE = 512;
-
   /** The time without local commits and other peers after which a peer is alone, in nanoseconds. */
   static final long ALONE_NANOS = 1_000_000_000L;
 
@@ -90,6 +82,7 @@ public final class FairScheduler {
 
   private final Scheduler scheduler;
   private final Ticker ticker;
+  private final Thresholds thresholds;
   private final PeerBudgets budgets = new PeerBudgets();
 
   /** Guards the contents of the inboxes and the next three fields. */
@@ -115,7 +108,8 @@ public final class FairScheduler {
 
   private long pauseEndNanos;
 
-  public FairScheduler(Scheduler scheduler, Ticker ticker) {
+  public FairScheduler(Scheduler scheduler, Ticker ticker, Thresholds thresholds) {
+    this.thresholds = thresholds;
     this.scheduler = scheduler;
     this.ticker = ticker;
     lastActivityNanos = ticker.nanos() - INACTIVITY_NANOS;
@@ -376,7 +370,7 @@ public final class FairScheduler {
       return 1;
     }
     boolean isAlone = lastActive == budget && ticker.nanos() - lastSwitchNanos >= ALONE_NANOS;
-    return isAlone ? BATCH_MAX_WHEN_ALONE : BATCH_MAX;
+    return isAlone ? thresholds.receivedBatchMaxWhenAlone() : thresholds.receivedBatchMax();
   }
 
   private Optional<Inbox.Event> nextFrame(Inbox inbox) {

@@ -5,6 +5,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
+import dev.pleach.replica.Thresholds;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.store.LocalStore;
 import java.util.ArrayList;
@@ -22,6 +23,10 @@ public final class HistoryReader {
   public HistoryReader(LocalStore local, Scopes scopes) {
     this.local = local;
     this.scopes = scopes;
+  }
+
+  public Thresholds thresholds() {
+    return local.thresholds();
   }
 
   /** Returns the access rules of a document's scope. A document that is not stored has no rules. */

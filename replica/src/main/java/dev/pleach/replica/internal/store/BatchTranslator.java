@@ -11,6 +11,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.HeadMove;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
+import dev.pleach.replica.Thresholds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -40,13 +41,11 @@ final class BatchTranslator {
   /** The state of a document after the commit; see {@link SmallDocumentReader#onWritten}. */
   private record Result(DocumentId id, Optional<SmallDocument> header, List<SignedBlock> body) {}
 
-  /** A larger commit releases each further document as soon as the document is encoded. */
-  static final int CACHED_RESULTS_MAX = 1_024;
-
   private final SmallDocumentReader small;
   private final IdAliases aliases;
   private final SmallDocumentCodec codec;
   private final long sequence;
+  private final Thresholds thresholds;
 
   /** The id prefixes of the small documents that this batch creates. */
   private final Set<Long> newIdPrefixes = new HashSet<>();
@@ -63,7 +62,9 @@ final class BatchTranslator {
   private final Set<Cid> dropped = new LinkedHashSet<>();
 
   /** Creates a translator for a store whose current commit sequence number is given. */
-  BatchTranslator(SmallDocumentReader small, IdAliases aliases, long sequence) {
+  BatchTranslator(
+      SmallDocumentReader small, IdAliases aliases, long sequence, Thresholds thresholds) {
+    this.thresholds = thresholds;
     this.small = small;
     this.aliases = aliases;
     this.codec = new SmallDocumentCodec(aliases);
@@ -157,12 +158,18 @@ final class BatchTranslator {
     }
     ExpandedDocument document = new ExpandedDocument(id);
     List<IndexRow> others = apply(changes, document);
-    Optional<SmallDocument> header = document.toSmall(sequence).filter(this::claimIdPrefix);
+    Optional<SmallDocument> header = toSmall(document, sequence).filter(this::claimIdPrefix);
     if (header.isPresent()) {
       rows.addAll(others);
       writeSmall(Optional.empty(), header.get(), document);
     }
     return header.isPresent();
+  }
+
+  private Optional<SmallDocument> toSmall(ExpandedDocument document, long bodySequence) {
+    return document
+        .toSmall(bodySequence)
+        .filter(header -> header.entry().blockCount() <= thresholds.smallDocumentBlocksMax());
   }
 
   private boolean claimIdPrefix(SmallDocument document) {
@@ -193,7 +200,7 @@ final class BatchTranslator {
           "the blocks of " + before.id() + " cannot be read; run verify");
     }
     Optional<SmallDocument> after =
-        hasSignatureBlock(changes) ? Optional.empty() : document.toSmall(before.bodySequence());
+        hasSignatureBlock(changes) ? Optional.empty() : toSmall(document, before.bodySequence());
     if (after.isEmpty() && !changes.needsBody) {
       changes.needsBody = true; // The expanded form must contain the blocks.
       update(before, changes);
@@ -229,7 +236,7 @@ final class BatchTranslator {
     if (after.viewKeys().isEmpty()) {
       rows.addAll(document.rows(DocumentTable.VIEW_KEYS));
     }
-    if (results.size() < CACHED_RESULTS_MAX) {
+    if (results.size() < thresholds.cachedResultsMax()) {
       results.add(new Result(after.id(), Optional.of(after), body));
     } else {
       small.cache().remove(after.id().prefix64());
@@ -253,7 +260,7 @@ final class BatchTranslator {
 
   /** Replaces the stored rows of a document with a small document, if that is possible. */
   void convert(ExpandedDocument document) {
-    SmallDocument header = document.toSmall(sequence).filter(this::claimIdPrefix).orElse(null);
+    SmallDocument header = toSmall(document, sequence).filter(this::claimIdPrefix).orElse(null);
     if (header == null) {
       return;
     }

@@ -7,6 +7,7 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.walk.Walk;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Store;
+import dev.pleach.replica.Thresholds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -21,29 +22,31 @@ import java.util.function.Consumer;
  * thread.
  */
 public final class BlockReader {
-  /** A shorter history is read by following its links, which needs no index rows. */
-  private static final int PAGED_BLOCKS_MIN = 16;
 
   /** The estimated memory of a block while it is merged, in addition to four times its length. */
   private static final int BLOCK_WEIGHT = 256;
-
-  /**
-   * Pages are large, because concurrent branches are merged faster together than in alternating
-   * pieces.
-   */
-  private static final long PAGE_WEIGHT_MAX =
-      Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
 
   private final Store store;
   private final DocumentRows rows;
   private final StoredSignatureBlocks signatureBlocks;
   private final CorruptionTracker corruption;
+  private final Thresholds thresholds;
 
   public BlockReader(
       Store store,
       DocumentRows rows,
       StoredSignatureBlocks signatureBlocks,
       CorruptionTracker corruption) {
+    this(store, rows, signatureBlocks, corruption, Thresholds.DEFAULT);
+  }
+
+  BlockReader(
+      Store store,
+      DocumentRows rows,
+      StoredSignatureBlocks signatureBlocks,
+      CorruptionTracker corruption,
+      Thresholds thresholds) {
+    this.thresholds = thresholds;
     this.store = store;
     this.rows = rows;
     this.signatureBlocks = signatureBlocks;
@@ -140,7 +143,7 @@ public final class BlockReader {
     Pages pages = new Pages(visitor);
     try {
       long count = rows.entry(document).map(DocumentRows.Entry::blockCount).orElse(0L);
-      if (count < PAGED_BLOCKS_MIN || !readInArrivalOrder(document, count, pages)) {
+      if (count < thresholds.pagedBlocksMin() || !readInArrivalOrder(document, count, pages)) {
         readInTopologicalOrder(document).forEach(pages::add);
       }
     } catch (CorruptDataException e) {
@@ -169,7 +172,8 @@ public final class BlockReader {
     return true;
   }
 
-  private static final class Pages {
+  private final class Pages {
+    private final long weightMax = thresholds.pageWeightMax();
     private final Consumer<List<Block>> visitor;
     private List<Block> page = new ArrayList<>(1);
     private long weight;
@@ -181,7 +185,7 @@ public final class BlockReader {
     void add(Block block) {
       page.add(block);
       weight += BLOCK_WEIGHT + 4L * block.length();
-      if (weight >= PAGE_WEIGHT_MAX) {
+      if (weight >= weightMax) {
         flush();
       }
     }

@@ -5,6 +5,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.port.Store;
+import dev.pleach.replica.Thresholds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,13 +30,17 @@ public final class LocalStore {
     this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.corruption = new CorruptionTracker(store, rows, events);
     this.tombstones = new Tombstones(store);
-    this.blocks = new BlockReader(store, rows, signatureBlocks, corruption);
+    this.blocks = new BlockReader(store, rows, signatureBlocks, corruption, thresholds());
     this.purges = new PurgeIndex(store, rows, corruption);
   }
 
   /** Returns false if the store has never contained a stub. */
   public boolean mayHaveStubs() {
     return rows.unpacked().mayHaveStubs();
+  }
+
+  public Thresholds thresholds() {
+    return store.thresholds();
   }
 
   public OwnPurges ownPurges() {

@@ -15,6 +15,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoredBlock;
+import dev.pleach.replica.Thresholds;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -52,6 +53,7 @@ public final class LogicalStore implements ForwardingStore {
   private final Store inner;
   private final Store innermost;
   private final boolean createsSmallDocuments;
+  private final Thresholds thresholds;
   private final IdAliases aliases;
   private final SmallDocumentReader small;
   private final LogicalIndexes indexes;
@@ -63,14 +65,16 @@ public final class LogicalStore implements ForwardingStore {
   private volatile boolean isInDoubt;
 
   private LogicalStore(Store inner, boolean createsSmallDocuments) {
-    this(inner, createsSmallDocuments, LogicalStore::rethrow);
+    this(inner, createsSmallDocuments, Thresholds.DEFAULT, LogicalStore::rethrow);
   }
 
   private LogicalStore(
       Store inner,
       boolean createsSmallDocuments,
+      Thresholds thresholds,
       Consumer<CorruptDataException> onUnreadableHeader) {
     this.inner = inner;
+    this.thresholds = thresholds;
     this.innermost = unwrap(inner);
     this.createsSmallDocuments = createsSmallDocuments;
     IndexStore stored = inner.indexes();
@@ -96,6 +100,11 @@ public final class LogicalStore implements ForwardingStore {
     return store instanceof LogicalStore logical ? logical : new LogicalStore(store, true);
   }
 
+  /** Wraps a store that is not a logical store, for an engine with the given thresholds. */
+  public static LogicalStore of(Store store, Thresholds thresholds) {
+    return new LogicalStore(store, true, thresholds, LogicalStore::rethrow);
+  }
+
   /** Wraps a store, and writes new documents in the expanded form, as format 5 did. */
   public static LogicalStore expanded(Store store) {
     return new LogicalStore(store, false);
@@ -112,6 +121,10 @@ public final class LogicalStore implements ForwardingStore {
    */
   public void setCacheEnlarged(boolean isEnlarged) {
     small.cache().setEnlarged(isEnlarged);
+  }
+
+  Thresholds thresholds() {
+    return thresholds;
   }
 
   SmallDocumentReader smallDocuments() {
@@ -164,7 +177,7 @@ public final class LogicalStore implements ForwardingStore {
       small.invalidate();
       cachedSequence = sequence;
     }
-    BatchTranslator translator = new BatchTranslator(small, aliases, sequence);
+    BatchTranslator translator = new BatchTranslator(small, aliases, sequence, thresholds);
     Optional<CommitResult> conflict = translator.add(batch, createsSmallDocuments);
     if (conflict.isPresent()) {
       return conflict.get();
@@ -286,7 +299,10 @@ public final class LogicalStore implements ForwardingStore {
   public static LogicalStore forCheck(
       Store store, Consumer<CorruptDataException> onUnreadableHeader) {
     return new LogicalStore(
-        store instanceof LogicalStore logical ? logical.inner : store, true, onUnreadableHeader);
+        store instanceof LogicalStore logical ? logical.inner : store,
+        true,
+        Thresholds.DEFAULT,
+        onUnreadableHeader);
   }
 
   /** Returns false if a small document lacks one of the rows through which it is found. */

@@ -7,6 +7,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.IndexRow;
+import dev.pleach.replica.Thresholds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,7 @@ record SmallDocument(
     Optional<List<byte[]>> viewKeys,
     long bodySequence) {
   /** Each edit rewrites the body, so the number and the total size of its blocks are limited. */
-  static final int BLOCKS_MAX = 16;
+  static final int BLOCKS_MAX = Thresholds.DEFAULT.smallDocumentBlocksMax();
 
   static final int BLOCK_BYTES_MAX = 8 << 10;
 

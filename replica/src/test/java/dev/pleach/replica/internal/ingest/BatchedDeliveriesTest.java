@@ -15,16 +15,20 @@ import dev.pleach.replica.Histories;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.StoreCheck;
 import dev.pleach.replica.StoredMarks;
+import dev.pleach.replica.Thresholds;
 import dev.pleach.testkit.asserting.FaultyStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Tests that deliveries that arrive together share one disk sync but are otherwise independent. */
 class BatchedDeliveriesTest {
+  private static final int BATCH_MIN = Thresholds.DEFAULT.signatureBatchMin();
+  static final List<Integer> FORGED_POSITIONS = List.of(-1, 0, 20, 2 * BATCH_MIN - 1);
+
   private final FaultyStore store = FaultyStore.counting(InMemStore.create());
   private final List<Delivery> deliveries = new ArrayList<>();
 
@@ -67,10 +71,10 @@ class BatchedDeliveriesTest {
 
   /** The signatures are verified together, and the index -1 forges none of them. */
   @ParameterizedTest
-  @ValueSource(ints = {-1, 0, 20, 2 * SignatureBatches.BATCH_MIN - 1})
+  @FieldSource("FORGED_POSITIONS")
   void receive_manyDocumentsOfOneAuthor_rejectsOnlyTheForgedSignature(int forged) {
     Optional<Signature> foreign = first(Histories.name("other")).signature();
-    for (int i = 0; i < 2 * SignatureBatches.BATCH_MIN; i++) {
+    for (int i = 0; i < 2 * BATCH_MIN; i++) {
       DocumentName name = Histories.name("document " + i);
       SignedBlock signed = first(name);
       addDelivery(name, i == forged ? new SignedBlock(signed.block(), foreign) : signed);
@@ -88,7 +92,7 @@ class BatchedDeliveriesTest {
     SignedBlock signed = first(name);
     addDelivery(name, new SignedBlock(signed.block(), first(Histories.name("b")).signature()));
     addDelivery(name, signed);
-    for (int i = 0; i < SignatureBatches.BATCH_MIN; i++) {
+    for (int i = 0; i < BATCH_MIN; i++) {
       DocumentName other = Histories.name("document " + i);
       addDelivery(other, first(other));
     }

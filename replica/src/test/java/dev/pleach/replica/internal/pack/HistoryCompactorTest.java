@@ -30,6 +30,7 @@ import dev.pleach.replica.StoreExport;
 import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.StoreLoader;
 import dev.pleach.replica.StoredMarks;
+import dev.pleach.replica.Thresholds;
 import dev.pleach.replica.internal.scope.StoredDocument;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LogicalStore;
@@ -230,7 +231,7 @@ class HistoryCompactorTest {
       }
       Peer packing = new Peer(10 + (int) seed, stores.get(1));
       scheduler.advance(LONG_IDLE);
-      assertThat(packing.records()).isLessThan(Packer.BLOCKS_MIN);
+      assertThat(packing.records()).isLessThan(Thresholds.DEFAULT.packBlocksMin());
       packing.assertIntact();
       StoredDocument plain = view(stores.get(0));
       StoredDocument packed = view(stores.get(1));
@@ -253,9 +254,9 @@ class HistoryCompactorTest {
   @Test
   void packedDocument_editedAgain_isPackedAgain() {
     for (int i = 0; i < 12; i++) {
-      alice.write(Packer.BLOCKS_MIN - 1 + i);
+      alice.write(Thresholds.DEFAULT.packBlocksMin() - 1 + i);
       scheduler.advance(LONG_IDLE);
-      assertThat(alice.records()).isLessThan(Packer.BLOCKS_MIN);
+      assertThat(alice.records()).isLessThan(Thresholds.DEFAULT.packBlocksMin());
       if (i % 4 == 0) {
         alice.restart();
       }

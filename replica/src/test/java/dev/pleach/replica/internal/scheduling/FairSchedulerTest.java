@@ -7,6 +7,7 @@ import dev.pleach.dag.SigningKey;
 import dev.pleach.port.Connection;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.ManualScheduler;
+import dev.pleach.replica.Thresholds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,8 @@ import org.junit.jupiter.api.Test;
  */
 class FairSchedulerTest {
   private final ManualScheduler engineThread = new ManualScheduler();
-  private final FairScheduler scheduler = new FairScheduler(engineThread, engineThread);
+  private final FairScheduler scheduler =
+      new FairScheduler(engineThread, engineThread, Thresholds.DEFAULT);
   private final List<String> log = new ArrayList<>();
 
   /**
@@ -165,9 +167,9 @@ class FairSchedulerTest {
   void framesWithBlocks_manyQueuedByTheOnlyActivePeer_timeSliceEndsAtTheLargeLimit() {
     Peer a = batchingPeer();
     engineThread.advance(Duration.ofNanos(FairScheduler.ALONE_NANOS));
-    a.sends(2 * FairScheduler.BATCH_MAX_WHEN_ALONE);
+    a.sends(2 * Thresholds.DEFAULT.receivedBatchMaxWhenAlone());
     engineThread.runTasks(1);
-    assertThat(a.frames).isEqualTo(1 + FairScheduler.BATCH_MAX_WHEN_ALONE);
+    assertThat(a.frames).isEqualTo(1 + Thresholds.DEFAULT.receivedBatchMaxWhenAlone());
   }
 
   @Test
@@ -175,9 +177,9 @@ class FairSchedulerTest {
     Peer a = batchingPeer();
     engineThread.advance(Duration.ofNanos(FairScheduler.ALONE_NANOS));
     scheduler.recordLocalActivity();
-    a.sends(3 * FairScheduler.BATCH_MAX);
+    a.sends(3 * Thresholds.DEFAULT.receivedBatchMax());
     engineThread.runTasks(2);
-    assertThat(a.frames).isEqualTo(1 + 2 * FairScheduler.BATCH_MAX);
+    assertThat(a.frames).isEqualTo(1 + 2 * Thresholds.DEFAULT.receivedBatchMax());
   }
 
   @Test
