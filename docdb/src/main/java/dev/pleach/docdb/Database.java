@@ -13,7 +13,6 @@ import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
-import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.executor.Waiter;
 import dev.pleach.docdb.internal.history.BackupManager;
 import dev.pleach.docdb.internal.history.ConflictResolver;
@@ -33,7 +32,6 @@ import dev.pleach.docdb.internal.update.UpdateParser;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerAddress;
-import dev.pleach.port.Scheduler;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.PurgeProblem;
 import dev.pleach.replica.Replica;
@@ -721,14 +719,12 @@ public final class Database {
    * thread.
    */
   public CompletionStage<Collection> awaitCollectionAsync(String name, Duration timeout) {
+    return replica.withDeadline(timeout, deadline -> openWhenListed(name, deadline));
+  }
+
+  private CompletionStage<Collection> openWhenListed(String name, CompletionStage<Void> deadline) {
     CompletableFuture<Catalogue> readable = database().catalogue().thenApply(result -> result);
-    if (!readable.isDone()) {
-      // The timer is on a worker, because the engine drops its timers when it closes.
-      Scheduler.Cancellation timer =
-          Tasks.newWorker(replica.scheduler(), "pleach-timer")
-              .runAfter(timeout, () -> readable.cancel(false));
-      var unused = readable.whenComplete((catalogue, failure) -> timer.cancel());
-    }
+    deadline.thenRun(() -> readable.cancel(false));
     return readable
         .exceptionally(
             timeoutFailure -> {
@@ -737,7 +733,7 @@ public final class Database {
         .thenCompose(
             readableCatalogue ->
                 readableCatalogue
-                    .awaitListed(name, timeout)
+                    .awaitListed(name, deadline)
                     .thenCompose(nothing -> open(readableCatalogue, name)));
   }
 

@@ -15,7 +15,6 @@ import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.subscription.EncodedFilter;
 import dev.pleach.docdb.internal.subscription.SubscriptionRecord;
 import dev.pleach.port.PeerId;
-import dev.pleach.port.Scheduler;
 import dev.pleach.replica.Coverage;
 import dev.pleach.replica.DocumentSelection;
 import dev.pleach.replica.PartialSync;
@@ -43,8 +42,6 @@ import java.util.function.UnaryOperator;
  * not be called on the engine thread.
  */
 public final class Subscriptions {
-  /** Schedulers count in nanoseconds, so an infinite timeout would overflow. */
-  private static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
 
   private final Replica replica;
   private final EngineInvoker executor;
@@ -254,26 +251,17 @@ public final class Subscriptions {
       Duration timeout,
       Request request,
       Function<LocalCollection, List<Document>> read) {
-    CompletableFuture<Void> deadline = new CompletableFuture<>();
-    Duration bounded = timeout.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX : timeout;
-    Scheduler.Cancellation timer =
-        replica
-            .scheduler()
-            .runAfter(
-                bounded.isNegative() ? Duration.ZERO : bounded, () -> deadline.complete(null));
-    return waiter
-        .waitFor(Tasks.start(() -> whenExisting(deadline)))
-        .thenCompose(
-            exists ->
-                exists
-                    ? askPeers(waiter, deadline, request, read)
-                    : CompletableFuture.completedFuture(
-                        new RemoteResult(List.of(), Coverage.UNKNOWN_COLLECTION)))
-        .whenComplete(
-            (result, failure) -> {
-              timer.cancel();
-              deadline.complete(null);
-            });
+    return replica.withDeadline(
+        timeout,
+        deadline ->
+            waiter
+                .waitFor(Tasks.start(() -> whenExisting(deadline)))
+                .thenCompose(
+                    exists ->
+                        exists
+                            ? askPeers(waiter, deadline, request, read)
+                            : CompletableFuture.completedFuture(
+                                new RemoteResult(List.of(), Coverage.UNKNOWN_COLLECTION))));
   }
 
   private CompletionStage<RemoteResult> askPeers(

@@ -78,7 +78,7 @@ public final class PartialSync {
    */
   public CompletionStage<Answer> request(
       ScopeId scope, DocumentSelection further, CompletionStage<?> deadline) {
-    return executor.callWithFuture(
+    return executor.startWait(
         result -> service.requests().request(scope, further, deadline, result));
   }
 
@@ -88,6 +88,6 @@ public final class PartialSync {
    * Coverage#SYNCING}.
    */
   public CompletionStage<Answer> fetch(DocumentName name, CompletionStage<?> deadline) {
-    return executor.callWithFuture(result -> service.requests().fetch(name, deadline, result));
+    return executor.startWait(result -> service.requests().fetch(name, deadline, result));
   }
 }

@@ -481,7 +481,7 @@ public final class Replica implements AutoCloseable {
    * stop waiting, complete or cancel the result.
    */
   public CompletionStage<Changes> awaitChanges(ScopeId scope, Position after, int max) {
-    return executor.callWithFuture(result -> engine.awaitChanges(scope, after, max, result));
+    return executor.startWait(result -> engine.awaitChanges(scope, after, max, result));
   }
 
   /**
@@ -649,14 +649,28 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Implements {@code Pleach.sync}. The result may never complete if this replica closes.
+   * Implements {@code Pleach.sync}.
    *
    * @hidden
    */
   @InternalApi
   public CompletionStage<SyncResult> syncOnce(Duration timeout) {
-    return executor.callWithFuture(
-        result -> engine.newOneTimeSync(storages).start(timeout, result));
+    return executor.startWait(result -> engine.newOneTimeSync(storages).start(timeout, result));
+  }
+
+  /**
+   * Starts a wait on the calling thread, with a deadline on the {@link #scheduler}. The result
+   * fails with a {@link ReplicaClosedException} if this replica closes first.
+   *
+   * @param timeout any duration; a negative duration is treated as zero
+   * @param wait receives the deadline, and must end at that deadline. The deadline completes when
+   *     the timeout has elapsed or the result is done
+   * @hidden
+   */
+  @InternalApi
+  public <T> CompletionStage<T> withDeadline(
+      Duration timeout, Function<CompletionStage<Void>, CompletionStage<T>> wait) {
+    return executor.waits().withDeadline(timeout, wait);
   }
 
   /** Returns the hashes by which replicas can be compared. Reads every document. */
@@ -666,7 +680,8 @@ public final class Replica implements AutoCloseable {
 
   /**
    * Closes all connections and stops all background work. Edits that were already submitted are
-   * finished first. Completes when no further callback or write will happen.
+   * finished first, and pending waits fail with a {@link ReplicaClosedException}. Completes when no
+   * further callback or write will happen.
    */
   public CompletionStage<Void> closeAsync() {
     return new ReplicaShutdown(ports.scheduler(), executor, engine, storages).start();
@@ -682,6 +697,7 @@ public final class Replica implements AutoCloseable {
     Workers.awaitUninterruptibly(
         ports.scheduler(), closeAsync().toCompletableFuture(), ReplicaShutdown.TIMEOUT);
     engine.commits().rejectAll();
+    executor.waits().close();
   }
 
   // ---- peers
@@ -885,7 +901,7 @@ public final class Replica implements AutoCloseable {
    * has not been in sync since, or if it makes no progress during one minute of waiting.
    */
   public CompletionStage<Void> awaitInSync() {
-    return executor.call(() -> engine.links().inSync()).thenCompose(stage -> stage);
+    return executor.composeWait(() -> engine.links().inSync());
   }
 
   /**
@@ -894,7 +910,7 @@ public final class Replica implements AutoCloseable {
    * scope is not joined, or is left in the meantime.
    */
   public CompletionStage<Void> awaitInSync(ScopeId scope) {
-    return executor.call(() -> engine.links().inSync(scope)).thenCompose(stage -> stage);
+    return executor.composeWait(() -> engine.links().inSync(scope));
   }
 
   /**
@@ -960,8 +976,7 @@ public final class Replica implements AutoCloseable {
    */
   public CompletionStage<Boolean> awaitPeers(List<Cid> commits, int peers, Duration timeout) {
     List<Cid> all = List.copyOf(commits);
-    return executor.callWithFuture(
-        result -> engine.links().acks().await(all, peers, timeout, result));
+    return executor.startWait(result -> engine.links().acks().await(all, peers, timeout, result));
   }
 
   /**
@@ -981,7 +996,7 @@ public final class Replica implements AutoCloseable {
    * currently stored.
    */
   public CompletionStage<Boolean> awaitPeers(DocumentId document, int peers, Duration timeout) {
-    return executor.callWithFuture(
+    return executor.startWait(
         result -> engine.links().acks().await(document, peers, timeout, result));
   }
 

@@ -36,10 +36,11 @@ public final class ReplicationPool implements AutoCloseable {
 
   /**
    * Completes with a peer as soon as one is connected. Fails with {@link PoolCancelledException} if
-   * the pool is cancelled first.
+   * the pool is cancelled first, and with {@link ReplicaClosedException} if the replica closes
+   * first.
    */
   public CompletionStage<PeerId> awaitFirstPeer() {
-    return executor.call(pool::firstPeer).thenCompose(stage -> stage);
+    return executor.composeWait(pool::firstPeer);
   }
 
   /**
@@ -49,7 +50,7 @@ public final class ReplicationPool implements AutoCloseable {
    * during one minute of waiting. Fails like {@link #awaitFirstPeer}.
    */
   public CompletionStage<Void> awaitInSync() {
-    return executor.call(pool::inSync).thenCompose(stage -> stage);
+    return executor.composeWait(pool::inSync);
   }
 
   /** Registers a listener for the events of the pool. */

@@ -44,7 +44,7 @@ public final class Requests {
    */
   public CompletionStage<Optional<byte[]>> ask(PeerId peer, byte[] request, Duration timeout) {
     byte[] copy = request.clone();
-    return executor.callWithFuture(
+    return executor.startWait(
         result -> engine.links().requests().sendRequest(peer, copy, timeout, result));
   }
 

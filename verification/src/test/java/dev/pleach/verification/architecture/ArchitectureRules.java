@@ -108,6 +108,21 @@ final class ArchitectureRules {
         .as("2. dag and crdt call no methods that read a clock, randomness or the environment");
   }
 
+  /**
+   * Rule 2, part 3: the engines take time and threads from ports. Only the classes that supply the
+   * default ports are exempt.
+   */
+  ArchRule enginesUseNoRealTime() {
+    return noClasses()
+        .that()
+        .resideInAnyPackage(in("replica"), in("docdb"), in("mvds"))
+        .and()
+        .haveNameNotMatching(RealTime.DEFAULT_PORT_SUPPLIERS)
+        .should()
+        .accessTargetWhere(RealTime.access())
+        .as("2. replica, docdb and mvds use no real clock, timer or thread");
+  }
+
   /** Rule 3: CRDTs may use values and graph traversal, but not the sync protocol. */
   ArchRule crdtDoesNotUseSyncOrLibraries() {
     return noClasses()

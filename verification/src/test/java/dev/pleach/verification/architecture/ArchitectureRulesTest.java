@@ -28,6 +28,8 @@ class ArchitectureRulesTest {
         broken("moduledependency", ArchitectureRules::moduleDependencies, "UsesDataType"),
         broken("pure", ArchitectureRules::coreIsPure, "ReadsFile"),
         broken("clock", ArchitectureRules::coreReadsNoClock, "ReadsTheClock"),
+        broken("timer", ArchitectureRules::enginesUseNoRealTime, "UsesStaticTimer"),
+        broken("timer", ArchitectureRules::enginesUseNoRealTime, "RefersToTheClock"),
         broken(
             "crdtdependency", ArchitectureRules::crdtDoesNotUseSyncOrLibraries, "UsesSyncProtocol"),
         broken("portlibrary", ArchitectureRules::portsUseNoLibrary, "PortWithGuavaType"),

@@ -41,6 +41,7 @@ class ArchitectureTest {
         rules.moduleDependencies(),
         rules.coreIsPure(),
         rules.coreReadsNoClock(),
+        rules.enginesUseNoRealTime(),
         rules.crdtDoesNotUseSyncOrLibraries(),
         rules.portsUseNoLibrary(),
         rules.portsContainNoBehaviour(),

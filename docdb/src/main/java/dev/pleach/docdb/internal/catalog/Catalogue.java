@@ -28,7 +28,6 @@ import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.docdb.internal.write.CollectionWriter;
 import dev.pleach.port.PeerAddress;
-import dev.pleach.port.support.FutureBackports;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.DocumentChange;
@@ -541,17 +540,17 @@ public final class Catalogue {
    * not finished within the timeout.
    */
   public CompletionStage<Boolean> awaitInitialSync(String name, Duration timeout) {
-    return open(name)
-        .thenCompose(
-            open ->
-                selection.isAwaitingInitialSync(name) && !selection.isPartial(name)
-                    ? FutureBackports.completeOnTimeout(
-                        onEngineThread(() -> joined.initialSync(name))
-                            .handle((arrived, left) -> left == null)
-                            .toCompletableFuture(),
-                        false,
-                        timeout)
-                    : CompletableFuture.completedFuture(!selection.isPartial(name)));
+    return replica.withDeadline(
+        timeout, deadline -> open(name).thenCompose(open -> awaitInitialSync(name, deadline)));
+  }
+
+  private CompletionStage<Boolean> awaitInitialSync(String name, CompletionStage<Void> deadline) {
+    if (!selection.isAwaitingInitialSync(name) || selection.isPartial(name)) {
+      return CompletableFuture.completedFuture(!selection.isPartial(name));
+    }
+    return onEngineThread(() -> joined.initialSync(name))
+        .handle((arrived, left) -> left == null)
+        .applyToEither(deadline.thenApply(expired -> false), hasArrived -> hasArrived);
   }
 
   /**
@@ -666,20 +665,23 @@ public final class Catalogue {
 
   /**
    * Completes when a collection is listed. Fails with an {@link UnknownCollectionException} if the
-   * collection is not listed within the timeout.
+   * collection is not listed by the deadline. The list is checked once even if the deadline has
+   * passed.
    */
-  public CompletionStage<Void> awaitListed(String name, Duration timeout) {
+  public CompletionStage<Void> awaitListed(String name, CompletionStage<Void> deadline) {
     CompletableFuture<Boolean> listed = new CompletableFuture<>();
     listingWaiters.put(listed, name);
-    var unused = executor.call(() -> isListed(name) && listed.complete(true));
-    return FutureBackports.completeOnTimeout(listed, false, timeout)
-        .thenAccept(
-            isListed -> {
-              listingWaiters.remove(listed);
-              if (!isListed) {
-                throw ApiBridge.newUnknownCollectionException(name);
-              }
-            });
+    var unused =
+        executor
+            .call(() -> isListed(name) && listed.complete(true))
+            .whenComplete((checked, failure) -> deadline.thenRun(() -> listed.complete(false)));
+    return listed.thenAccept(
+        isListed -> {
+          listingWaiters.remove(listed);
+          if (!isListed) {
+            throw ApiBridge.newUnknownCollectionException(name);
+          }
+        });
   }
 
   /**

@@ -105,8 +105,8 @@ final class HostUpload {
               + timeout.toSeconds()
               + " s; the upload continues in the background, so call again to wait for its end");
     }
-    CompletableFuture<HostedUser> elapsed = new CompletableFuture<>();
-    replica.scheduler().runAfter(POLL_INTERVAL, () -> elapsed.complete(usage));
+    CompletionStage<HostedUser> elapsed =
+        replica.withDeadline(POLL_INTERVAL, deadline -> deadline.thenApply(expired -> usage));
     continueAfter(waiter.waitFor(elapsed), this::poll);
   }
 

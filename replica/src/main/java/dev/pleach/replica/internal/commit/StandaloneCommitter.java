@@ -30,7 +30,7 @@ public record StandaloneCommitter(
   /** Creates the committer of a store. */
   public static StandaloneCommitter of(
       Store store, KeyStore keys, Scopes scopes, ReplicaOptions options) {
-    Ticker ticker = Ticker.system();
+    Ticker ticker = () -> 0;
     JobRunner jobs = new JobRunner(new EngineExecutor(new NoScheduler(), ticker), ticker);
     ReplicaEvents events = new ReplicaEvents();
     LocalStore local = new LocalStore(store, events);

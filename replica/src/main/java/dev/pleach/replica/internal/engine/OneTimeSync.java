@@ -102,8 +102,12 @@ public final class OneTimeSync {
   }
 
   private void poll(Duration timeout, CompletableFuture<SyncResult> result) {
+    if (result.isDone()) {
+      return;
+    }
     try {
       long now = ports.ticker().nanos();
+      Duration elapsed = Duration.ofNanos(now - startNanos);
       boolean hasNewScopes = updatePeers();
       hasNewScopes |= updateStorages();
       boolean isBusy = hasNewScopes || isBusy();
@@ -112,11 +116,12 @@ public final class OneTimeSync {
       }
       boolean isFinished = now - busyNanos >= STABLE_PERIOD.toNanos();
       boolean isDialling = unsyncedReplicators().anyMatch(one -> one.lastError().isEmpty());
-      if ((isFinished && hasReachedAny() && !isDialling)
-          || Duration.ofNanos(now - startNanos).compareTo(timeout) >= 0) {
+      if ((isFinished && hasReachedAny() && !isDialling) || elapsed.compareTo(timeout) >= 0) {
         result.complete(toResult(isFinished));
-      } else if (!result.isDone()) {
-        ports.scheduler().runAfter(POLL_INTERVAL, () -> poll(timeout, result));
+      } else {
+        Duration remaining = timeout.minus(elapsed);
+        Duration delay = remaining.compareTo(POLL_INTERVAL) < 0 ? remaining : POLL_INTERVAL;
+        ports.scheduler().runAfter(delay, () -> poll(timeout, result));
       }
     } catch (RuntimeException e) {
       result.completeExceptionally(e);

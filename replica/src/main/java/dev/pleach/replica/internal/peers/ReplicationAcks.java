@@ -230,25 +230,13 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
       end(wait, true);
       return;
     }
-    Scheduler.Cancellation timer = executor.runAfter(bounded(timeout), () -> end(wait, false));
+    Scheduler.Cancellation timer = executor.runAfter(timeout, () -> end(wait, false));
     var unused = wait.result.whenComplete((any, failure) -> timer.cancel());
     if (!isQueryImminent) {
       isQueryImminent = true;
       retryDelay = FIRST_RETRY_DELAY;
       scheduleQuery(Duration.ZERO);
     }
-  }
-
-  /**
-   * Limits a timeout, because schedulers count in nanoseconds and an infinite timeout would
-   * overflow.
-   */
-  private static Duration bounded(Duration timeout) {
-    Duration max = Duration.ofDays(36_500);
-    if (timeout.isNegative()) {
-      return Duration.ZERO;
-    }
-    return timeout.compareTo(max) > 0 ? max : timeout;
   }
 
   private void scheduleQuery(Duration delay) {

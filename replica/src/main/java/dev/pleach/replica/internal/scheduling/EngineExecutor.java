@@ -41,9 +41,13 @@ public final class EngineExecutor implements ForwardingScheduler {
   private static final long INFO_LOG_INTERVAL_NANOS = 10_000_000_000L;
   private static final Duration CLOSE_CHECK_INTERVAL = Duration.ofSeconds(1);
 
+  /** A longer delay means "never". Schedulers count in nanoseconds, and could overflow. */
+  private static final Duration DELAY_MAX = Duration.ofDays(36_500);
+
   private final Scheduler scheduler;
   private final Ticker ticker;
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+  private final PendingWaits waits = new PendingWaits(this);
   private volatile @Nullable Thread currentThread;
   private volatile boolean isOpen = true;
   private volatile boolean isInitializing;
@@ -103,10 +107,14 @@ public final class EngineExecutor implements ForwardingScheduler {
     }
   }
 
+  /** Accepts any delay. A negative delay is treated as zero. */
   @Override
   public Cancellation runAfter(Duration delay, Runnable task) {
+    if (delay.compareTo(DELAY_MAX) > 0) {
+      return () -> {};
+    }
     return scheduler.runAfter(
-        delay,
+        delay.isNegative() ? Duration.ZERO : delay,
         () -> {
           if (!defer(task, task)) {
             execute(task, task);
@@ -154,6 +162,20 @@ public final class EngineExecutor implements ForwardingScheduler {
     return result;
   }
 
+  /** Starts a wait like {@link #callWithFuture}. The result fails if this executor closes first. */
+  public <T> CompletionStage<T> startWait(Consumer<CompletableFuture<T>> task) {
+    return waits.track(callWithFuture(task));
+  }
+
+  /** Runs a task that returns a wait. The result fails if this executor closes first. */
+  public <T> CompletionStage<T> composeWait(Supplier<CompletionStage<T>> task) {
+    return waits.track(call(task).thenCompose(stage -> stage));
+  }
+
+  public PendingWaits waits() {
+    return waits;
+  }
+
   /**
    * Blocks until a result is done. Must not be called from a task.
    *
@@ -190,9 +212,10 @@ public final class EngineExecutor implements ForwardingScheduler {
     return isOpen;
   }
 
-  /** Makes all further calls fail. */
+  /** Makes all pending waits and all further calls fail. */
   public void close() {
     isOpen = false;
+    waits.close();
   }
 
   private void execute(Runnable task, Object origin) {

@@ -1,0 +1,167 @@
+package dev.pleach.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Subscriptions;
+import dev.pleach.docdb.UnknownCollectionException;
+import dev.pleach.docdb.WriteResult;
+import dev.pleach.port.Topic;
+import dev.pleach.replica.Coverage;
+import dev.pleach.replica.PoolOptions;
+import dev.pleach.replica.Position;
+import dev.pleach.replica.Replica;
+import dev.pleach.replica.ReplicaClosedException;
+import dev.pleach.replica.ReplicationPool;
+import dev.pleach.replica.SyncResult;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests that all waits follow the same rules for timeouts and closing, on an offline device. */
+class WaitsTest {
+  private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
+  private static final Duration TIMEOUT = Duration.ofMillis(5_050);
+  private static final Object NO_TIMEOUT = new Object();
+
+  private final Team team = new Team(false);
+  private final TestNetwork network = team.network;
+  private final TestDevice bob = team.join("bob", Role.WRITE, "till");
+  private final Database database = team.database(bob);
+  private final Replica replica = bob.pleach().replica();
+  private final Collection till = database.collection("till");
+  private final WriteResult write = till.insertOne(Document.of("_id", 1));
+
+  enum Wait {
+    PEERS(false, (on, timeout) -> on.database.awaitPeers(on.write, 1, timeout)),
+    PEERS_ASYNC(false, (on, timeout) -> on.database.awaitPeersAsync(on.write, 1, timeout)),
+    DOCUMENT_PEERS(false, (on, timeout) -> on.till.awaitPeers(1, 1, timeout)),
+    DOCUMENT_PEERS_ASYNC(false, (on, timeout) -> on.till.awaitPeersAsync(1, 1, timeout)),
+    INITIAL_SYNC(false, (on, timeout) -> on.database.awaitInitialSync("bank", timeout)),
+    INITIAL_SYNC_ASYNC(false, (on, timeout) -> on.database.awaitInitialSyncAsync("bank", timeout)),
+    COLLECTION(
+        UnknownCollectionException.class,
+        (on, timeout) -> on.database.awaitCollection("absent", timeout)),
+    COLLECTION_ASYNC(
+        UnknownCollectionException.class,
+        (on, timeout) -> on.database.awaitCollectionAsync("absent", timeout)),
+    COLLECTION_WITHOUT_KEYS(
+        UnknownCollectionException.class,
+        (on, timeout) -> on.joinPrivateDatabase().awaitCollectionAsync("absent", timeout)),
+    SYNC(SyncResult.Outcome.NO_PEER, (on, timeout) -> on.bob.pleach().sync(timeout).outcome()),
+    SYNC_ASYNC(
+        SyncResult.Outcome.NO_PEER,
+        (on, timeout) -> on.replica.syncOnce(timeout).thenApply(SyncResult::outcome)),
+    COMPLETE(Coverage.OFFLINE, (on, timeout) -> on.bank().awaitComplete(timeout)),
+    FETCH(Coverage.OFFLINE, (on, timeout) -> on.bank().fetch("x", timeout).coverage()),
+    QUERY(Coverage.OFFLINE, (on, timeout) -> on.bank().query(Filter.all(), timeout).coverage()),
+    FETCH_UNLISTED(
+        Coverage.UNKNOWN_COLLECTION,
+        (on, timeout) -> on.database.subscriptions("absent").fetch(1, timeout).coverage()),
+    REQUEST(
+        Optional.empty(),
+        (on, timeout) -> on.replica.requests().ask(on.team.ann.peerId(), new byte[1], timeout)),
+    IN_SYNC(NO_TIMEOUT, (on, timeout) -> on.replica.awaitInSync()),
+    SCOPE_IN_SYNC(NO_TIMEOUT, (on, timeout) -> on.replica.awaitInSync(on.emptyScope())),
+    CHANGES(
+        NO_TIMEOUT, (on, timeout) -> on.replica.awaitChanges(on.emptyScope(), Position.START, 1)),
+    POOL_IN_SYNC(NO_TIMEOUT, (on, timeout) -> on.pool().awaitInSync()),
+    FIRST_PEER(NO_TIMEOUT, (on, timeout) -> on.pool().awaitFirstPeer());
+
+    private final Object atTimeout;
+    private final BiFunction<WaitsTest, Duration, Object> call;
+
+    Wait(Object atTimeout, BiFunction<WaitsTest, Duration, Object> call) {
+      this.atTimeout = atTimeout;
+      this.call = call;
+    }
+  }
+
+  @AfterEach
+  void close() {
+    team.close();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void wait_withoutPeer_endsAtTheVirtualTimeoutOrAtClose(Wait wait) {
+    network.settle();
+    if (wait.atTimeout != NO_TIMEOUT) {
+      assertEnds(wait, TIMEOUT, wait.atTimeout, TIMEOUT);
+      assertEnds(wait, Duration.ZERO, wait.atTimeout, Duration.ZERO);
+      assertEnds(wait, FOREVER.negated(), wait.atTimeout, Duration.ZERO);
+    }
+
+    network.environment().timeline().after(TIMEOUT, bob.pleach()::close);
+    assertEnds(wait, FOREVER, ReplicaClosedException.class, TIMEOUT);
+    assertEnds(wait, TIMEOUT, ReplicaClosedException.class, Duration.ZERO);
+  }
+
+  @Test
+  void wait_conditionAlreadyMet_succeedsWithAnyTimeout() {
+    network.heal();
+    assertThat(database.awaitPeers(write, 1, FOREVER)).isTrue();
+    network.disconnectAll();
+
+    for (Duration timeout : List.of(FOREVER.negated(), Duration.ZERO, FOREVER)) {
+      assertThat(database.awaitPeers(write, 1, timeout)).isTrue();
+      assertThat(database.awaitCollection("bank", timeout).name()).isEqualTo("bank");
+      assertThat(database.awaitInitialSync("till", timeout)).isTrue();
+      assertThat(database.subscriptions("till").awaitComplete(timeout))
+          .isEqualTo(Coverage.COMPLETE);
+    }
+  }
+
+  @Test
+  void awaitCollection_keysArriveDuringTheWait_keepsTheDeadline() {
+    network.environment().timeline().after(Duration.ofSeconds(2), network::heal);
+
+    assertEnds(Wait.COLLECTION_WITHOUT_KEYS, TIMEOUT, UnknownCollectionException.class, TIMEOUT);
+  }
+
+  private void assertEnds(Wait wait, Duration timeout, Object expected, Duration expectedTime) {
+    Duration start = network.elapsed();
+    Object outcome;
+    try {
+      Object returned = wait.call.apply(this, timeout);
+      outcome = returned instanceof CompletionStage<?> stage ? network.await(stage) : returned;
+    } catch (UnknownCollectionException | ReplicaClosedException e) {
+      outcome = e.getClass();
+    }
+    assertThat(outcome).as("%s with %s", wait, timeout).isEqualTo(expected);
+    assertThat(network.elapsed().minus(start))
+        .as("%s with %s", wait, timeout)
+        .isEqualTo(expectedTime);
+  }
+
+  private Subscriptions bank() {
+    return database.subscriptions("bank");
+  }
+
+  private ScopeId emptyScope() {
+    database.createCollection("empty");
+    return database.scope("empty").scopeId();
+  }
+
+  private ReplicationPool pool() {
+    return replica.replicate(new Topic("empty"), PoolOptions.defaults());
+  }
+
+  private Database joinPrivateDatabase() {
+    Database created = team.ann.pleach().createPrivateDatabase("ann");
+    return bob.pleach().join(created.members().invite(InviteTerms.of(Role.WRITE)));
+  }
+}
