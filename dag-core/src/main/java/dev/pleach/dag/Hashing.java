@@ -33,7 +33,7 @@ final class Hashing {
     return digest(copy(SHA_512), parts);
   }
 
-  private static byte[] digest(MessageDigest digest, byte[]... parts) {
+  static byte[] digest(MessageDigest digest, byte[]... parts) {
     for (byte[] part : parts) {
       digest.update(part);
     }
@@ -61,6 +61,9 @@ final class Hashing {
   }
 
   static byte[] hmacSha256(byte[] key, byte[]... parts) {
+    if (key.length > 0 && key.length <= KeyedHash.BLOCK_BYTES) {
+      return KeyedHash.computeOnce(key, parts);
+    }
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
       mac.init(new SecretKeySpec(key, "HmacSHA256"));

@@ -11,7 +11,9 @@ import java.util.Arrays;
  * <p>Thread-safe.
  */
 final class KeyedHash {
-  private static final int BLOCK_BYTES = 64;
+  static final int BLOCK_BYTES = 64;
+  private static final int INNER_PAD = 0x36;
+  private static final int OUTER_PAD = 0x5c;
 
   private final byte[] key;
   private final MessageDigest inner;
@@ -22,8 +24,17 @@ final class KeyedHash {
    */
   KeyedHash(byte[] key) {
     this.key = key;
-    inner = digestWithPaddedKey(key, 0x36);
-    outer = digestWithPaddedKey(key, 0x5c);
+    inner = digestWithPaddedKey(key, INNER_PAD);
+    outer = digestWithPaddedKey(key, OUTER_PAD);
+  }
+
+  /**
+   * Returns the HMAC of the concatenated parts under a key of up to 64 bytes. This method avoids
+   * the search of the security providers that each new {@code Mac} needs.
+   */
+  static byte[] computeOnce(byte[] key, byte[]... parts) {
+    byte[] innerHash = Hashing.digest(digestWithPaddedKey(key, INNER_PAD), parts);
+    return digestWithPaddedKey(key, OUTER_PAD).digest(innerHash);
   }
 
   private static MessageDigest digestWithPaddedKey(byte[] key, int pad) {
@@ -46,7 +57,7 @@ final class KeyedHash {
       outerCopy.update(innerCopy.digest());
       return outerCopy.digest();
     } catch (CloneNotSupportedException e) {
-      return Hashing.hmacSha256(key, first, second);
+      return computeOnce(key, first, second);
     }
   }
 }

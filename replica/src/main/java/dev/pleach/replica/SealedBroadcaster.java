@@ -34,6 +34,11 @@ public final class SealedBroadcaster implements Broadcaster {
   private final byte[] secret;
   private final Entropy entropy;
 
+  /** The topic of the latest message. Most instances publish under only one topic. */
+  private volatile Optional<SealedTopic> latest = Optional.empty();
+
+  private record SealedTopic(Topic plain, Topic hashed, SealingKey key) {}
+
   /**
    * Creates an encrypting wrapper around a broadcaster.
    *
@@ -75,7 +80,12 @@ public final class SealedBroadcaster implements Broadcaster {
       throw new IllegalArgumentException(
           "an encrypted message has up to " + SEALED_BYTES_MAX + " bytes, got " + message.length);
     }
-    delegate.publish(hashTopic(topic), encrypt(key(topic), message));
+    SealedTopic sealed =
+        latest
+            .filter(known -> known.plain().equals(topic))
+            .orElseGet(() -> new SealedTopic(topic, hashTopic(topic), key(topic)));
+    latest = Optional.of(sealed);
+    delegate.publish(sealed.hashed(), encrypt(sealed.key(), message));
   }
 
   private Topic hashTopic(Topic topic) {

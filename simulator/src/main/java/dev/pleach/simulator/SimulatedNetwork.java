@@ -9,6 +9,7 @@ import dev.pleach.simulator.internal.runtime.Trace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,8 @@ public final class SimulatedNetwork {
   private static final Duration HANDSHAKE_RETRY_DELAY = Duration.ofSeconds(1);
 
   private final Timeline timeline;
+  private final Map<PeerId, PeerAddress> addresses = new HashMap<>();
+  private final Map<PeerAddress, Optional<PeerId>> parsedAddresses = new HashMap<>();
   private final SeededRandom random;
   private final Trace trace = new Trace();
   private final Map<PeerId, SimulatedTransport> transports = new LinkedHashMap<>();
@@ -61,7 +64,16 @@ public final class SimulatedNetwork {
     return new PeerAddress(ADDRESS_PREFIX + peer);
   }
 
-  static Optional<PeerId> peerAt(PeerAddress address) {
+  /** Returns {@link #addressOf} from a cache, because Base58 is slow. */
+  PeerAddress cachedAddressOf(PeerId peer) {
+    return addresses.computeIfAbsent(peer, SimulatedNetwork::addressOf);
+  }
+
+  Optional<PeerId> peerAt(PeerAddress address) {
+    return parsedAddresses.computeIfAbsent(address, SimulatedNetwork::parse);
+  }
+
+  private static Optional<PeerId> parse(PeerAddress address) {
     if (!address.text().startsWith(ADDRESS_PREFIX)) {
       return Optional.empty();
     }

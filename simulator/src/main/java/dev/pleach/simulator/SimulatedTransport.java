@@ -59,17 +59,17 @@ public final class SimulatedTransport implements Transport {
 
   @Override
   public List<PeerAddress> listenAddresses() {
-    return open ? List.of(SimulatedNetwork.addressOf(self)) : List.of();
+    return open ? List.of(network.cachedAddressOf(self)) : List.of();
   }
 
   @Override
   public boolean canDial(PeerAddress address) {
-    return SimulatedNetwork.peerAt(address).isPresent();
+    return network.peerAt(address).isPresent();
   }
 
   @Override
   public CompletionStage<PeerId> dial(PeerAddress address) {
-    Optional<PeerId> target = SimulatedNetwork.peerAt(address);
+    Optional<PeerId> target = network.peerAt(address);
     if (target.isEmpty() || target.get().equals(self) || !open) {
       return CompletableFuture.failedFuture(
           new TransportException(
@@ -140,7 +140,7 @@ public final class SimulatedTransport implements Transport {
 
   private void failDial(CompletableFuture<PeerId> dial, PeerId peer, String reason) {
     if (dials.remove(peer, dial)) {
-      dial.completeExceptionally(new TransportException(reason + SimulatedNetwork.addressOf(peer)));
+      dial.completeExceptionally(new TransportException(reason + network.cachedAddressOf(peer)));
     }
   }
 
