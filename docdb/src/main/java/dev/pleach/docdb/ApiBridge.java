@@ -53,6 +53,10 @@ public final class ApiBridge {
     return Pleach.open(options, thresholds, () -> {});
   }
 
+  public static boolean hasMissingAttachments(Pleach pleach) {
+    return pleach.hasMissingAttachments();
+  }
+
   // ---------------------------------------------------------------- documents
 
   public static Document mergedDocument(Value.MapValue value) {

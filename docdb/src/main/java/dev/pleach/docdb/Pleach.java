@@ -174,6 +174,11 @@ public final class Pleach implements AutoCloseable {
     }
   }
 
+  /** Returns true if the background download of attachments has work left. */
+  boolean hasMissingAttachments() {
+    return attachmentPrefetcher.filter(AttachmentPrefetcher::hasMissing).isPresent();
+  }
+
   private void dispatchToListener(Runnable event) {
     if (!isShutDown) {
       listenerExecutor.run(event);

@@ -36,6 +36,10 @@ import java.util.TreeMap;
 public final class ApiBridge {
   private ApiBridge() {}
 
+  public static Duration congestedUntil(SimulatedNetwork network) {
+    return network.congestedUntil();
+  }
+
   public static NetworkConditions network(CaseConditions conditions) {
     return conditions.network();
   }

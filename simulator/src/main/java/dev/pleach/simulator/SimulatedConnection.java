@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * not counted twice.
  */
 final class SimulatedConnection implements Connection {
+  /** The backlog from which a link is congested. Heartbeats alone stay below this size. */
+  private static final long CONGESTION_BYTES = 4_096;
+
   static final int FRAME_BYTES_MAX = 65_536;
 
   /**
@@ -190,6 +193,9 @@ final class SimulatedConnection implements Connection {
     }
     long begin = Math.max(now, linkFreeNanos);
     linkFreeNanos = begin + (long) Traffic.bytesOf(frame.length) * SECOND_NANOS / rate;
+    if (linkFreeNanos - now > CONGESTION_BYTES * SECOND_NANOS / rate) {
+      network.recordCongestion(linkFreeNanos);
+    }
     return linkFreeNanos;
   }
 

@@ -42,6 +42,7 @@ public final class SimulatedNetwork {
   private final Timeline timeline;
   private final Map<PeerId, PeerAddress> addresses = new HashMap<>();
   private final Map<PeerAddress, Optional<PeerId>> parsedAddresses = new HashMap<>();
+  private long congestedUntilNanos;
   private final SeededRandom random;
   private final Trace trace = new Trace();
   private final Map<PeerId, SimulatedTransport> transports = new LinkedHashMap<>();
@@ -82,6 +83,15 @@ public final class SimulatedNetwork {
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
+  }
+
+  void recordCongestion(long untilNanos) {
+    congestedUntilNanos = Math.max(congestedUntilNanos, untilNanos);
+  }
+
+  /** Returns the virtual time until which the bandwidth limit delays a large transfer. */
+  Duration congestedUntil() {
+    return Duration.ofNanos(congestedUntilNanos);
   }
 
   /** Creates a transport for a peer. Only one transport of a peer may be started at a time. */

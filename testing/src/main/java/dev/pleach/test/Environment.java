@@ -5,6 +5,7 @@ import dev.pleach.port.StoreException;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.Thresholds;
+import dev.pleach.simulator.ApiBridge;
 import dev.pleach.simulator.NetworkConditions;
 import dev.pleach.simulator.ProcessEndedException;
 import dev.pleach.simulator.SeededRandom;
@@ -61,7 +62,7 @@ final class Environment {
   private final StepLog steps = new StepLog();
   private final List<ScenarioFailure> uncaught = new ArrayList<>();
   private BiConsumer<SimulatedDisk, Batch> commitListener = (disk, batch) -> {};
-  private Duration quietPeriod = QUIET_PERIOD;
+
   private Duration lastWriteTime = Duration.ZERO;
   private String lastWriter = "";
 
@@ -147,14 +148,6 @@ final class Environment {
     steps.addEvent(event);
   }
 
-  /**
-   * Makes {@link #settle} wait for the retries of a device that fetches attachments in the
-   * background.
-   */
-  void expectAttachmentRetries() {
-    quietPeriod = QUIET_PERIOD_WITH_ATTACHMENTS;
-  }
-
   /** Sets the listener that receives each batch that becomes durable on any device. */
   void onCommit(BiConsumer<SimulatedDisk, Batch> listener) {
     commitListener = listener;
@@ -197,6 +190,10 @@ final class Environment {
 
   private void requireProgress() {
     if (timeline.elapsed().compareTo(deadline) > 0 || writes > WRITES_MAX) {
+      if (writes <= WRITES_MAX && hasTransferredSince(lastWriteTime)) {
+        throw failure(
+            "the network does not settle: a transfer has not ended after one virtual day; raise the bandwidth");
+      }
       throw failure(
           "the network does not settle: "
               + lastWriter
@@ -215,11 +212,11 @@ final class Environment {
   void settle(BooleanSupplier stopEarly) {
     lastWriteTime = timeline.elapsed();
     links.connectReachable();
-    advance(quietPeriod, () -> runUntilQuiet(stopEarly));
+    advance(QUIET_PERIOD, () -> runUntilQuiet(stopEarly));
   }
 
   private boolean runUntilQuiet(BooleanSupplier stopEarly) {
-    while (!hasBeenQuietFor(quietPeriod)) {
+    while (!hasBeenQuietFor(quietPeriod())) {
       requireProgress();
       if (hasBeenQuietFor(QUIET_PERIOD_IN_SYNC) && isKnownToBeInSync()) {
         break;
@@ -231,8 +228,27 @@ final class Environment {
     return true;
   }
 
+  private Duration quietPeriod() {
+    return mayFetchAttachments() ? QUIET_PERIOD_WITH_ATTACHMENTS : QUIET_PERIOD;
+  }
+
+  /** Returns true if a device lacks an attachment, and has a peer or folder to ask. */
+  private boolean mayFetchAttachments() {
+    return links.devices().stream()
+        .filter(TestDevice::hasMissingAttachments)
+        .anyMatch(
+            device -> !device.openedFolders().isEmpty() || !links.reachableFrom(device).isEmpty());
+  }
+
   private boolean hasBeenQuietFor(Duration duration) {
-    return lastWriteTime.plus(duration).compareTo(timeline.elapsed()) <= 0;
+    Duration start = timeline.elapsed().minus(duration);
+    return lastWriteTime.compareTo(start) <= 0 && !hasTransferredSince(start);
+  }
+
+  /** Returns true if a slow link was busy. A transfer to a full disk is repeated without end. */
+  private boolean hasTransferredSince(Duration start) {
+    return ApiBridge.congestedUntil(network).compareTo(start) > 0
+        && links.devices().stream().noneMatch(TestDevice::isDiskFull);
   }
 
   /**
@@ -240,16 +256,20 @@ final class Environment {
    * would otherwise take half of a test's run time.
    */
   private boolean isKnownToBeInSync() {
-    return folders.isEmpty()
-        && quietPeriod.equals(QUIET_PERIOD)
-        && network.conditions().loss() == 0
+    return !mayFetchAttachments()
         && links.devices().stream().filter(TestDevice::isRunning).allMatch(this::isInSync);
   }
 
   private boolean isInSync(TestDevice device) {
+    if (!device.openedFolders().isEmpty()) {
+      return false;
+    }
     List<TestDevice> reachable = links.reachableFrom(device);
     if (reachable.isEmpty()) {
       return true;
+    }
+    if (network.conditions().loss() > 0) {
+      return false; // Both sides may report being in sync after a lost frame.
     }
     CompletableFuture<ReplicaStatus> status =
         device.pleach().replica().status().toCompletableFuture();

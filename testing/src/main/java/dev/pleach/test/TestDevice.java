@@ -39,6 +39,7 @@ public final class TestDevice {
   private final SeededRandom random;
   private final DeviceKeys keys;
   private final PeerId peerId;
+  private final PeerAddress address;
   private final SimulatedClock clock;
   private SimulatedDisk disk;
   private boolean isDiskFull;
@@ -62,6 +63,7 @@ public final class TestDevice {
     random = environment.random(name);
     keys = new DeviceKeys(random.split("keys"));
     peerId = new PeerId(keys.peerKey().publicKey());
+    address = SimulatedNetwork.addressOf(peerId);
     clock = new SimulatedClock(environment.timeline(), Duration.ZERO);
   }
 
@@ -77,7 +79,7 @@ public final class TestDevice {
 
   /** Returns the address that other devices dial, which stays the same over restarts. */
   public PeerAddress address() {
-    return SimulatedNetwork.addressOf(peerId);
+    return address;
   }
 
   /** Returns the time of the device's clock. Every simulation begins at 2026-01-01T00:00Z. */
@@ -199,11 +201,7 @@ public final class TestDevice {
                   return folder.open(started::isAlive, onWrite);
                 });
     options.accept(builder);
-    PleachOptions chosen = builder.build();
-    if (chosen.keepsAttachments()) {
-      environment.expectAttachmentRetries();
-    }
-    Pleach pleach = ApiBridge.open(chosen, environment.thresholds());
+    Pleach pleach = ApiBridge.open(builder.build(), environment.thresholds());
     if (started.isAlive()) {
       running = new Running(pleach, started, store);
       List.copyOf(startActions).forEach(action -> action.accept(pleach));
@@ -376,6 +374,14 @@ public final class TestDevice {
     if (!isRunning()) {
       restart();
     }
+  }
+
+  boolean isDiskFull() {
+    return isDiskFull;
+  }
+
+  boolean hasMissingAttachments() {
+    return isRunning() && ApiBridge.hasMissingAttachments(pleach());
   }
 
   Set<String> openedFolders() {

@@ -146,6 +146,11 @@ public final class AttachmentPrefetcher implements AutoCloseable {
     return running.values().stream().distinct().anyMatch(scopes);
   }
 
+  /** Returns true if an attachment is being fetched, or waits for a retry. */
+  public boolean hasMissing() {
+    return !missing.isEmpty() || !running.isEmpty();
+  }
+
   /** Deletes the view that this class maintains for a collection. */
   public static CompletionStage<Void> dropView(CollectionScope scope, Replica replica) {
     return replica.dropView(scope.id(), VIEW);
