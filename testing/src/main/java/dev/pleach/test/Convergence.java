@@ -10,6 +10,7 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Member;
 import dev.pleach.replica.Changes;
+import dev.pleach.replica.CustomDocuments;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.Replica;
 import java.util.ArrayList;
@@ -56,10 +57,31 @@ final class Convergence {
                   + " has no database in common with another device; share one with room(secret) or join(invite), or pass the devices to compare");
         }
       }
-      return copies.values().stream().flatMap(list -> compareCopies(list).stream()).findFirst();
+      return copies.values().stream()
+          .flatMap(list -> compareCopies(list).stream())
+          .findFirst()
+          .or(() -> compareCustomTypes(devices, copies));
     } finally {
       copies.values().forEach(list -> list.forEach(copy -> copy.database().release()));
     }
+  }
+
+  private Optional<String> compareCustomTypes(
+      List<TestDevice> devices, Map<DatabaseId, List<Copy>> copies) {
+    CustomTypeComparison comparison = new CustomTypeComparison();
+    for (TestDevice device : devices) {
+      for (CustomDocuments contents :
+          environment.await(CustomDocuments.readAll(device.pleach().replica()))) {
+        boolean isExcluded =
+            contents.scope().closedDatabase().stream()
+                .flatMap(id -> copies.getOrDefault(id, List.of()).stream())
+                .anyMatch(copy -> copy.device().equals(device) && isExcluded(copy.database()));
+        if (!isExcluded) {
+          comparison.add(device, contents);
+        }
+      }
+    }
+    return comparison.firstDifference();
   }
 
   private static boolean isSharedBy(List<Copy> copies, TestDevice device) {

@@ -209,7 +209,8 @@ public final class TestNetwork implements AutoCloseable {
    * Advances virtual time until the devices have nothing left to do: all listeners have run, and
    * all connected devices are in sync, or no device has changed a document or a sync folder for
    * longer than any retry interval. This takes between 15 virtual seconds and about 17 virtual
-   * minutes after the last change.
+   * minutes after the last change, or after the end of a transfer that {@link #limitBandwidth}
+   * delays.
    *
    * @throws ScenarioFailure if the devices still write after one virtual day or 10,000 writes
    */
@@ -247,6 +248,9 @@ public final class TestNetwork implements AutoCloseable {
    * collection that they share. A collection that a device does not sync or has dropped is not
    * compared on that device, and neither is a database that the device may not read. This method
    * does not end partitions.
+   *
+   * <p>Documents of custom data types are compared between the devices that have joined their
+   * scope: by state if both devices know the type, and otherwise by commits.
    *
    * @throws ScenarioFailure if a device is not running or shares no database, or if the devices
    *     differ; the message names the first document and field that differ, and what each device is

@@ -160,6 +160,11 @@ public final class CachedDocument {
     return merged.hasType(type);
   }
 
+  /** Returns bytes that are equal for equal states of any data type. */
+  public byte[] canonicalState() {
+    return merged.canonicalBytes();
+  }
+
   /** Returns the document's value as its data type presents it. */
   public <V> V view(DataType<?, V, ?> type) {
     return merged.as(type).view();

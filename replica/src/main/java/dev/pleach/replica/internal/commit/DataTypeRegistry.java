@@ -6,6 +6,7 @@ import dev.pleach.crdt.DocumentCrdt;
 import dev.pleach.crdt.DocumentState;
 import dev.pleach.crdt.Payload;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -46,6 +47,11 @@ public final class DataTypeRegistry {
                   + " each type only once",
               type.number()));
     }
+  }
+
+  /** Returns the custom type with a number, if the type is registered. */
+  public Optional<DataType<?, ?, ?>> findCustom(int number) {
+    return Optional.ofNullable(customTypes.get(number));
   }
 
   DataType<?, ?, ?> of(int rootType) {

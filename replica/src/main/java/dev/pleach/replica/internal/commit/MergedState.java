@@ -124,6 +124,10 @@ final class MergedState<S, V, O> {
     return state;
   }
 
+  byte[] canonicalBytes() {
+    return type.crdt().canonicalBytes(state());
+  }
+
   V view() {
     return type.view(state());
   }

@@ -692,6 +692,12 @@ public final class Engine {
     return reader.visible(name, type);
   }
 
+  /** Returns the canonical bytes of the state that all stored blocks of a document give. */
+  public byte[] canonicalState(DocumentName name) {
+    documents.trim();
+    return documents.open(name).canonicalState();
+  }
+
   /** Returns the visible state of a document without evicting any document from the cache. */
   public Optional<DocumentSnapshot> readDuringCommit(DocumentId document) {
     return reader.visible(document);

@@ -1,0 +1,65 @@
+package dev.pleach.replica;
+
+import dev.pleach.crdt.DataType;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.block.Frontier;
+import dev.pleach.replica.internal.engine.Engine;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PartialScopeRecord;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The documents of custom data types in one scope, in a form that a test can compare.
+ *
+ * @hidden
+ */
+@InternalApi
+public record CustomDocuments(ScopeMembership scope, SortedMap<DocumentId, Entry> documents) {
+  /** One document. The state is empty if the replica does not know the data type. */
+  public record Entry(int type, Frontier heads, Optional<State> state) {}
+
+  /** The hash of a document's canonical state, and the document's value as text. */
+  public record State(Digest hash, String text) {}
+
+  /** Reads each joined scope without subscriptions, in one task of the engine. */
+  public static CompletionStage<List<CustomDocuments>> readAll(Replica replica) {
+    Engine engine = replica.engine;
+    return replica.executor.call(
+        () ->
+            engine.scopes().all().values().stream()
+                .filter(scope -> !PartialScopeRecord.exists(replica.ports.store(), scope.scopeId()))
+                .map(scope -> read(engine, scope))
+                .toList());
+  }
+
+  private static CustomDocuments read(Engine engine, ScopeMembership scope) {
+    LocalStore local = engine.localStore();
+    SortedMap<DocumentId, Entry> documents = new TreeMap<>();
+    for (DocumentId id : local.documentsOf(scope.scopeId())) {
+      local
+          .name(id)
+          .filter(name -> name.rootType() >= DataType.OWN_MIN)
+          .map(name -> new Entry(name.rootType(), local.heads(id), readState(engine, name)))
+          .ifPresent(entry -> documents.put(id, entry));
+    }
+    return new CustomDocuments(scope, documents);
+  }
+
+  private static Optional<State> readState(Engine engine, DocumentName name) {
+    return engine
+        .types()
+        .findCustom(name.rootType())
+        .map(
+            type ->
+                new State(
+                    Digest.sha256(engine.canonicalState(name)),
+                    String.valueOf(engine.read(name, type))));
+  }
+}
