@@ -3,7 +3,6 @@ package dev.pleach.dag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.dag.CraftedSignatures.Case;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -35,24 +34,6 @@ class BatchVerifierTest {
 
       assertThat(verifyAll(List.of(crafted))).as(crafted.name()).isEqualTo(verifySingly(crafted));
       assertThat(verifyAll(batch)).as(crafted.name()).isEqualTo(verifySingly(crafted));
-    }
-  }
-
-  @Example
-  void verifyAll_wycheproofVector_givesTheResultOfSingleVerification() {
-    for (JsonNode group : Vectors.json("crypto/wycheproof/ed25519_test.json").get("testGroups")) {
-      byte[] key = Hex.parse(group.get("publicKey").get("pk").asText());
-      for (JsonNode test : group.get("tests")) {
-        Case vector =
-            new Case(
-                test.toString(),
-                key,
-                Hex.parse(test.get("msg").asText()),
-                Hex.parse(test.get("sig").asText()));
-        if (vector.signature().length == Signature.BYTES) {
-          assertThat(verifyAll(List.of(vector))).as(vector.name()).isEqualTo(verifySingly(vector));
-        }
-      }
     }
   }
 

@@ -168,7 +168,7 @@ final class CraftedSignatures {
    * Returns the encodings of a point: the canonical one, then the one with y + p, then those that
    * set the sign bit although x = 0.
    */
-  private static List<byte[]> encodings(CurvePoint point) {
+  static List<byte[]> encodings(CurvePoint point) {
     List<byte[]> encodings = new ArrayList<>();
     BigInteger y = point.affineY();
     boolean isOdd = point.xIsOdd();
@@ -187,7 +187,7 @@ final class CraftedSignatures {
   }
 
   /** Returns the multiples of a point of order 8. Index 0 is the identity. */
-  private static List<CurvePoint> smallOrderPoints() {
+  static List<CurvePoint> smallOrderPoints() {
     List<CurvePoint> points = new ArrayList<>();
     CurvePoint generator = pointOfOrderEight();
     CurvePoint next = IDENTITY;
