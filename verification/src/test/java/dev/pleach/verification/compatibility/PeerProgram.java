@@ -1,0 +1,101 @@
+package dev.pleach.verification.compatibility;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Pleach;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Scanner;
+import java.util.stream.Collectors;
+
+/**
+ * Runs a peer with one database and one collection, for {@link PeerProcess}. Each input line is a
+ * command with its arguments, separated by tabs, and gets one line as the response. An exception
+ * ends the program.
+ *
+ * <p>This file is compiled against each {@link Build}, so the file may use only the JDK and the
+ * public API of the earlier build.
+ */
+final class PeerProgram {
+  private static final String COLLECTION = "items";
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
+
+  private final Pleach pleach;
+
+  private PeerProgram(Pleach pleach) {
+    this.pleach = pleach;
+  }
+
+  /** Opens the folder in the first argument, and executes commands until the input ends. */
+  public static void main(String[] arguments) {
+    PrintStream responses = new PrintStream(System.out, true, UTF_8);
+    Scanner commands = new Scanner(System.in, UTF_8).useDelimiter("\n");
+    try (Pleach pleach =
+        Pleach.open(
+            Path.of(arguments[0]),
+            options -> options.listen("/ip4/127.0.0.1/tcp/0").findsPeers(false))) {
+      PeerProgram program = new PeerProgram(pleach);
+      while (commands.hasNext()) {
+        List<String> words = List.of(commands.next().split("\t"));
+        responses.println(program.execute(words.get(0), words.subList(1, words.size())));
+      }
+    }
+  }
+
+  private Object execute(String command, List<String> arguments) {
+    return switch (command) {
+      case "createPublic" -> pleach.createDatabase().createCollection(COLLECTION).name();
+      case "createPrivate" ->
+          pleach.createPrivateDatabase("owner").createCollection(COLLECTION).name();
+      case "invite" -> inviteWriter();
+      case "join" -> pleach.join(arguments.get(0)).awaitCollection(COLLECTION, JOIN_TIMEOUT).name();
+      case "setOnline" -> {
+        pleach.setOnline(Boolean.parseBoolean(arguments.get(0)));
+        yield "";
+      }
+      case "insert" -> {
+        collection().insertMany(arguments.stream().map(Document::parse).toList());
+        yield "";
+      }
+      case "update" ->
+          collection()
+              .updateOne(byId(arguments.get(0)), Document.parse(arguments.get(1)))
+              .matchedCount();
+      case "delete" -> collection().deleteOne(byId(arguments.get(0))).deletedCount();
+      case "documents" -> documents();
+      default -> throw new IllegalArgumentException("unknown command: " + command);
+    };
+  }
+
+  private String inviteWriter() {
+    Database database = database();
+    return database.isPrivate()
+        ? database.members().invite(InviteTerms.of(Role.WRITE)).link()
+        : database.invite().link();
+  }
+
+  private String documents() {
+    return collection().find().toList().stream()
+        .map(Document::toJson)
+        .collect(Collectors.joining("\t"));
+  }
+
+  private Database database() {
+    return pleach.databases().get(0);
+  }
+
+  private Collection collection() {
+    return database().collection(COLLECTION);
+  }
+
+  private static Document byId(String id) {
+    return Document.of("_id", id);
+  }
+}
