@@ -24,6 +24,8 @@
     <pleach.test.groups>dist</pleach.test.groups>
     <!-- A comma-separated list of the folders of JDKs for other platforms. -->
     <pleach.jdks/>
+    <!-- "true" only compiles this module, for the lint checks. -->
+    <pleach.installers.skip>false</pleach.installers.skip>
     <!-- The contact in the Debian package. The default is a placeholder; set a real one for a release. -->
     <pleach.maintainer>Pleach maintainers &lt;maintainers@example.org&gt;</pleach.maintainer>
   </properties>
@@ -143,7 +145,7 @@
             </goals>
             <configuration>
               <!-- -Dexec.skip applies only to the WebAssembly build. -->
-              <skip>false</skip>
+              <skip>${pleach.installers.skip}</skip>
               <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>

@@ -2,6 +2,7 @@ package dev.pleach.build;
 
 import java.lang.reflect.Modifier;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
 import net.jqwik.api.lifecycle.AroundPropertyHook;
 import net.jqwik.api.lifecycle.PropagationMode;
@@ -11,13 +12,16 @@ import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
 /**
- * Applies two system properties to every jqwik property, and prints the command that repeats a
+ * Applies three system properties to every jqwik property, and prints the command that repeats a
  * failure.
  *
  * <ul>
  *   <li>{@value #TRIES_PERCENT} is the percentage of its declared tries that a property runs. The
  *       default is 100. No property is reduced below {@value #FEWEST_TRIES} tries.
- *   <li>{@value #SEED} is the seed of every property. By default each property uses a random seed.
+ *   <li>{@value #ALL_TRIES_IN} is a comma-separated list of packages. The properties in these
+ *       packages and their subpackages run all tries, whatever the percentage is.
+ *   <li>{@value #SEED} is the seed of every property that declares no seed. By default such a
+ *       property uses a random seed.
  * </ul>
  *
  * <p>Properties in static nested classes are left unchanged. Such a class is a fixture that a test
@@ -25,9 +29,23 @@ import net.jqwik.api.lifecycle.PropertyLifecycleContext;
  */
 public final class PropertySettings implements AroundPropertyHook {
   private static final String TRIES_PERCENT = "pleach.test.triesPercent";
+  private static final String ALL_TRIES_IN = "pleach.test.allTriesIn";
   private static final String SEED = "pleach.test.seed";
   private static final int FEWEST_TRIES = 5;
   private static final int JQWIK_DEFAULT_TRIES = 1000;
+
+  /** Returns the percentage of their declared tries that the tests of a class run. */
+  public static int triesPercent(Class<?> testClass) {
+    return isInPackages(testClass, System.getProperty(ALL_TRIES_IN, ""))
+        ? 100
+        : Integer.getInteger(TRIES_PERCENT, 100);
+  }
+
+  /** Returns true if a class is in one of the comma-separated packages or in a subpackage. */
+  public static boolean isInPackages(Class<?> type, String packages) {
+    return Arrays.stream(packages.split(","))
+        .anyMatch(name -> type.getName().startsWith(name + "."));
+  }
 
   /** Returns the number of tries that a property runs when it declares {@code declared} tries. */
   public static int scaledTries(int declared, int percent) {
@@ -53,9 +71,11 @@ public final class PropertySettings implements AroundPropertyHook {
       return property.execute();
     }
     PropertyAttributes attributes = context.attributes();
-    int percent = Integer.getInteger(TRIES_PERCENT, 100);
+    int percent = triesPercent(context.containerClass());
     attributes.setTries(scaledTries(attributes.tries().orElse(JQWIK_DEFAULT_TRIES), percent));
-    Optional.ofNullable(System.getProperty(SEED)).ifPresent(attributes::setSeed);
+    if (attributes.seed().isEmpty()) {
+      Optional.ofNullable(System.getProperty(SEED)).ifPresent(attributes::setSeed);
+    }
 
     PropertyExecutionResult result = property.execute();
     if (result.status() == PropertyExecutionResult.Status.FAILED) {

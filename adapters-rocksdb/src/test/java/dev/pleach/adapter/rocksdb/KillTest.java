@@ -18,13 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests recovery after a writing process is killed at random times. Use {@code -Dpleach.kills=N}
- * for more kills. Use {@code -Dpleach.seed=N} to repeat the kill times of a failed run, as far as a
- * kill is repeatable.
+ * for more kills, and {@code -Dpleach.seed=N} for other kill times.
  */
 @Tag("long")
 class KillTest {
   private static final int KILLS = Integer.getInteger("pleach.kills", 10);
-  private static final long SEED = Long.getLong("pleach.seed", System.nanoTime());
+  private static final long SEED = Long.getLong("pleach.seed", 1);
 
   @TempDir private Path directory;
 

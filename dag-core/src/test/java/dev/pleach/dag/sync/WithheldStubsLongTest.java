@@ -3,6 +3,7 @@ package dev.pleach.dag.sync;
 import static dev.pleach.dag.sync.SyncSimulation.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.build.PropertySettings;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
@@ -20,7 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 class WithheldStubsLongTest {
   static IntStream seeds() {
-    return IntStream.range(0, 150 * Integer.getInteger("pleach.test.triesPercent", 100) / 100);
+    return IntStream.range(
+        0, 150 * PropertySettings.triesPercent(WithheldStubsLongTest.class) / 100);
   }
 
   @ParameterizedTest
