@@ -93,6 +93,12 @@
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
     </dependency>
+    <!-- The command "peers" compares LocalDocument with this binding. AutomergeDocument repeats the version. -->
+    <dependency>
+      <groupId>org.automerge</groupId>
+      <artifactId>automerge</artifactId>
+      <version>0.0.7</version>
+    </dependency>
     <!-- The databases that collections are compared with. -->
     <dependency>
       <groupId>org.xerial</groupId>

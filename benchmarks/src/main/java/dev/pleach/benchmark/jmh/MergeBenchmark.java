@@ -27,6 +27,7 @@ import org.openjdk.jmh.infra.Blackhole;
  * Measures the merge of two branches that were written concurrently on a common history. {@code
  * replay} builds the state from all events. {@code advance} merges the remote branch into a state
  * that contains the local branch. Both end with a snapshot. Only {@code singly} includes decoding.
+ * The timings are internal: they exclude the editor, signatures and validation.
  */
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class MergeBenchmark extends SteadyBenchmark {

@@ -41,7 +41,7 @@ final class HistoryBlocks {
   }
 
   /** Creates the block of the next transaction. */
-  Block add(Transaction transaction) {
+  private void add(Transaction transaction) {
     int writer = transaction.writer();
     Payload payload = Payload.of(ops(transaction.patches()));
     List<Block> parents = new ArrayList<>(transaction.parents().size());
@@ -58,7 +58,6 @@ final class HistoryBlocks {
             payload.bytes());
     tips.put(writer, block);
     blocks.add(block);
-    return block;
   }
 
   private static List<Op> ops(List<Patch> patches) {

@@ -26,6 +26,7 @@ final class PeerInstaller {
       List.of(
           "package.json",
           SCRIPT,
+          "libraries.mjs",
           "orbitdb/package.json",
           "orbitdb/" + SCRIPT,
           "native/Cargo.toml",

@@ -8,30 +8,38 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** A library that the {@code peers} command measures, including Pleach and two references. */
+/** A library that the {@code peers} command measures, including Pleach. */
 enum PeerLibrary {
   PLEACH(
       "",
-      "hash-linked blocks; signed and forced to disk when they are stored",
+      "hash-linked, signed and verified; nodes force their writes to disk",
       Set.of(Task.values())),
-  YJS("yjs", "no hashes or signatures; discards deleted content", mergeTasks()),
-  LORO("loro-crdt", "no hashes or signatures", mergeTasks()),
-  AUTOMERGE("@automerge/automerge", "hash-linked, no signatures", mergeTasks()),
-  JSON_JOY("json-joy", "no hashes or signatures; discards deleted content", mergeTasks()),
-  DIAMOND_TYPES("diamond-types-node", "text only, no hashes or signatures", textTasks()),
+  AUTOMERGE_JAVA("", "native code; hash-linked, no signatures", documentTasksExcept()),
+  AUTOMERGE("@automerge/automerge", "hash-linked, no signatures", documentTasksExcept()),
+  LORO(
+      "loro-crdt",
+      "no hashes or signatures; decodes a saved history lazily",
+      documentTasksExcept()),
+  YJS("yjs", "no hashes or signatures; discards deleted content", documentTasksExcept()),
+  JSON_JOY(
+      "json-joy",
+      "no hashes or signatures; discards deleted content; sends one patch per commit",
+      documentTasksExcept(Task.MARKS)),
+  DIAMOND_TYPES(
+      "diamond-types-node",
+      "text only, no hashes or signatures",
+      documentTasksExcept(Task.FIELDS, Task.LIST, Task.MARKS)),
   DIAMOND_TYPES_NATIVE("", "diamond-types without JavaScript", Set.of(Task.EDIT, Task.OPEN)),
   ORBITDB(
       "@orbitdb/core",
       "hash-linked and signed; stores entries in LevelDB, without forcing them to disk",
-      Set.of(Task.FILL, Task.FOLLOW)),
-  HASHING("", "only SHA-256 of each encoded block; not included in pleach", Set.of(Task.MERGE)),
-  PLEACH_FROM_BYTES(
-      "", "inflates the history, rebuilds and hashes each block, and merges", Set.of(Task.MERGE));
+      Set.of(Task.FILL, Task.FOLLOW));
 
   private static final String NATIVE_EXECUTABLE = "native/target/release/peer";
 
@@ -45,12 +53,10 @@ enum PeerLibrary {
     this.tasks = tasks;
   }
 
-  private static Set<Task> mergeTasks() {
-    return Set.of(Task.EDIT, Task.UPDATE, Task.STREAM, Task.MERGE, Task.FIELDS, Task.OPEN);
-  }
-
-  private static Set<Task> textTasks() {
-    return Set.of(Task.EDIT, Task.UPDATE, Task.STREAM, Task.MERGE, Task.OPEN);
+  private static Set<Task> documentTasksExcept(Task... unsupported) {
+    Set<Task> tasks = EnumSet.allOf(Task.class);
+    tasks.removeIf(task -> task.usesNodes() || List.of(unsupported).contains(task));
+    return tasks;
   }
 
   /** Returns the name that is used on the command line. */
@@ -63,11 +69,6 @@ enum PeerLibrary {
    */
   String remarks() {
     return remarks;
-  }
-
-  /** Returns true for a measurement of Pleach's blocks that is not compared as a library. */
-  boolean isReference() {
-    return this == HASHING || this == PLEACH_FROM_BYTES;
   }
 
   boolean supports(Task task) {
@@ -91,8 +92,11 @@ enum PeerLibrary {
    * Returns the version that is installed in the folder, or empty if the library is not installed.
    */
   Optional<String> version(Path folder) {
-    if (this == PLEACH || isReference()) {
+    if (this == PLEACH) {
       return Optional.of("this build");
+    }
+    if (this == AUTOMERGE_JAVA) {
+      return Optional.of(AutomergeDocument.VERSION);
     }
     if (this == DIAMOND_TYPES_NATIVE) {
       return Files.exists(folder.resolve(NATIVE_EXECUTABLE))
@@ -111,14 +115,14 @@ enum PeerLibrary {
   }
 
   /**
-   * Returns the command that runs a task on a history. {@link PleachPeer} describes the protocol of
+   * Returns the command that runs a task on a history. {@link JavaPeer} describes the protocol of
    * the process.
    */
   List<String> command(Path folder, Task task, Path history) {
     List<String> command = new ArrayList<>();
-    if (this == PLEACH || isReference()) {
+    if (this == PLEACH || this == AUTOMERGE_JAVA) {
       String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-      command.addAll(List.of(java, "-cp", classPath(), PleachPeer.class.getName(), name()));
+      command.addAll(List.of(java, "-cp", classPath(), JavaPeer.class.getName(), name()));
     } else if (this == DIAMOND_TYPES_NATIVE) {
       command.add(folder.resolve(NATIVE_EXECUTABLE).toString());
     } else {

@@ -9,7 +9,7 @@ import java.util.List;
  * @param millis the processor time of the working thread in each round; empty if the run failed
  * @param processMillis the processor time of the process in each round, including compilers and
  *     garbage collectors
- * @param bytes the size of the complete history as the library stores it; 0 if it was not stored
+ * @param bytes the result of {@link Work#bytes}
  * @param fault the reason why the result is missing or invalid; empty on success
  */
 record PeerResult(
@@ -25,6 +25,9 @@ record PeerResult(
    */
   static final String OVER_LIMIT_PREFIX = "> ";
 
+  /** The fault of a library that could not create the input of the timed work within the limit. */
+  static final String NO_INPUT = "no input";
+
   static PeerResult failed(Workload workload, PeerLibrary peer, String fault) {
     return new PeerResult(workload, peer, List.of(), List.of(), 0, fault);
   }
@@ -34,7 +37,7 @@ record PeerResult(
     return fault.isEmpty();
   }
 
-  /** Returns true if there is no time because the library exceeded the limit. */
+  /** Returns true if there is no time because a run exceeded the limit. */
   boolean isOverLimit() {
     return fault.startsWith(OVER_LIMIT_PREFIX);
   }

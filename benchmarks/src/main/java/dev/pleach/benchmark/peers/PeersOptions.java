@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -23,33 +25,37 @@ record PeersOptions(
     Duration warmup,
     int rounds,
     Duration limit,
+    Duration budget,
     Optional<Path> out,
     Optional<Path> plot,
-    boolean installs) {
+    boolean installs,
+    boolean namesHashing) {
   static final String HELP =
       """
-      Compares the merge and sync speed of Pleach and other libraries in one run.
+      Compares Pleach and other libraries through their public APIs, in one run.
 
       java -jar benchmarks/target/benchmarks.jar peers [options]
 
         --install          first install the libraries below benchmarks/target with npm and cargo;
                            they need Node 20, and orbitdb needs Node 22
-        --rows A,B         measure only these rows:
+        --rows A,B         measure only these rows (default: all except repeated):
                            %s
         --peers A,B        measure only these libraries:
                            %s
         --trace FILE       use a recorded history from josephg/editing-traces instead of a generated
-                           one: a sequential history for typed, told, opened and apart, which
-                           turns two parts of the history into branches; a concurrent history for
-                           live, whole and repeated. May be given twice. FILE may also name these
-                           generated histories, of which only the last is concurrent:
+                           one: a sequential history for typed, saved, opened, resumed, forked,
+                           told and apart, which turns two parts of the history into branches; a
+                           concurrent history for live, whole and repeated. May be given twice.
+                           FILE may also name these generated histories; only the last is concurrent:
                            %s
         --warmup SECONDS   continue each library's warm-up for this long. The default warm-up of at
                            most 20 runs ends before the JVM has compiled a short workload
-        --rounds N         number of timed runs per library and row (5)
-        --limit SECONDS    skip a library that needs more processor time for one run, or twice as
-                           much to prepare (30); the limit is higher for rows that fill stores or
-                           start nodes
+        --rounds N         maximum number of timed runs per library and row (5)
+        --limit SECONDS    stop a library whose process needs more processor time for one run and
+                           its verification (30). The rows typed, filled and followed get five times
+                           as much, and creating a row's input gets two to ten times as much
+        --budget SECONDS   elapsed time per library and row after which no further round starts
+                           (30); the warm-up has the same budget. Ignored by filled and followed
         --out FILE         write the results as JSON, which the "compare" command can also read
         --plot FILE        draw the results as SVG
       """
@@ -59,7 +65,20 @@ record PeersOptions(
               HistoryShape.ids());
 
   private static final Set<String> OPTIONS_WITH_VALUE =
-      Set.of("--rows", "--peers", "--trace", "--warmup", "--rounds", "--limit", "--out", "--plot");
+      Set.of(
+          "--rows",
+          "--peers",
+          "--trace",
+          "--warmup",
+          "--rounds",
+          "--limit",
+          "--budget",
+          "--out",
+          "--plot");
+
+  /** All rows except {@code repeated}, whose input takes minutes to create. */
+  private static final Workload[] DEFAULT_ROWS =
+      EnumSet.complementOf(EnumSet.of(Workload.REPEATED)).toArray(Workload[]::new);
 
   static PeersOptions of(List<String> arguments) {
     Map<String, List<String>> given = new HashMap<>();
@@ -72,18 +91,25 @@ record PeersOptions(
         throw new BadInputException("peers has no option " + name + "; see peers --help");
       }
     }
+    List<String> rows = names("--rows", given, ids(DEFAULT_ROWS, Workload::id));
+    List<String> peers = names("--peers", given, ids(PeerLibrary.values(), PeerLibrary::id));
+    // Commands for earlier versions may name two columns that timed internal steps.
+    Collections.replaceAll(peers, "pleach-from-bytes", PeerLibrary.PLEACH.id());
+    boolean namesHashing = peers.removeIf("hashing"::equals);
     return new PeersOptions(
-        chosen("--rows", given, Workload.values(), Workload::id),
-        chosen("--peers", given, PeerLibrary.values(), PeerLibrary::id),
+        chosen("--rows", rows, Workload.values(), Workload::id),
+        chosen("--peers", peers, PeerLibrary.values(), PeerLibrary::id),
         given.getOrDefault("--trace", List.of()).stream().map(Path::of).toList(),
         given.containsKey("--warmup")
             ? Duration.ofSeconds(number("--warmup", given, 1))
             : Duration.ZERO,
         number("--rounds", given, 5),
         Duration.ofSeconds(number("--limit", given, 30)),
+        Duration.ofSeconds(number("--budget", given, 30)),
         last("--out", given).map(file -> OutputFiles.requireWritableFile("--out", file)),
         last("--plot", given).map(file -> OutputFiles.requireWritableFile("--plot", file)),
-        given.containsKey("--install"));
+        given.containsKey("--install"),
+        namesHashing);
   }
 
   private static Optional<String> last(String name, Map<String, List<String>> given) {
@@ -105,10 +131,14 @@ record PeersOptions(
     return Integer.parseInt(value);
   }
 
+  private static List<String> names(
+      String name, Map<String, List<String>> given, String defaultValue) {
+    return new ArrayList<>(
+        List.of(last(name, given).orElse(defaultValue).strip().split("\\s*,\\s*")));
+  }
+
   private static <T> List<T> chosen(
-      String name, Map<String, List<String>> given, T[] all, Function<T, String> id) {
-    List<String> wanted =
-        List.of(last(name, given).orElse(ids(all, id)).strip().split("\\s*,\\s*"));
+      String name, List<String> wanted, T[] all, Function<T, String> id) {
     for (String one : wanted) {
       if (Arrays.stream(all).map(id).noneMatch(one::equals)) {
         throw new BadInputException(

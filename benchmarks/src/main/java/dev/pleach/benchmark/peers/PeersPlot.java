@@ -14,6 +14,7 @@ final class PeersPlot {
   private static final String CIRCLE = "m-5.5 0a5.5 5.5 0 1 0 11 0a5.5 5.5 0 1 0 -11 0z";
   private static final String SQUARE = "m-5 -5h10v10h-10z";
   private static final String TRIANGLE = "m0 -6.5l6.5 12h-13z";
+  private static final String INVERTED_TRIANGLE = "m0 6.5l6.5 -12h-13z";
   private static final String DIAMOND = "m0 -7l6 7l-6 7l-6 -7z";
   private static final String CROSS = "m-2 -6h4v4h4v4h-4v4h-4v-4h-4v-4h4z";
 
@@ -31,6 +32,7 @@ final class PeersPlot {
           PeerLibrary.YJS, new Mark(CIRCLE, "#e69f00", -8),
           PeerLibrary.LORO, new Mark(SQUARE, "#cc79a7", 8),
           PeerLibrary.AUTOMERGE, new Mark(TRIANGLE, "#d55e00", 0),
+          PeerLibrary.AUTOMERGE_JAVA, new Mark(INVERTED_TRIANGLE, "#8c2d04", 0),
           PeerLibrary.JSON_JOY, new Mark(CROSS, "#0072b2", 0),
           PeerLibrary.DIAMOND_TYPES, new Mark(DIAMOND, "#009e73", -8),
           PeerLibrary.DIAMOND_TYPES_NATIVE, new Mark(DIAMOND, "#56b4e9", 8),
@@ -63,7 +65,8 @@ final class PeersPlot {
     line("<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\"", WIDTH, base + 68);
     line("  font-family=\"sans-serif\" font-size=\"13\">");
     line("<rect width=\"100%%\" height=\"100%%\" rx=\"6\" fill=\"white\"/>");
-    line("<text x=\"12\" y=\"30\" font-size=\"17\">Processor time: further left is faster</text>");
+    line(
+        "<text x=\"12\" y=\"30\" font-size=\"17\">CPU time through the public API: left is faster</text>");
     heading(OVER_LIMIT_X, "over the", "limit");
     heading(858, "Pleach /", "best other");
     for (int i = 0; i < workloads.size(); i += 2) {
@@ -103,7 +106,10 @@ final class PeersPlot {
     }
     report
         .ratio(workload)
-        .ifPresent(ratio -> centred(858, y + 5, String.format(Locale.ROOT, "%.2f", ratio)));
+        .ifPresent(
+            ratio ->
+                centred(
+                    858, y + 5, String.format(Locale.ROOT, ratio < 10 ? "%.2f" : "%,.0f", ratio)));
   }
 
   private static Mark mark(PeerLibrary peer) {
@@ -119,7 +125,7 @@ final class PeersPlot {
     for (PeerLibrary peer : report.peers()) {
       draw(mark(peer), x, y);
       line("<text x=\"%d\" y=\"%d\">%s</text>", x + 12, y + 4, peer.id());
-      x += 44 + 7 * peer.id().length();
+      x += 30 + 7 * peer.id().length();
     }
   }
 

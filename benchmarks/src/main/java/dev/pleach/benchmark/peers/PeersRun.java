@@ -46,21 +46,23 @@ public final class PeersRun {
   private void run() throws IOException {
     List<History> traces = options.traces().stream().map(History::read).toList();
     reportUnusedTraces(traces);
+    if (options.namesHashing()) {
+      progress.println(
+          "skipped because it is an internal step: hashing; run the JMH benchmark InternalHistoryBenchmark.hash");
+    }
     Path folder = PeerInstaller.folder();
     PeerInstaller.writeScripts(folder);
     if (options.installs()) {
       PeerInstaller.install(folder, options.peers());
     }
     Map<PeerLibrary, String> versions = installed(folder);
-    RoundRunner rounds =
-        new RoundRunner(folder, options.warmup(), options.rounds(), options.limit(), progress);
+    RoundRunner rounds = new RoundRunner(folder, options, progress);
     List<PeerResult> figures = new ArrayList<>();
     double loadBefore = load();
     try (ScratchDirectory scratch = ScratchDirectory.create()) {
       for (Workload workload : options.workloads()) {
-        History history = workload.history(traces);
         figures.addAll(
-            rounds.measure(workload, history, List.copyOf(versions.keySet()), scratch.path()));
+            rounds.measure(workload, traces, List.copyOf(versions.keySet()), scratch.path()));
       }
     }
     Report report = new Report(figures);
@@ -86,7 +88,7 @@ public final class PeersRun {
                 + "; choose "
                 + (trace.isConcurrent()
                     ? "live, whole or repeated"
-                    : "typed, told, opened or apart"));
+                    : "typed, saved, opened, resumed, forked, told or apart"));
       }
     }
   }
@@ -123,7 +125,7 @@ public final class PeersRun {
     versions.forEach((peer, version) -> setup.put(peer.id(), version + "; " + peer.remarks()));
     setup.put(
         "clock",
-        "processor time of the working thread, "
+        "processor time of the working thread, at most "
             + options.rounds()
             + " interleaved rounds after warm-up"
             + (options.warmup().isZero()

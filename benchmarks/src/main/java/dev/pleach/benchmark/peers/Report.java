@@ -22,12 +22,7 @@ final class Report {
 
   Report(List<PeerResult> figures) {
     this.figures = List.copyOf(figures);
-    this.peers =
-        figures.stream()
-            .map(PeerResult::peer)
-            .filter(peer -> !peer.isReference())
-            .distinct()
-            .toList();
+    this.peers = figures.stream().map(PeerResult::peer).distinct().toList();
     this.workloads = figures.stream().map(PeerResult::workload).distinct().toList();
   }
 
@@ -39,13 +34,12 @@ final class Report {
     return workloads;
   }
 
-  /** Returns the table of times, the table of sizes, and the cost of hashing if measured. */
+  /** Returns the table of times and the table of sizes. */
   String tables() {
-    return "Milliseconds, median ± half the interquartile range of the rounds:\n\n"
+    return "Milliseconds, median ± half the interquartile range (number of rounds):\n\n"
         + times()
-        + "\nBytes of the complete history as each library stores it:\n\n"
-        + sizes()
-        + hashing();
+        + "\nBytes that a run writes or reads; for two nodes, the size of the store:\n\n"
+        + sizes();
   }
 
   private String times() {
@@ -75,34 +69,6 @@ final class Report {
     return table.toMarkdown();
   }
 
-  private String hashing() {
-    List<Workload> measured =
-        workloads.stream().filter(row -> median(row, PeerLibrary.HASHING).isPresent()).toList();
-    if (measured.isEmpty()) {
-      return "";
-    }
-    TextTable table = new TextTable();
-    table.add(
-        List.of("workload", "hashing", "pleach + hashing", "ratio", "pleach-from-bytes", "ratio"));
-    measured.forEach(workload -> table.add(hashingLine(workload)));
-    return "\nMilliseconds with the hashing of every block; each ratio is relative to hashing plus the fastest other library:\n\n"
-        + table.toMarkdown();
-  }
-
-  private List<String> hashingLine(Workload workload) {
-    double floor = median(workload, PeerLibrary.HASHING).orElseThrow();
-    Optional<Double> bound = fastestOther(workload).map(other -> other + floor);
-    Optional<Double> sum = median(workload, PeerLibrary.PLEACH).map(merge -> merge + floor);
-    Optional<Double> fromBytes = median(workload, PeerLibrary.PLEACH_FROM_BYTES);
-    return List.of(
-        workload.id(),
-        format("%,.1f", Optional.of(floor)),
-        format("%,.1f", sum),
-        format("%.2f", divide(sum, bound)),
-        format("%,.1f", fromBytes),
-        format("%.2f", divide(fromBytes, bound)));
-  }
-
   private static String format(String pattern, Optional<Double> number) {
     return number.map(value -> String.format(Locale.ROOT, pattern, value)).orElse("");
   }
@@ -123,8 +89,13 @@ final class Report {
     double median = samples.median();
     String formatted = String.format(Locale.ROOT, median < 10 ? "%,.1f" : "%,.0f", median);
     return figure.millis().size() == 1
-        ? formatted + " (once)"
-        : String.format(Locale.ROOT, "%s ± %.0f %%", formatted, 100 * samples.spread());
+        ? formatted + " (1)"
+        : String.format(
+            Locale.ROOT,
+            "%s ± %.0f %% (%d)",
+            formatted,
+            100 * samples.spread(),
+            figure.millis().size());
   }
 
   private static String size(PeerResult figure) {
@@ -132,15 +103,13 @@ final class Report {
   }
 
   List<PeerResult> figures(Workload workload) {
-    return figures.stream()
-        .filter(figure -> figure.workload() == workload && !figure.peer().isReference())
-        .toList();
+    return figures.stream().filter(figure -> figure.workload() == workload).toList();
   }
 
   /** Returns the greatest median, or 1 if there are no valid results. */
   double longestMillis() {
     return figures.stream()
-        .filter(figure -> figure.isValid() && !figure.peer().isReference())
+        .filter(figure -> figure.isValid())
         .mapToDouble(figure -> figure.samples().median())
         .max()
         .orElse(1);

@@ -8,9 +8,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 
 /**
  * Measures all libraries on one workload. Each library runs in its own process and is warmed up.
@@ -25,43 +30,47 @@ final class RoundRunner {
 
   private static final String EXITED_FAULT = "failed";
 
+  /** The file of each history. Workloads with the same history share the saved documents. */
+  private final Map<History, Path> historyFiles = new HashMap<>();
+
+  /** The replays that have exceeded the limit, and that later workloads do not try again. */
+  private final Set<Replay> slowReplays = new HashSet<>();
+
+  private record Replay(PeerLibrary peer, Path historyFile) {}
+
   private final Path folder;
   private final Duration extraWarmup;
   private final int count;
   private final Duration limit;
+  private final Duration budget;
   private final PrintStream progress;
 
-  /**
-   * Creates a runner.
-   *
-   * @param folder the folder in which the libraries are installed
-   * @param extraWarmup the elapsed time for which each library continues its warm-up
-   * @param count the number of timed runs
-   * @param limit the processor time allowed for one run. A library is skipped if it exceeds the
-   *     limit, or needs twice the limit to prepare (four times the limit to create the store that
-   *     it opens).
-   */
-  RoundRunner(Path folder, Duration extraWarmup, int count, Duration limit, PrintStream progress) {
+  /** Creates a runner for the libraries that are installed in the folder. */
+  RoundRunner(Path folder, PeersOptions options, PrintStream progress) {
     this.folder = folder;
-    this.extraWarmup = extraWarmup;
-    this.count = count;
-    this.limit = limit;
+    this.extraWarmup = options.warmup();
+    this.count = options.rounds();
+    this.limit = options.limit();
+    this.budget = options.budget();
     this.progress = progress;
   }
 
   /** Returns one result per library, in the given order. */
   List<PeerResult> measure(
-      Workload workload, History history, List<PeerLibrary> peers, Path scratch)
+      Workload workload, List<History> traces, List<PeerLibrary> peers, Path scratch)
       throws IOException {
-    Path file = scratch.resolve(workload.id() + ".json");
+    History history = workload.history(traces);
+    Path file =
+        historyFiles.computeIfAbsent(history, any -> scratch.resolve(workload.id() + ".json"));
+    Predicate<String> isCorrect = verifier(history.text(), workload.allowsAnyOrder(traces));
     history.write(file);
     List<Candidate> candidates = new ArrayList<>();
     try {
       for (PeerLibrary peer : peers) {
-        candidates.add(new Candidate(workload, history, peer, scratch));
+        candidates.add(new Candidate(workload, isCorrect, peer, file));
       }
       for (Candidate candidate : candidates) {
-        candidate.start(file);
+        candidate.start();
       }
       for (Candidate candidate : candidates) {
         candidate.warmUp();
@@ -69,35 +78,56 @@ final class RoundRunner {
       for (int round = 0; round < count; round++) {
         candidates.forEach(Candidate::round);
       }
-      candidates.forEach(Candidate::requestSize);
       return candidates.stream().map(Candidate::figure).toList();
     } finally {
       candidates.forEach(Candidate::close);
     }
   }
 
+  /** Returns a test that accepts the expected text, or optionally its characters in any order. */
+  static Predicate<String> verifier(String expected, boolean allowsAnyOrder) {
+    return text ->
+        allowsAnyOrder
+            ? Arrays.equals(sortedCharacters(text), sortedCharacters(expected))
+            : text.equals(expected);
+  }
+
+  private static int[] sortedCharacters(String text) {
+    return text.chars().sorted().toArray();
+  }
+
   /** The process and the results of one library. */
   private final class Candidate {
     private final Workload workload;
-    private final History history;
+    private final Predicate<String> isCorrect;
+    private final Path file;
     private final PeerLibrary peer;
     private final List<Double> millis = new ArrayList<>();
     private final List<Double> processMillis = new ArrayList<>();
     private final Path log;
     private Optional<PeerProcess> process = Optional.empty();
+
+    /** The elapsed time of the runs in {@link #millis}, including setup and verification. */
+    private Duration elapsed = Duration.ZERO;
+
     private long bytes;
     private String fault = "";
 
-    Candidate(Workload workload, History history, PeerLibrary peer, Path scratch) {
+    Candidate(Workload workload, Predicate<String> isCorrect, PeerLibrary peer, Path file) {
       this.workload = workload;
-      this.history = history;
+      this.isCorrect = isCorrect;
+      this.file = file;
       this.peer = peer;
-      this.log = scratch.resolve(peer.id() + "-" + workload.id() + ".log");
+      this.log = file.resolveSibling(peer.id() + "-" + workload.id() + ".log");
     }
 
-    void start(Path file) throws IOException {
+    void start() throws IOException {
       if (!peer.supports(workload.task())) {
         fault = "-";
+        return;
+      }
+      if (slowReplays.contains(new Replay(peer, file))) {
+        fault = PeerResult.NO_INPUT;
         return;
       }
       progress.println(workload.id() + ": " + peer.id() + " is preparing");
@@ -105,54 +135,49 @@ final class RoundRunner {
           Optional.of(
               PeerProcess.start(
                   peer.command(folder, workload.task(), file), peer.home(folder), log.toFile()));
-      awaitResponse(responseLimit().multipliedBy(workload.task() == Task.OPEN ? 4 : 2));
+      awaitResponse(limit.multipliedBy(workload.setupLimitFactor()));
+      if (figure().isOverLimit()) {
+        fault = PeerResult.NO_INPUT;
+        slowReplays.add(new Replay(peer, file));
+      }
+    }
+
+    private Duration responseLimit() {
+      return limit.multipliedBy(workload.runLimitFactor());
+    }
+
+    private boolean hasTimeLeft() {
+      return fault.isEmpty() && (workload.task().usesNodes() || elapsed.compareTo(budget) < 0);
     }
 
     /**
-     * Returns the time limit for a response. Starting and stopping nodes is not timed, but takes
-     * longer than the timed work.
+     * Warms the library up. If typing the long text once exceeds the budget, that run is the only
+     * round, because compilation is a small part of such a run.
      */
-    private Duration responseLimit() {
-      return workload.task().usesNodes() ? limit.multipliedBy(5) : limit;
-    }
-
     void warmUp() {
       double warm = workload.task().usesNodes() ? WARM_NODES_MILLIS : WARM_MILLIS;
       double spent = 0;
-      for (int i = 0; i < WARMUPS_MAX && spent < warm && fault.isEmpty(); i++) {
+      for (int i = 0; i < WARMUPS_MAX && spent < warm && hasTimeLeft(); i++) {
         spent += run();
       }
       long start = System.nanoTime();
       while (System.nanoTime() - start < extraWarmup.toNanos() && fault.isEmpty()) {
         run();
       }
-      millis.clear();
-      processMillis.clear();
-    }
-
-    /**
-     * Runs one timed round, unless the earlier rounds together have already reached the limit of
-     * one run.
-     */
-    void round() {
-      double spent = millis.stream().mapToDouble(Double::doubleValue).sum();
-      if (fault.isEmpty() && spent < limit.toMillis()) {
-        progress.printf("%s: %s %.1f ms%n", workload.id(), peer.id(), run());
+      if (workload.task() == Task.EDIT && figure().isOverLimit()) {
+        slowReplays.add(new Replay(peer, file));
+      }
+      if (workload.task() != Task.EDIT || millis.size() > 1 || spent < budget.toMillis()) {
+        millis.clear();
+        processMillis.clear();
+        elapsed = Duration.ZERO;
       }
     }
 
-    /**
-     * Requests the stored size with a higher limit. Storing may take longer than a run, and the
-     * limit is not meant for storing.
-     */
-    void requestSize() {
-      if (fault.isEmpty() && bytes == 0) {
-        try {
-          process.orElseThrow().send(PleachPeer.SIZE);
-          awaitResponse(responseLimit().multipliedBy(5));
-        } catch (IOException e) {
-          fail(EXITED_FAULT);
-        }
+    /** Runs one timed round, unless the earlier rounds together have used the budget. */
+    void round() {
+      if (millis.size() < count && hasTimeLeft()) {
+        progress.printf("%s: %s %.1f ms%n", workload.id(), peer.id(), run());
       }
     }
 
@@ -163,32 +188,18 @@ final class RoundRunner {
         fail(EXITED_FAULT);
         return 0;
       }
+      long start = System.nanoTime();
       Document response = awaitResponse(responseLimit());
+      elapsed = elapsed.plusNanos(System.nanoTime() - start);
       double time = response.number("ms").orElse(0);
       if (fault.isEmpty()) {
         millis.add(time);
         processMillis.add(response.number("all").orElse(0));
-        if (!isCorrect(response.text("text").orElse(""))) {
+        if (!isCorrect.test(response.text("text").orElse(""))) {
           fail("wrong text");
         }
       }
       return time;
-    }
-
-    /**
-     * Returns true if the text is correct. Libraries order concurrent inserts at one position
-     * differently, so a concurrent history only needs the same characters.
-     */
-    private boolean isCorrect(String text) {
-      return text.equals(history.text())
-          || history.isConcurrent()
-              && sortedCharacters(text).equals(sortedCharacters(history.text()));
-    }
-
-    private String sortedCharacters(String text) {
-      char[] characters = text.toCharArray();
-      Arrays.sort(characters);
-      return new String(characters);
     }
 
     private Document awaitResponse(Duration allowed) {

@@ -1,22 +1,40 @@
 package dev.pleach.benchmark.peers;
 
 /**
- * The timed work that a library performs on a history, starting from an empty state and ending with
- * the text.
+ * The timed work that a library performs on a history, through its public API. Each transaction is
+ * one commit. A task ends with encoded bytes or with reading the content, so the time includes the
+ * work that a library defers until then.
  */
 enum Task {
-  /** Applies the transactions one by one, without encoding updates for other peers. */
+  /** Commits the transactions to the text of an empty document, and saves the document. */
   EDIT,
-  /** Applies the transactions one by one, and encodes each as an update for other peers. */
+  /** Commits the transactions, and encodes each commit as an update for other peers. */
   UPDATE,
-  /** Merges the encoded updates one by one. */
-  STREAM,
-  /** Merges the complete history in one step. */
-  MERGE,
-  /** Sets one field of a document per transaction of the history. */
-  FIELDS,
-  /** Opens the stored history. */
+  /** Saves an open document that has changed since the last save. */
+  SAVE,
+  /** Loads the saved document, and reads the text. */
   OPEN,
+  /** Loads the saved document, inserts a character, and reads the text. */
+  RESUME,
+  /** Creates an independent replica of an open document, and reads the text. */
+  FORK,
+  /** Applies one encoded update per transaction to an empty document, and reads the text. */
+  STREAM,
+  /** Applies the whole history as one encoded update to an empty document, and reads the text. */
+  MERGE,
+  /**
+   * Applies the second writer's encoded branch to the first writer's replica, and reads the text.
+   */
+  BRANCH,
+  /** Sets one new field of a map per transaction, and saves the document. */
+  FIELDS,
+  /** Appends one element to a list per transaction, and saves the document. */
+  LIST,
+  /**
+   * Commits the transactions to a text with bold marks, and saves the document. The first
+   * transaction is not timed, and the first word of each of its patches is bold.
+   */
+  MARKS,
   /**
    * Syncs an empty node with a node that has one document per transaction, until all documents are
    * visible.
@@ -30,5 +48,10 @@ enum Task {
   /** Returns true if complete nodes are started and stopped around each run. */
   boolean usesNodes() {
     return this == FILL || this == FOLLOW;
+  }
+
+  /** Returns true if the task starts with the document that {@link #EDIT} saves. */
+  boolean usesSavedDocument() {
+    return this == SAVE || this == OPEN || this == RESUME || this == FORK;
   }
 }

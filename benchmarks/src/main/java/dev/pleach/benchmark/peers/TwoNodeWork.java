@@ -41,7 +41,7 @@ import java.util.stream.IntStream;
  * Pleach.open(folder)}: SQLite with writes forced to disk, and libp2p, here on loopback and without
  * mDNS. {@code orbitdb/peer.mjs} does the same work with OrbitDB.
  */
-final class TwoNodeWork implements PleachPeer.Work {
+final class TwoNodeWork implements Work {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int NOTE_LENGTH = 240;
   private static final String NOTES = "notes";
@@ -54,6 +54,7 @@ final class TwoNodeWork implements PleachPeer.Work {
   private final Deque<Node> nodes = new ArrayDeque<>();
 
   private final BlockingQueue<Document> received = new LinkedBlockingQueue<>();
+  private String result = "";
   private Watch watch = () -> {};
 
   /** Prepares {@link Task#FILL} or {@link Task#FOLLOW} with a history from {@link #notes}. */
@@ -142,8 +143,13 @@ final class TwoNodeWork implements PleachPeer.Work {
   }
 
   @Override
-  public String run() {
-    return task == Task.FILL ? fill() : follow();
+  public void run() {
+    result = task == Task.FILL ? fill() : follow();
+  }
+
+  @Override
+  public String result() {
+    return result;
   }
 
   private String fill() {
@@ -170,7 +176,7 @@ final class TwoNodeWork implements PleachPeer.Work {
 
   /** Stops the receiver and returns the size of its database file. */
   @Override
-  public long storedBytes() {
+  public long bytes() {
     watch.close();
     try (Node receiver = nodes.removeLast()) {
       receiver.stop();

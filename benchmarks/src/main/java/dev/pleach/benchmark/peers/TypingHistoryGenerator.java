@@ -97,6 +97,43 @@ final class TypingHistoryGenerator {
     return new History(all, String.join("\n", values) + "\n");
   }
 
+  /**
+   * Returns a history that appends one list element per patch. The final text has a line for each.
+   */
+  static History list(int count) {
+    List<Transaction> all = new ArrayList<>();
+    List<String> values = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      values.add("value " + i);
+      List<Integer> parents = i == 0 ? List.of() : List.of(i - 1);
+      all.add(new Transaction(0, parents, List.of(new Patch(i, 0, values.get(i)))));
+    }
+    return new History(all, String.join("\n", values));
+  }
+
+  /**
+   * Returns a history for {@link Task#MARKS}, in which one person types and deletes in the middle
+   * of the text. The final text has the bold words in upper case.
+   */
+  static History marks(int marks, int edits) {
+    String rest = " word".repeat(9) + " ";
+    String sentence = "bold" + rest;
+    List<Patch> sentences = new ArrayList<>();
+    for (int i = 0; i < marks; i++) {
+      sentences.add(new Patch(i * sentence.length(), 0, sentence));
+    }
+    List<Transaction> all = new ArrayList<>(List.of(new Transaction(0, List.of(), sentences)));
+    int offset = marks / 2 * sentence.length() + sentence.length() / 2;
+    History typing = singleWriter(edits);
+    for (Transaction transaction : typing.transactions()) {
+      Patch patch = transaction.patches().get(0);
+      Patch moved = new Patch(offset + patch.position(), patch.deleted(), patch.inserted());
+      all.add(new Transaction(0, List.of(all.size() - 1), List.of(moved)));
+    }
+    StringBuilder text = new StringBuilder(("BOLD" + rest).repeat(marks));
+    return new History(all, text.insert(offset, typing.text()).toString());
+  }
+
   /** Lets the first writer create the paragraphs, and sends them to the second writer. */
   private void begin() {
     writers.get(0).add(List.of(new Patch(0, 0, "\n".repeat(paragraphs.size() - 1))));

@@ -7,27 +7,37 @@ import java.util.function.Supplier;
 
 /** A row of the comparison table: an edit history and the task that is timed on it. */
 enum Workload {
-  TYPED(Task.EDIT, "one person types, edit by edit", Workload::singleWriter),
-  TOLD(Task.UPDATE, "typed, each edit in a form for others", Workload::singleWriter),
-  OPENED(Task.OPEN, "typed, from its stored form to the text", Workload::singleWriter),
-  LIVE(Task.STREAM, "two people type at once, edit by edit", Workload::liveCollaboration),
-  WHOLE(Task.MERGE, "live, in one piece", Workload::liveCollaboration),
-  REPEATED(Task.MERGE, "live, 25 times over, in one piece", () -> liveCollaboration().repeated(25)),
+  TYPED(Task.EDIT, "type a long text edit by edit, and save", Workload::singleWriter),
+  SAVED(Task.SAVE, "save the long text after a change", Workload::singleWriter),
+  OPENED(Task.OPEN, "load the long text", Workload::singleWriter),
+  RESUMED(Task.RESUME, "load the long text, and make one edit", Workload::singleWriter),
+  FORKED(Task.FORK, "fork the long text", Workload::singleWriter),
+  TOLD(
+      Task.UPDATE,
+      "type, and encode each edit for peers",
+      () -> TypingHistoryGenerator.singleWriter(Workload.LIVE_EDITS)),
+  LIVE(Task.STREAM, "apply two writers' edits one by one", Workload::liveCollaboration),
+  WHOLE(Task.MERGE, "apply two writers' edits at once", Workload::liveCollaboration),
+  REPEATED(
+      Task.MERGE, "apply 25 times as many edits at once", () -> liveCollaboration().repeated(25)),
   APART(
-      Task.MERGE,
-      "two people meet after 25,000 edits each",
+      Task.BRANCH,
+      "merge two long branches",
       () -> TypingHistoryGenerator.offlineBranches(Workload.OFFLINE_EDITS)),
-  CROWD(
-      Task.STREAM,
-      "1,540 people write a word at one place",
-      () -> TypingHistoryGenerator.crowd(1_540)),
-  FIELDS(
-      Task.FIELDS,
-      "100,000 fields are set, one by one",
-      () -> TypingHistoryGenerator.fields(100_000)),
+  CROWD(Task.STREAM, "apply 1,540 concurrent inserts", () -> TypingHistoryGenerator.crowd(1_540)),
+  FIELDS(Task.FIELDS, "set 10,000 fields, and save", () -> TypingHistoryGenerator.fields(10_000)),
+  LIST(
+      Task.LIST,
+      "append 10,000 list elements, and save",
+      () -> TypingHistoryGenerator.list(10_000)),
+  MARKS(
+      Task.MARKS,
+      "500 edits among 1,000 marks, and save",
+      () -> TypingHistoryGenerator.marks(1_000, 500)),
   FILLED(Task.FILL, "an empty node fetches 500 documents", () -> TwoNodeWork.notes(500)),
-  FOLLOWED(Task.FOLLOW, "100 updates reach another node, one by one", () -> TwoNodeWork.notes(100));
+  FOLLOWED(Task.FOLLOW, "100 single updates reach another node", () -> TwoNodeWork.notes(100));
 
+  private static final int LIVE_EDITS = 26_000;
   private static final int OFFLINE_EDITS = 50_000;
 
   private final Task task;
@@ -45,7 +55,7 @@ enum Workload {
   }
 
   private static History liveCollaboration() {
-    return TypingHistoryGenerator.liveCollaboration(26_000);
+    return TypingHistoryGenerator.liveCollaboration(LIVE_EDITS);
   }
 
   Task task() {
@@ -83,6 +93,30 @@ enum Workload {
   boolean accepts(History trace) {
     return trace.isConcurrent()
         ? this == LIVE || this == WHOLE || this == REPEATED
-        : this == TYPED || this == TOLD || this == OPENED || this == APART;
+        : this == TYPED || this == TOLD || this == APART || task.usesSavedDocument();
+  }
+
+  /**
+   * Returns true if the history may have concurrent inserts at one position, which the libraries
+   * order differently.
+   */
+  boolean allowsAnyOrder(List<History> traces) {
+    return this == CROWD || traces.stream().anyMatch(one -> one.isConcurrent() && accepts(one));
+  }
+
+  /**
+   * Returns the time limit of one run as a multiple of {@code --limit}. Starting and stopping nodes
+   * is not timed, but takes longer than the timed work.
+   */
+  int runLimitFactor() {
+    return this == TYPED || task.usesNodes() ? 5 : 1;
+  }
+
+  /** Returns the time limit for creating the input as a multiple of {@code --limit}. */
+  int setupLimitFactor() {
+    if (this == REPEATED || task.usesNodes()) {
+      return 10;
+    }
+    return task.usesSavedDocument() ? TYPED.runLimitFactor() : 2;
   }
 }

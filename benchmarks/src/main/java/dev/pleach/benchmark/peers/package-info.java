@@ -1,6 +1,6 @@
 /**
- * The {@code peers} command, which compares the merge and sync performance of Pleach with other
- * libraries.
+ * The {@code peers} command, which compares Pleach with other libraries through their public APIs,
+ * and an internal JMH benchmark on the same histories.
  */
 @NullMarked
 package dev.pleach.benchmark.peers;

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.benchmark.peers.History.Patch;
 import dev.pleach.benchmark.support.BadInputException;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.SignedBlock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,10 +29,12 @@ class EditHistoryTest {
           TypingHistoryGenerator.offlineBranches(3_000),
           RecordedBranches.of(HistoryShape.CODE.history(2_000), 1_500)
         }) {
-      assertThat(new MergeWork(history, true).run()).isEqualTo(history.text());
-      assertThat(new MergeWork(history, false).run()).isEqualTo(history.text());
-      assertThat(MergeWork.decodingBlocks(history).run()).isEqualTo(history.text());
-      assertThat(new HashWork(history).run()).isEqualTo(history.text());
+      assertThat(new InternalMerge(history, true).run()).isEqualTo(history.text());
+      assertThat(new InternalMerge(history, false).run()).isEqualTo(history.text());
+      List<Block> blocks = HistoryBlocks.of(history);
+      assertThat(HistoryBlocks.decode(HistoryBlocks.encode(blocks)))
+          .map(SignedBlock::block)
+          .isEqualTo(blocks);
       assertThat(history.text()).hasSizeGreaterThan(400);
     }
   }
@@ -38,7 +43,7 @@ class EditHistoryTest {
   void merge_eachShape_producesTheExpectedText() {
     for (HistoryShape shape : HistoryShape.values()) {
       History history = shape.history(4_000);
-      assertThat(new MergeWork(history, true).run()).as(shape.id()).isEqualTo(history.text());
+      assertThat(new InternalMerge(history, true).run()).as(shape.id()).isEqualTo(history.text());
       assertThat(history.isConcurrent()).isEqualTo(shape == HistoryShape.AUTHORS);
     }
     assertThat(History.read(Path.of("code"))).isEqualTo(HistoryShape.CODE.history());
@@ -59,28 +64,19 @@ class EditHistoryTest {
             """
                 .formatted(pasted, start, many, start));
     History trace = History.read(file);
-    assertThat(new MergeWork(trace, true).run()).isEqualTo(start + "\u4e2d" + pasted);
+    assertThat(new InternalMerge(trace, true).run()).isEqualTo(start + "\u4e2d" + pasted);
     try (OpenStoreWork store = new OpenStoreWork(trace)) {
       store.prepare();
-      assertThat(store.run()).isEqualTo(start + "\u4e2d" + pasted);
+      store.run();
+      assertThat(store.result()).isEqualTo(start + "\u4e2d" + pasted);
     }
   }
 
   @Test
   void merge_concurrentWordsAtOnePosition_doNotInterleave() {
     History history = TypingHistoryGenerator.crowd(30);
-    assertThat(new MergeWork(history, true).run().substring(1, 151).split(" "))
+    assertThat(new InternalMerge(history, true).run().substring(1, 151).split(" "))
         .containsExactlyInAnyOrder(history.text().substring(1, 151).split(" "));
-  }
-
-  @Test
-  void setFields_producesTheExpectedValues() {
-    History history = TypingHistoryGenerator.fields(500);
-    SetFieldsWork fields = new SetFieldsWork(history);
-    for (int i = 0; i < 2; i++) {
-      fields.prepare();
-      assertThat(fields.run()).isEqualTo(history.text());
-    }
   }
 
   /**
@@ -130,7 +126,7 @@ class EditHistoryTest {
         """);
     History trace = History.read(file);
     assertThat(trace.isConcurrent()).isFalse();
-    assertThat(new MergeWork(trace, true).run()).isEqualTo("a_");
+    assertThat(new InternalMerge(trace, true).run()).isEqualTo("a_");
   }
 
   @Test

@@ -33,7 +33,7 @@ class MergeSpeedTest {
   @Test
   void merge_oneWriterEditByEdit_hasNotRegressed() {
     assertSpeed(
-        new MergeWork(TypingHistoryGenerator.singleWriter(EDITS), true),
+        new InternalMerge(TypingHistoryGenerator.singleWriter(EDITS), true),
         new JdkBaseline(TypingHistoryGenerator.singleWriter(EDITS)),
         1.25);
   }
@@ -41,22 +41,22 @@ class MergeSpeedTest {
   @Test
   void merge_twoWritersEditByEdit_hasNotRegressed() {
     History history = TypingHistoryGenerator.liveCollaboration(EDITS);
-    assertSpeed(new MergeWork(history, true), new JdkBaseline(history), 2.0);
+    assertSpeed(new InternalMerge(history, true), new JdkBaseline(history), 2.0);
   }
 
   @Test
   void merge_twoWritersAtOnce_hasNotRegressed() {
     History history = TypingHistoryGenerator.liveCollaboration(EDITS);
-    assertSpeed(new MergeWork(history, false), new JdkBaseline(history), 1.4);
+    assertSpeed(new InternalMerge(history, false), new JdkBaseline(history), 1.4);
   }
 
   @Test
   void merge_longBranchesAtOnce_hasNotRegressed() {
     History history = TypingHistoryGenerator.offlineBranches(EDITS);
-    assertSpeed(new MergeWork(history, false), new JdkBaseline(history), 0.85);
+    assertSpeed(new InternalMerge(history, false), new JdkBaseline(history), 0.85);
   }
 
-  private static void assertSpeed(MergeWork merge, JdkBaseline baseline, double expectedRatio) {
+  private static void assertSpeed(InternalMerge merge, JdkBaseline baseline, double expectedRatio) {
     assumeTrue(
         ManagementFactory.getRuntimeMXBean().getInputArguments().contains(C1),
         "skipped: the expected ratios require a JVM with " + C1);

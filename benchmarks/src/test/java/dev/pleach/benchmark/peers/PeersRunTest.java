@@ -38,24 +38,29 @@ class PeersRunTest {
   void tables_ratio_comparesWithTheFastestOtherLibrary() {
     assertThat(new Report(FIGURES).tables().replaceAll(" +", " "))
         .contains(
-            "| typed: one person types, edit by edit | 0.50 | 25 ± 10 % | 100 ± 0 % | 50 ± 0 %")
-        .contains("| | 9.0 (once) | > 30 s | wrong text |")
+            "| typed: type a long text edit by edit, and save | 0.50 | 25 ± 10 % (3) | 100 ± 0 % (3) | 50 ± 0 % (3)")
+        .contains("| | 9.0 (1) | > 30 s | wrong text |")
         .contains("| typed | 1,234 | 1,234 | 1,234 |");
   }
 
   @Test
-  void tables_withHashing_addTheFloorToBothSides() {
-    Report report =
-        new Report(
-            List.of(
-                figure(Workload.WHOLE, PeerLibrary.PLEACH, 12),
-                figure(Workload.WHOLE, PeerLibrary.YJS, 6),
-                figure(Workload.WHOLE, PeerLibrary.HASHING, 4),
-                figure(Workload.WHOLE, PeerLibrary.PLEACH_FROM_BYTES, 30)));
-    assertThat(report.ratio(Workload.WHOLE)).contains(2.0);
-    assertThat(report.tables().replaceAll(" +", " "))
-        .contains("| whole | 4.0 | 16.0 | 1.60 | 30.0 | 3.00 |");
-    assertThat(new PeersPlot(report).toSvg()).doesNotContain("hashing");
+  void options_formerInternalColumns_areAccepted() {
+    PeersOptions options =
+        PeersOptions.of(
+            List.of("--rows", "repeated", "--peers", "json-joy,hashing,pleach-from-bytes"));
+    assertThat(options.workloads()).containsExactly(Workload.REPEATED);
+    assertThat(options.peers()).containsExactly(PeerLibrary.PLEACH, PeerLibrary.JSON_JOY);
+    assertThat(options.namesHashing()).isTrue();
+  }
+
+  @Test
+  void verifier_reorderedText_isAcceptedOnlyForInsertsAtOnePosition() {
+    assertThat(RoundRunner.verifier("ab", Workload.LIVE.allowsAnyOrder(List.of())))
+        .accepts("ab")
+        .rejects("ba");
+    assertThat(RoundRunner.verifier("ab", Workload.CROWD.allowsAnyOrder(List.of())))
+        .accepts("ba")
+        .rejects("a", "abb");
   }
 
   @Test
@@ -88,17 +93,20 @@ class PeersRunTest {
             out.toString()),
         new PrintStream(text, true, UTF_8),
         new PrintStream(new ByteArrayOutputStream(), true, UTF_8));
-    assertThat(text.toString(UTF_8)).contains("whole: live, in one piece").doesNotContain("failed");
+    assertThat(text.toString(UTF_8))
+        .contains("whole: apply two writers' edits at once")
+        .doesNotContain("failed");
     assertThat(Files.readString(out)).contains("peers.whole");
   }
 
   @Test
   void options_invalidArguments_reportTheRemedy() {
     Map.of(
-            List.of("--rows", "typed,none"), "typed,told",
+            List.of("--rows", "typed,none"), "typed,saved",
             List.of("--peers", "jjs"), "yjs",
             List.of("--rounds", "0"), "a positive integer",
             List.of("--out", "no/such/folder/x.json"), "an existing folder",
+            List.of("--budget", "soon"), "a positive integer",
             List.of("--plot"), "needs a value",
             List.of("--fast"), "--help")
         .forEach(

@@ -1,5 +1,5 @@
 // Runs OrbitDB as one of the measured libraries: node --expose-gc peer.mjs orbitdb TASK HISTORY.
-// PleachPeer.java describes the protocol on standard input and output.
+// JavaPeer.java describes the protocol on standard input and output.
 // TwoNodeWork.java does the same work with Pleach.
 import { once } from 'node:events';
 import fs from 'node:fs';

@@ -1,5 +1,5 @@
 //! Runs diamond-types as one of the measured libraries: peer TASK HISTORY.
-//! PleachPeer.java describes the protocol on standard input and output, and Task.java the tasks.
+//! JavaPeer.java describes the protocol on standard input and output, and Task.java the tasks.
 use diamond_types::list::{encoding::ENCODE_FULL, ListCRDT, OpLog};
 use serde_json::{json, Value};
 use std::io::BufRead;
@@ -35,6 +35,10 @@ fn edit(all: &[Patch]) -> ListCRDT {
     doc
 }
 
+fn load_text(bytes: &[u8]) -> String {
+    OpLog::load_from(bytes).unwrap().checkout_tip().content().to_string()
+}
+
 fn millis(clock: libc::clockid_t) -> f64 {
     let mut time = libc::timespec { tv_sec: 0, tv_nsec: 0 };
     unsafe { libc::clock_gettime(clock, &mut time) };
@@ -44,20 +48,20 @@ fn millis(clock: libc::clockid_t) -> f64 {
 fn main() {
     let arguments: Vec<String> = std::env::args().collect();
     let all = read(&arguments[2]);
-    let bytes = edit(&all).oplog.encode(ENCODE_FULL);
-    let from_bytes = || OpLog::load_from(&bytes).unwrap().checkout_tip().content().to_string();
-    let run: Box<dyn Fn() -> String> = match arguments[1].as_str() {
-        "edit" => Box::new(|| edit(&all).branch.content().to_string()),
-        "open" => Box::new(from_bytes),
-        other => panic!("unknown task {other}"),
-    };
+    let mut bytes = edit(&all).oplog.encode(ENCODE_FULL);
     println!("{{}}");
     for _ in std::io::stdin().lock().lines() {
         let process = millis(libc::CLOCK_PROCESS_CPUTIME_ID);
         let thread = millis(libc::CLOCK_THREAD_CPUTIME_ID);
-        let text = run();
+        let mut text = None;
+        match arguments[1].as_str() {
+            "edit" => bytes = edit(&all).oplog.encode(ENCODE_FULL),
+            "open" => text = Some(load_text(&bytes)),
+            other => panic!("unknown task {other}"),
+        }
         let ms = millis(libc::CLOCK_THREAD_CPUTIME_ID) - thread;
         let all = millis(libc::CLOCK_PROCESS_CPUTIME_ID) - process;
+        let text = text.unwrap_or_else(|| load_text(&bytes));
         println!("{}", json!({ "ms": ms, "all": all, "bytes": bytes.len(), "text": text }));
     }
 }

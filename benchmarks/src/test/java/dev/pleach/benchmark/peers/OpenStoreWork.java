@@ -13,19 +13,15 @@ import dev.pleach.crdt.Path;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Reads a text with a freshly started replica from a durable store. The store contains the complete
  * history in signed blocks of 64 edits.
  */
-final class OpenStoreWork implements PleachPeer.Work {
+final class OpenStoreWork implements Work {
   private static final int EDITS_PER_BLOCK = 64;
   private static final Path TEXT = Path.of("text");
   private static final DocumentName DOCUMENT = BenchmarkReplica.document("typed");
@@ -33,7 +29,7 @@ final class OpenStoreWork implements PleachPeer.Work {
   private final KeyStore keys = InMemKeyStore.create();
   private final ScratchDirectory directory = ScratchDirectory.create();
   private final Store store;
-  private final long storedBytes;
+  private String text = "";
   private Optional<BenchmarkReplica> openReplica = Optional.empty();
 
   OpenStoreWork(History history) {
@@ -50,7 +46,6 @@ final class OpenStoreWork implements PleachPeer.Work {
       }
       type(benchmarkReplica, edits);
     }
-    storedBytes = bytes(directory) - emptyBytes();
     store = open();
   }
 
@@ -82,24 +77,9 @@ final class OpenStoreWork implements PleachPeer.Work {
         benchmarkReplica.replica().edit(DOCUMENT, (editor, now) -> edit.applyTo(editor)));
   }
 
-  private static long emptyBytes() {
-    try (ScratchDirectory empty = ScratchDirectory.create()) {
-      RocksStores.open(RocksStoreOptions.of(empty.path())).close();
-      return bytes(empty);
-    }
-  }
-
-  private static long bytes(ScratchDirectory directory) {
-    try (Stream<java.nio.file.Path> files = Files.walk(directory.path())) {
-      return files.filter(Files::isRegularFile).mapToLong(file -> file.toFile().length()).sum();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   @Override
-  public long storedBytes() {
-    return storedBytes;
+  public String result() {
+    return text;
   }
 
   @Override
@@ -109,10 +89,11 @@ final class OpenStoreWork implements PleachPeer.Work {
   }
 
   @Override
-  public String run() {
-    return BenchmarkReplica.await(openReplica.orElseThrow().replica().read(DOCUMENT.documentId()))
-        .flatMap(snapshot -> snapshot.text(TEXT))
-        .orElse("");
+  public void run() {
+    text =
+        BenchmarkReplica.await(openReplica.orElseThrow().replica().read(DOCUMENT.documentId()))
+            .flatMap(snapshot -> snapshot.text(TEXT))
+            .orElse("");
   }
 
   @Override

@@ -1,0 +1,120 @@
+package dev.pleach.benchmark.peers;
+
+import dev.pleach.benchmark.peers.History.Patch;
+import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.LocalDocument;
+import dev.pleach.crdt.Path;
+import dev.pleach.dag.Value;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/** Measures Pleach through {@link LocalDocument}, which signs and verifies commits. */
+final class PleachDocument implements MeasuredDocument {
+  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final Path TEXT = Path.of("text");
+  private static final Path FIELDS = Path.of("fields");
+  private static final Path LIST = Path.of("list");
+
+  private final LocalDocument document;
+
+  private PleachDocument(LocalDocument document) {
+    this.document = document;
+  }
+
+  static MeasuredDocument create() {
+    LocalDocument document = LocalDocument.create("measured", RANDOM::nextBytes);
+    document.edit(editor -> editor.make(TEXT, ContainerType.TEXT));
+    return new PleachDocument(document);
+  }
+
+  @Override
+  public MeasuredDocument load(byte[] saved) {
+    return new PleachDocument(LocalDocument.load(saved, RANDOM::nextBytes));
+  }
+
+  @Override
+  public MeasuredDocument fork() {
+    return new PleachDocument(document.fork());
+  }
+
+  @Override
+  public void edit(List<Patch> patches) {
+    document.edit(
+        editor -> {
+          for (Patch patch : patches) {
+            if (patch.deleted() > 0) {
+              editor.deleteText(TEXT, patch.position(), patch.deleted());
+            }
+            if (!patch.inserted().isEmpty()) {
+              editor.insertText(TEXT, patch.position(), patch.inserted());
+            }
+          }
+        });
+  }
+
+  @Override
+  public void markBold(int position, int length) {
+    document.edit(editor -> editor.markText(TEXT, position, length, "bold", Value.of(true)));
+  }
+
+  @Override
+  public void set(String field, String value) {
+    document.edit(editor -> editor.set(FIELDS.key(field), Value.of(value)));
+  }
+
+  @Override
+  public void push(String value) {
+    document.edit(editor -> editor.push(LIST, List.of(Value.of(value))));
+  }
+
+  @Override
+  public Supplier<byte[]> trackUpdates() {
+    byte[] version = document.version();
+    return () -> document.updatesSince(version);
+  }
+
+  @Override
+  public void apply(byte[] updates) {
+    document.apply(updates);
+  }
+
+  @Override
+  public byte[] save() {
+    return document.save();
+  }
+
+  @Override
+  public String text() {
+    return document.read().text(TEXT).orElseThrow();
+  }
+
+  @Override
+  public String markedText() {
+    StringBuilder text = new StringBuilder();
+    for (Value value : document.read().spans(TEXT).orElseThrow()) {
+      Map<String, Value> span = ((Value.MapValue) value).entries();
+      String part = string(Objects.requireNonNull(span.get("insert")));
+      text.append(span.containsKey("attributes") ? part.toUpperCase(Locale.ROOT) : part);
+    }
+    return text.toString();
+  }
+
+  @Override
+  public String field(String name) {
+    return string(document.read().get(FIELDS.key(name)).orElseThrow());
+  }
+
+  @Override
+  public List<String> list() {
+    Value.ListValue list = (Value.ListValue) document.read().get(LIST).orElseThrow();
+    return list.values().stream().map(PleachDocument::string).toList();
+  }
+
+  private static String string(Value value) {
+    return ((Value.Text) value).value();
+  }
+}
