@@ -46,7 +46,7 @@ record PeersOptions(
                            one: a sequential history for typed, saved, opened, resumed, forked,
                            told and apart, which turns two parts of the history into branches; a
                            concurrent history for live, whole and repeated. May be given twice.
-                           FILE may also name these generated histories; only the last is concurrent:
+                           FILE may also name a generated history; only the last is concurrent:
                            %s
         --warmup SECONDS   continue each library's warm-up for this long. The default warm-up of at
                            most 20 runs ends before the JVM has compiled a short workload
