@@ -106,6 +106,7 @@
     <archunit.version>1.5.0</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
+    <automerge.version>0.0.7</automerge.version>
     <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
     <protobuf.version>4.36.2</protobuf.version>
     <h2.version>2.4.240</h2.version>
@@ -459,6 +460,11 @@
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer</artifactId>
         <version>${jazzer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.automerge</groupId>
+        <artifactId>automerge</artifactId>
+        <version>${automerge.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>

@@ -97,7 +97,6 @@
     <dependency>
       <groupId>org.automerge</groupId>
       <artifactId>automerge</artifactId>
-      <version>0.0.7</version>
     </dependency>
     <!-- The databases that collections are compared with. -->
     <dependency>
