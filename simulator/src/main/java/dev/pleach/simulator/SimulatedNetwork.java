@@ -36,7 +36,9 @@ public final class SimulatedNetwork {
   /** The timeout of a dial. */
   public static final Duration DIAL_MAX = Duration.ofSeconds(10);
 
-  private static final String ADDRESS_PREFIX = "/simulated/";
+  /** Ends like a real address, so that a replicator knows its peer before the first dial. */
+  private static final String ADDRESS_PREFIX = "/simulated/p2p/";
+
   private static final Duration HANDSHAKE_RETRY_DELAY = Duration.ofSeconds(1);
 
   private final Timeline timeline;
