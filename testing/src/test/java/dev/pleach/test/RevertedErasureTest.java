@@ -61,6 +61,21 @@ class RevertedErasureTest {
   }
 
   @Test
+  void eraseById_twiceByARemovedAdmin_keepsTheLaterInsert() {
+    team.collection(bob, "till").eraseById("x");
+    team.collection(bob, "till").insertOne(Document.of("_id", "x"));
+    team.collection(bob, "till").eraseById("x");
+    team.network.meet(bob, cat);
+    team.collection(cat, "till").insertOne(Document.of("_id", "x", "owner", "cat"));
+
+    removeBob();
+
+    assertThat(team.collection(team.ann, "till").findById("x"))
+        .contains(Document.of("_id", "x", "sum", 100, "owner", "cat"));
+    team.network.assertConverged(team.ann, cat);
+  }
+
+  @Test
   void revoke_afterAGrant_onADeviceWithoutTheCollection_keepsTheWrites() {
     team.database(team.ann).members().grant("cat", Role.ADMIN, List.of());
     team.collection(cat, "bank").insertOne(Document.of("_id", "y"));

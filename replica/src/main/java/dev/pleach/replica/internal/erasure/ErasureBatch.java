@@ -120,6 +120,7 @@ public final class ErasureBatch {
           .filter(entry -> entry.nextGenerationBlock().isEmpty())
           .forEach(entry -> namesToKeep.add(entry.name(scope)));
     }
+    Map<DocumentName, DocumentName> hiddenByRestored = new LinkedHashMap<>();
     for (Erasure erasure : unauthorized) {
       ScopeId scope = erasure.scope(list);
       if (erasure.isEntireScope()
@@ -129,17 +130,30 @@ public final class ErasureBatch {
       }
       erasure.entries().stream()
           .filter(entry -> !namesToKeep.contains(entry.name(scope)))
-          .forEach(entry -> undo(entry.name(scope), entry, reverted));
+          .forEach(entry -> undo(entry.name(scope), entry, hiddenByRestored));
+    }
+    // If a key was erased several times, only its earliest restored incarnation is visible.
+    Set<DocumentName> successors = new HashSet<>();
+    hiddenByRestored.keySet().forEach(name -> successors.add(Tombstones.nextIncarnation(name)));
+    for (DocumentName name : hiddenByRestored.keySet()) {
+      if (!successors.contains(name)) {
+        for (DocumentName hidden = hiddenByRestored.get(name);
+            hidden != null;
+            hidden = hiddenByRestored.get(hidden)) {
+          reverted.add(hidden, name, removal);
+        }
+      }
     }
   }
 
-  private void undo(DocumentName name, Erasure.Entry entry, RevertedErasures reverted) {
+  private void undo(
+      DocumentName name, Erasure.Entry entry, Map<DocumentName, DocumentName> hiddenByRestored) {
     Optional<Tombstones.Tombstone> tombstone = tombstones.find(name);
     if (tombstone.isPresent()) {
       DocumentName hidden = tombstones.current(name);
       removal.addReplacement(hidden, name); // The document's rows leave the views.
       if (tombstone.equals(ERASED)) {
-        reverted.add(hidden, name, removal);
+        hiddenByRestored.put(name, hidden);
       }
     }
     generations.undo(name, entry, removal);
