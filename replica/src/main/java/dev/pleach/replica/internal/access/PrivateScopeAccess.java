@@ -54,8 +54,8 @@ final class PrivateScopeAccess implements ScopeAccess {
 
   @Override
   public boolean canValidate(Block block, PublicKey from) {
-    return lastResult.filter(result -> result.appliesTo(block)).isPresent()
-        || log.log().knows(block.fields().authority());
+    // The cached result is no proof, because a failed write removes entries from the member log.
+    return log.log().knows(block.fields().authority());
   }
 
   @Override
