@@ -23,8 +23,8 @@ enum Action {
   EDIT_TREE(8, EditActions::editTree, Feature.TREES),
   TRANSFER(7, EditActions::transfer, Feature.TRANSACTIONS),
   UPDATE_FILLERS(4, LargeCallActions::updateFillers, Feature.LARGE_CALLS),
-  UNDO_OR_REDO(7, EditActions::undoOrRedo, Feature.UNDO),
-  REVERT(6, EditActions::revert, Feature.REVERT),
+  UNDO_OR_REDO(7, UndoActions::undoOrRedo, Feature.UNDO),
+  REVERT(6, UndoActions::revert, Feature.REVERT),
 
   ERASE(3, RemovalActions::erase, Feature.ERASE),
   ERASE_BLINDLY(4, RemovalActions::eraseBlindly, Feature.BLIND_ERASE),
@@ -43,7 +43,7 @@ enum Action {
   FETCH_COLLECTION(1, SharingActions::fetchCollection, Feature.PARTIAL_DEVICE),
   SUBSCRIBE(5, SubscriptionActions::change, Feature.SUBSCRIPTIONS),
   ASK_PEERS(2, SubscriptionActions::askPeers, Feature.SUBSCRIPTIONS),
-  CHANGE_ROLE(3, SharingActions::changeRole, Feature.MEMBERS),
+  CHANGE_ROLE(3, MemberActions::changeRole, Feature.MEMBERS),
   ATTACH(4, SharingActions::attach, Feature.ATTACHMENTS),
   BACK_UP(4, SharingActions::backUp, Feature.BACKUPS),
   SYNC_FOLDER(7, SharingActions::syncFolder, Feature.FOLDER),
@@ -59,7 +59,19 @@ enum Action {
   START_ON_OLD_FORMAT(4, DeviceActions::startOnOldFormat, Feature.OLD_FORMAT),
   FILL_OR_FREE_DISK(4, DeviceActions::fillOrFreeDisk, Feature.FULL_DISK),
   CHANGE_TIME(3, DeviceActions::changeTime, Feature.CLOCKS),
-  DEGRADE_NETWORK(3, NetworkActions::degrade, Feature.FRAME_LOSS);
+  DEGRADE_NETWORK(3, NetworkActions::degrade, Feature.FRAME_LOSS),
+  UPSERT(7, EditActions::upsert, Feature.UPSERTS),
+  REPLACE(6, EditActions::replace, Feature.REPLACEMENTS),
+  TYPE_WITH_MARK(7, EditActions::typeWithMark, Feature.MARKS),
+  EDIT_TAGS(12, ConflictHandlers::editTags, Feature.CONFLICT_HANDLER),
+  MEET_RELAY(7, NetworkActions::meetRelay, Feature.RELAY),
+  ADD_OWN_DEVICE(2, MemberActions::addOwnDevice, Feature.OWN_DEVICES),
+  CHANGE_ROLE_AS_ADMIN(3, MemberActions::changeRoleAsAdmin, Feature.ADMINS),
+  SET_PRICE(4, MemberActions::setPrice, Feature.WRITE_RULES),
+  RESTRICT_REPLICATOR(3, NetworkActions::restrictReplicator, Feature.REPLICATORS),
+  WAIT(8, WaitActions::await, Feature.WAITS),
+  FAIL_AFTER_WRITE(4, DeviceActions::failAfterWrite, Feature.IN_DOUBT_COMMITS),
+  LIMIT_BANDWIDTH(3, NetworkActions::limitBandwidth, Feature.BANDWIDTH);
 
   /** Performs an action, and chooses the action's arguments with the given random generator. */
   interface Body {
@@ -82,7 +94,10 @@ enum Action {
 
   /** Returns the relative frequency of this action in a scenario with the given features. */
   int weight(Set<Feature> features) {
-    return features.containsAll(required) ? weight : 0;
+    boolean isRedundant =
+        features.contains(Feature.SEQUENTIAL)
+            && Set.of(MEET, MEET_CUT_OFF, MEET_RELAY).contains(this);
+    return features.containsAll(required) && !isRedundant ? weight : 0;
   }
 
   void perform(Run run, SeededRandom random) throws IOException {

@@ -16,6 +16,17 @@ final class AttachmentExpiry {
   private final Map<Attachment, Duration> unreferencedSince = new HashMap<>();
   private final Set<Attachment> expired = new HashSet<>();
   private final Set<Attachment> restored = new HashSet<>();
+  private final Set<Attachment> discarded = new HashSet<>();
+
+  /**
+   * Records that a device has discarded its data, which may include the only copy of its
+   * attachments.
+   */
+  void onDiscarded(String device) {
+    authors.keySet().stream()
+        .filter(one -> authors.get(one).equals(device))
+        .forEach(discarded::add);
+  }
 
   void onAdded(String device, Attachment attachment) {
     authors.put(attachment, device);
@@ -42,6 +53,8 @@ final class AttachmentExpiry {
   }
 
   boolean mayBeDeleted(Attachment attachment) {
-    return restored.contains(attachment) && expired.contains(attachment);
+    return Exemption.ONLY_COPY.covers(discarded.contains(attachment))
+        || Exemption.ATTACHMENT.covers(
+            restored.contains(attachment) && expired.contains(attachment));
   }
 }

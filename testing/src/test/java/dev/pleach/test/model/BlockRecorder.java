@@ -1,6 +1,5 @@
 package dev.pleach.test.model;
 
-import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
@@ -17,10 +16,13 @@ import dev.pleach.test.NetworkInspector;
 import dev.pleach.test.TestDevice;
 import dev.pleach.test.TestNetwork;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,7 +38,8 @@ final class BlockRecorder {
   private final List<Block> memberEntries = new ArrayList<>();
   private final Map<DocumentId, List<PurgeRecord>> recordsByTarget = new LinkedHashMap<>();
   private final Map<Cid, PurgeRecord> records = new HashMap<>();
-  private final Map<AuthorId, String> devicesByAuthor = new HashMap<>();
+  private final List<Block> order = new ArrayList<>();
+  private final Map<Cid, Set<String>> devicesByBlock = new HashMap<>();
   private final Map<String, Keyring> keyrings = new HashMap<>();
   private final Map<SimulatedDisk, Set<Cid>> stubs = new HashMap<>();
   private Optional<MemberLog> members = Optional.empty();
@@ -67,18 +70,22 @@ final class BlockRecorder {
         .forEach(row -> StoredMarks.stubCid(row).ifPresent(stubsOfDisk::add));
     boolean hasPacks =
         batch.indexRows().stream().anyMatch(row -> row.index().equals(DiskContents.PACK));
-    (hasPacks ? disk.blocks().values() : batch.blocks()).forEach(signed -> record(signed.block()));
+    String device =
+        network.devices().stream()
+            .filter(one -> NetworkInspector.disk(one).equals(disk))
+            .findFirst()
+            .orElseThrow()
+            .name();
+    (hasPacks ? disk.blocks().values() : batch.blocks())
+        .forEach(signed -> record(device, signed.block()));
   }
 
-  private void record(Block block) {
+  private void record(String device, Block block) {
+    onStored(device, block.cid());
     if (block.isStub() || originals.putIfAbsent(block.cid(), block) != null) {
       return;
     }
-    if (!devicesByAuthor.containsKey(block.author())) {
-      network
-          .devices()
-          .forEach(one -> devicesByAuthor.put(NetworkInspector.author(one), one.name()));
-    }
+    order.add(block);
     times.put(block.cid(), network.elapsed());
     if (block.payloadType() == Block.TYPE_MEMBERS) {
       memberEntries.add(block);
@@ -93,9 +100,34 @@ final class BlockRecorder {
             });
   }
 
-  /** Returns the name of the device that has signed with a key, or the empty string. */
-  String deviceOf(AuthorId author) {
-    return devicesByAuthor.getOrDefault(author, "");
+  void onStored(String device, Cid block) {
+    devicesByBlock.computeIfAbsent(block, any -> new LinkedHashSet<>()).add(device);
+  }
+
+  /** Returns the names of the devices that have ever stored a block. */
+  Set<String> devicesOf(Cid block) {
+    return devicesByBlock.get(block);
+  }
+
+  /** Returns the name of the device that has created a block. */
+  String firstDeviceOf(Cid block) {
+    return devicesOf(block).iterator().next();
+  }
+
+  /** Returns the blocks in the order of their creation, without the first {@code count} blocks. */
+  List<Block> blocksSince(int count) {
+    return order.subList(count, order.size());
+  }
+
+  Set<Cid> withAncestors(List<Cid> heads) {
+    Set<Cid> found = new HashSet<>();
+    for (Deque<Cid> pending = new ArrayDeque<>(heads); !pending.isEmpty(); ) {
+      Cid cid = pending.pop();
+      if (found.add(cid)) {
+        pending.addAll(originals.get(cid).links());
+      }
+    }
+    return found;
   }
 
   boolean hasRestoredOriginal() {

@@ -1,9 +1,14 @@
 package dev.pleach.test.model;
 
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Member;
 import dev.pleach.replica.Replica;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Provides the conditions and the formatting that several checks share. */
 final class Checks {
@@ -25,9 +30,32 @@ final class Checks {
         || database.members().self().flatMap(Member::role).filter(Role::mayWrite).isPresent();
   }
 
-  static boolean hasOnlyAcceptedWrites(Peer peer) {
-    Database database = peer.database();
-    return !database.isPrivate() || database.members().revokedLocalWrites().isEmpty();
+  static boolean isWaiting(Run run, Peer peer, DocumentId document) {
+    return (run.has(Feature.TRANSACTIONS) || run.has(Feature.LARGE_CALLS))
+        && run.ask(peer, Replica::documentsAwaitingTransactions).contains(document);
+  }
+
+  /**
+   * Returns true if a device may show another state of a document than its peers and its backups
+   * do.
+   */
+  static boolean hasLocalState(Run run, Peer peer, String collection, Document document) {
+    Value id = document.id().orElseThrow();
+    return Exemption.WAITING.covers(
+            isWaiting(run, peer, peer.database().collection(collection).documentId(id)))
+        || Exemption.REVOKED.covers(
+            run.rights.wasDemoted(peer.name())
+                && peer.database()
+                    .members()
+                    .revokedLocalWrites()
+                    .getOrDefault(collection, List.of())
+                    .contains(id));
+  }
+
+  /** Returns the documents that only one of two lists contains. */
+  static Stream<Document> difference(List<Document> one, List<Document> other) {
+    return Stream.concat(one.stream(), other.stream())
+        .filter(document -> !one.contains(document) || !other.contains(document));
   }
 
   /** Formats a value without the long byte strings of its padding. */

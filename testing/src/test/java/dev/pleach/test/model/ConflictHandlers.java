@@ -6,13 +6,18 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.Watch;
+import dev.pleach.simulator.SeededRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Registers a conflict handler for the field that most writes set, and checks its effect. */
+/** Registers conflict handlers for a number and for a list of tags, and checks their effects. */
 final class ConflictHandlers {
   private static final String FIELD = "rank";
+  private static final String TAGS = "tags";
 
   private ConflictHandlers() {}
 
@@ -24,6 +29,12 @@ final class ConflictHandlers {
     for (String name : database.localCollections()) {
       peer.conflictHandlers.add(
           database.resolveConflicts(name, FIELD, List.of(0, 1, 2), ConflictHandlers::merge));
+      peer.conflictHandlers.add(
+          database.resolveConflicts(
+              name,
+              TAGS,
+              List.of(List.of(), List.of("a"), List.of("a", "b")),
+              ConflictHandlers::mergeTags));
     }
   }
 
@@ -44,12 +55,96 @@ final class ConflictHandlers {
           peer.database()
               .collection(name)
               .conflicts(Filter.all())
-              .filter(conflict -> conflict.path().equals(FIELD))
+              .filter(conflict -> Set.of(FIELD, TAGS).contains(conflict.path()))
               .toList();
       run.check(
           conflicts.isEmpty(),
           Invariant.CONFLICTS_RESOLVED,
           () -> peer + " still has " + conflicts);
+    }
+    DocumentLocation.ALL.forEach(
+        location -> checkTags(run, DocumentView.read(run, peer, location).orElseThrow()));
+  }
+
+  /**
+   * The handler of docs/explanation/conflicts.md: a tag stays unless one side has removed the tag.
+   */
+  private static Set<Value> mergeTags(Optional<Value> base, Value ours, Value theirs) {
+    Set<Value> tags = new TreeSet<>(Sort.ofValues());
+    tags.addAll(elements(ours));
+    tags.addAll(elements(theirs));
+    base.stream()
+        .flatMap(list -> elements(list).stream())
+        .filter(tag -> !elements(ours).contains(tag) || !elements(theirs).contains(tag))
+        .forEach(tags::remove);
+    return tags;
+  }
+
+  private static List<Value> elements(Value list) {
+    return ((Value.ListValue) list).values();
+  }
+
+  private static Value tagOf(Write write) {
+    return Value.of("tag " + (1_000 + write.number()));
+  }
+
+  /** Sets the list of tags, with a new tag and often without the newest earlier tag. */
+  static void editTags(Run run, SeededRandom random) {
+    boolean removes = random.chance(0.5);
+    EditActions.update(
+        run,
+        random,
+        removes ? "replaces a tag" : "adds a tag",
+        (write, seen) -> {
+          List<Value> tags = new ArrayList<>(seen.list(TAGS).orElse(List.of()));
+          if (removes && !tags.isEmpty()) {
+            tags.remove(tags.size() - 1);
+          }
+          tags.add(tagOf(write));
+          run.model.tags.put(write, tags);
+          return Change.set(TAGS, tags);
+        });
+  }
+
+  /** Checks that each tag is present unless a user has set a list without the tag. */
+  private static void checkTags(Run run, DocumentView view) {
+    Expectation expected = view.expected();
+    List<Value> shown = view.shown().flatMap(one -> one.list(TAGS)).orElse(List.of());
+    Set<Edit> sets =
+        Ledger.select(
+            expected.edits,
+            edit -> edit.origin().write.filter(run.model.tags::containsKey).isPresent());
+    for (Edit adder :
+        Ledger.select(sets, edit -> edit.write.isPresent() && expected.isInEffect(edit))) {
+      Value tag = tagOf(adder.write.orElseThrow());
+      Set<Edit> later = Ledger.select(sets, edit -> edit.past.contains(adder));
+      Set<Edit> removers =
+          Ledger.select(
+              later,
+              edit ->
+                  edit.write.filter(write -> !run.model.tags.get(write).contains(tag)).isPresent());
+      if (Exemption.CONFLICT.covers(
+          later.stream().anyMatch(edit -> edit.target.isPresent())
+              || run.rights.isContested(adder))) {
+        continue; // An undo, or a handler that did not see the revoked tag, has set the whole list.
+      }
+      if (shown.contains(tag)
+          ? removers.stream().anyMatch(expected::isInEffect)
+          : removers.isEmpty()) {
+        List<Edit> resolutions =
+            expected.ofKind(Edit.Kind.BACKGROUND).filter(one -> one.past.contains(adder)).toList();
+        Optional<Cause> cause =
+            Cause.CONCURRENT_RESOLUTION
+                .when(
+                    resolutions.stream()
+                        .anyMatch(one -> removers.stream().anyMatch(one::isConcurrentWith)))
+                .or(() -> Cause.HANDLER_BASE.when(!resolutions.isEmpty() && !removers.isEmpty()))
+                .or(() -> new MergeCauses(expected, run.rights).ofLoss(adder));
+        run.fail(
+            removers.isEmpty() ? Invariant.DURABILITY : Invariant.STAYS_REMOVED,
+            cause,
+            view + " has the tags " + shown + ", and " + tag + " was removed by " + removers);
+      }
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.pleach.test.model;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.docdb.Document;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Performs the actions that inject faults into a single device. */
 final class DeviceActions {
@@ -25,15 +27,15 @@ final class DeviceActions {
     run.log(peer + (crashes ? " loses power and starts" : " restarts"));
     run.network.settle();
     Map<String, List<Document>> before = peer.readAll();
+    Set<Cid> blocks = run.ledger.blocksOn(peer.device);
     if (crashes) {
       peer.device.crash();
     }
     peer.device.restart();
     run.network.settle();
     Map<String, List<Document>> after = peer.readAll();
-    // A restart lets a device finish the work that a full disk had stopped, and read its folder.
     run.check(
-        before.equals(after) || run.has(Feature.FULL_DISK) || run.has(Feature.FOLDER),
+        before.equals(after) || !blocks.equals(run.ledger.blocksOn(peer.device)),
         Invariant.RESTART_CHANGES_NOTHING,
         () ->
             peer
@@ -89,9 +91,7 @@ final class DeviceActions {
       peer.snapshot = Optional.of(peer.device.snapshot());
     } else {
       run.log(peer + " is restored from its snapshot");
-      run.model.writesOn(peer.name()).clear();
-      run.model.restored.add(peer.name());
-      run.model.onDataLoss();
+      RemovalActions.recordDiscard(run, peer, any -> true);
       run.model.discards.merge(peer.name(), 1, Integer::sum);
       peer.device.restore(peer.snapshot.orElseThrow());
     }
@@ -116,7 +116,15 @@ final class DeviceActions {
     } else {
       int hours = random.pick(List.of(0, 1, -1, 100, -100_000));
       run.log("the clock of " + peer + " is off by " + hours + " hours");
+      run.model.hasWrongClock |= hours != 0;
       peer.device.setClockOffset(Duration.ofHours(hours));
     }
+  }
+
+  static void failAfterWrite(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    run.log("the store of " + peer + " will throw after its next write");
+    peer.hasInDoubtCommit = true;
+    NetworkInspector.failAfterNextWrite(peer.device);
   }
 }

@@ -1,120 +1,159 @@
 package dev.pleach.test.model;
 
+import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import java.math.BigDecimal;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/** Compares the owner's final documents with the model. */
+/** Checks that one document of one device shows each expected write once, and no other write. */
 final class DocumentChecks {
   private final Run run;
   private final Model model;
+  private final DocumentView view;
+  private final Expectation expected;
+  private final MergeCauses causes;
+  private final Document document;
+  private final List<Write> shown;
+  private final boolean lacksPurgedValue;
 
-  /** False while a member lacks the right to write, so that some of its writes have no effect. */
-  private final boolean areAllWritesAuthorized;
-
-  DocumentChecks(Run run, boolean areAllWritesAuthorized) {
+  DocumentChecks(Run run, DocumentView view) {
     this.run = run;
     this.model = run.model;
-    this.areAllWritesAuthorized = areAllWritesAuthorized;
+    this.view = view;
+    this.expected = view.expected();
+    this.causes = new MergeCauses(expected, run.rights);
+    Optional<Document> twin = run.twin.readIfIncomplete(view.peer(), view.location());
+    this.lacksPurgedValue = Exemption.PURGED.covers(twin.isPresent());
+    this.document = twin.or(view::shown).orElse(Document.EMPTY);
+    this.shown = model.writesIn(document);
   }
 
-  void checkDurability(List<Write> required) {
-    for (Write write : required) {
-      Set<Write> seenAtDemotion = model.demoted.get(write.author());
-      if (areAllWritesAuthorized || seenAtDemotion == null || seenAtDemotion.contains(write)) {
-        Document document = run.owner().read(write.location()).orElse(Document.EMPTY);
-        run.check(
-            model.writesIn(document).contains(write),
-            Invariant.DURABILITY,
-            () -> write + " is lost; the document is " + document);
+  void check() {
+    if (Exemption.WAITING.covers(view.isWaiting())) {
+      run.check(
+          expected.edits.stream().anyMatch(edit -> edit.call.size() > 1),
+          Invariant.TRUTHFUL_STATUS,
+          () -> view + " waits without a transaction");
+      return;
+    }
+    checkSum();
+    for (Edit edit : expected.edits) {
+      edit.write.ifPresent(write -> checkWrite(edit, write));
+    }
+    for (Write write : shown) {
+      if (expected.edits.stream().noneMatch(edit -> edit.write.equals(Optional.of(write)))
+          && !isRebased()) {
+        fail(Invariant.STAYS_REMOVED, Optional.empty(), write + " has no commit, but is visible");
+      }
+    }
+    if (shown.isEmpty() && !document.isEmpty() && !expected.exists()) {
+      fail(Invariant.STAYS_REMOVED, Optional.empty(), "the deleted document is visible");
+    }
+  }
+
+  private boolean isRebased() {
+    return Exemption.AFTER_ERASURE.covers(
+        model.mayBeErased(view.document())
+            && expected.ofKind(Edit.Kind.BACKGROUND).findAny().isPresent());
+  }
+
+  private void checkSum() {
+    BigDecimal sum = shown.stream().map(Write::amount).reduce(BigDecimal.ZERO, BigDecimal::add);
+    BigDecimal difference = document.decimal("sum").orElse(BigDecimal.ZERO).subtract(sum);
+    if (difference.signum() != 0) {
+      fail(Invariant.SUMS, causes.ofSum(difference), "the visible writes add up to " + sum);
+    }
+  }
+
+  private void checkWrite(Edit edit, Write write) {
+    int count = Collections.frequency(shown, write);
+    boolean isExpected = expected.isInEffect(edit);
+    if (count > 1) {
+      fail(Invariant.EXACTLY_ONCE, causes.ofLoss(edit), write + " is there " + count + " times");
+    } else if (count == 0 && isExpected) {
+      fail(Invariant.DURABILITY, causes.ofLoss(edit), write + " is missing");
+    } else if (count == 1 && !isExpected) {
+      fail(Invariant.STAYS_REMOVED, causes.ofSurplus(edit), write + " was removed, but is visible");
+    } else if (count == 1) {
+      checkOverwritten(edit, write);
+      if (model.added.containsKey(write)) {
+        checkAddition(edit, write, model.added.get(write));
       }
     }
   }
 
-  void checkDocument(DocumentLocation location) {
-    Document document = run.twin.read(run.owner(), location).orElse(Document.EMPTY);
-    List<Write> writes = model.writesIn(document);
-    run.check(
-        writes.stream().noneMatch(model.refused::contains),
-        Invariant.EXACTLY_ONCE,
-        () -> "a refused write has taken effect in " + document);
-    if (document.isEmpty() || model.recreatedByUndo.contains(location)) {
-      return;
-    }
-    run.check(
-        document.get("inserted").isPresent() || !areAllWritesAuthorized,
-        Invariant.WHOLE_DOCUMENTS,
-        () -> location + " has lost the fields of its insert: " + document);
-    run.check(
-        new HashSet<>(writes).size() == writes.size(),
-        Invariant.EXACTLY_ONCE,
-        () -> "a push was applied twice in " + document);
-    BigDecimal sum = writes.stream().map(Write::amount).reduce(BigDecimal.ZERO, BigDecimal::add);
-    BigDecimal deficit = sum.subtract(document.decimal("sum").orElse(BigDecimal.ZERO));
-    run.check(
-        deficit.signum() == 0,
-        isSumOfSome(deficit, writesRemovedTwice(location))
-            ? Invariant.REMOVED_ONCE
-            : Invariant.EXACTLY_ONCE,
-        () -> "the increments of the logged writes add up to " + sum + " in " + document);
-    if (!model.undone.contains(location) && !model.recreated.contains(location)) {
-      checkCausality(document, writes);
-      writes.forEach(write -> checkAddition(location, document, writes, write));
-    }
-  }
-
-  /**
-   * Returns the writes that were both undone and deleted, if several devices have deleted the
-   * document.
-   */
-  private List<Write> writesRemovedTwice(DocumentLocation location) {
-    return model.deleters.getOrDefault(location, Set.of()).size() < 2
-        ? List.of()
-        : model.undoneWrites.stream()
-            .filter(
-                write -> write.location().equals(location) && model.deletedWrites.contains(write))
-            .toList();
-  }
-
-  private static boolean isSumOfSome(BigDecimal total, List<Write> writes) {
-    if (total.signum() <= 0 || writes.isEmpty()) {
-      return total.signum() == 0;
-    }
-    List<Write> rest = writes.subList(1, writes.size());
-    return isSumOfSome(total, rest) || isSumOfSome(total.subtract(writes.get(0).amount()), rest);
-  }
-
-  private void checkCausality(Document document, List<Write> writes) {
-    for (Write write : writes) {
-      run.check(
-          write.replaced().isEmpty() || !write.replaced().equals(document.text("last")),
+  /** An undo may write an overwritten value again, unless the undo came before the write. */
+  private void checkOverwritten(Edit edit, Write write) {
+    if (write.replaced().isPresent()
+        && write.replaced().equals(document.text("last"))
+        && expected.edits.stream()
+            .noneMatch(undo -> undo.target.isPresent() && !edit.past.contains(undo))) {
+      boolean isBesideReplacement =
+          expected.edits.stream()
+              .anyMatch(
+                  other ->
+                      other.isConcurrentWith(edit)
+                          && other.write.filter(model.replacements::contains).isPresent());
+      fail(
           Invariant.CAUSALITY,
-          () -> write + " has replaced the field 'last', but its old value is back: " + document);
+          Cause.UNCHANGED_FIELD_REPLACED.when(isBesideReplacement).or(() -> causes.ofLoss(edit)),
+          "the value that " + write + " has replaced is back");
     }
   }
 
   /** Checks that a character or a tree node occurs exactly once, unless a write has deleted it. */
-  private void checkAddition(
-      DocumentLocation location, Document document, List<Write> writes, Write write) {
-    String added = model.added.get(write);
-    if (added == null) {
-      return;
+  private void checkAddition(Edit edit, Write write, String added) {
+    boolean isCharacter = added.length() == 1;
+    String field = isCharacter ? "text" : "tree";
+    String content = document.get(field).map(Value::toString).orElse("");
+    Set<Edit> deleters =
+        Ledger.select(
+            expected.edits,
+            one ->
+                one.write
+                    .map(model.deleted::get)
+                    .filter(item -> isCharacter ? item.equals(added) : item.length() > 1)
+                    .isPresent());
+    boolean isDeleted = deleters.stream().anyMatch(one -> shown.contains(one.write.orElseThrow()));
+    Optional<Cause> cause =
+        Stream.concat(Stream.of(edit), deleters.stream())
+            .flatMap(one -> causes.ofLoss(one).stream())
+            .findFirst();
+    if (content.indexOf(added) != content.lastIndexOf(added)) {
+      fail(Invariant.EXACTLY_ONCE, cause, added + " of " + write + " is there twice");
+    } else if (!content.contains(added)) {
+      if (!(isCharacter ? isDeleted : Exemption.TREE_NODE.covers(!deleters.isEmpty()))
+          && !hasConflictWith(field, added)) {
+        fail(Invariant.DURABILITY, cause, added + " of " + write + " is missing");
+      }
+    } else if (isCharacter && isDeleted) {
+      fail(Invariant.STAYS_REMOVED, cause, "the deleted character " + added + " is back");
+    } else if (model.marks.containsKey(write)
+        && !lacksPurgedValue
+        && !hasMark(added, model.marks.get(write))) {
+      fail(Invariant.DURABILITY, cause, "the mark of " + write + " is missing");
     }
-    boolean isCharacter = model.deletedCharacters.containsKey(write);
-    boolean mayBePruned = !isCharacter && model.prunedTrees.contains(location);
-    boolean isDeleted =
-        writes.stream().anyMatch(one -> added.equals(model.deletedCharacters.get(one)));
-    String content = isCharacter ? document.text("text").orElse("") : document.toString();
-    int first = content.indexOf(added);
-    run.check(
-        first == content.lastIndexOf(added) && (first >= 0 || isDeleted || mayBePruned),
-        Invariant.EXACTLY_ONCE,
-        () -> added + " of " + write + " is not there exactly once: " + document);
-    run.check(
-        first < 0 || !isDeleted,
-        Invariant.CAUSALITY,
-        () -> "the deleted character " + added + " is back: " + document);
+  }
+
+  private boolean hasConflictWith(String field, String added) {
+    return view.collection().conflicts(view.location().id(), field).toString().contains(added);
+  }
+
+  private boolean hasMark(String character, String mark) {
+    return view.collection().spans(view.location().id(), "text").stream()
+        .anyMatch(
+            span ->
+                span.text("insert").orElse("").contains(character)
+                    && span.get("attributes." + mark).isPresent());
+  }
+
+  private void fail(Invariant invariant, Optional<Cause> cause, String message) {
+    if (!Exemption.NO_KEY.covers(run.rights.lacksKey(view))) {
+      run.fail(invariant, cause, view + ": " + message + "; the document is " + document);
+    }
   }
 }

@@ -14,8 +14,6 @@ record DocumentLocation(String collection, String id) {
   /** The id of the document in each collection between which transactions transfer money. */
   static final String ACCOUNT = "account";
 
-  static final int OPENING_BALANCE = 100;
-
   static final List<DocumentLocation> ALL =
       List.of(
           new DocumentLocation(JOBS, "x"),

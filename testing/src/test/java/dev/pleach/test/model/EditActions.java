@@ -1,33 +1,23 @@
 package dev.pleach.test.model;
 
 import dev.pleach.crdt.TreePlace;
-import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.block.Block;
-import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.DuplicateIdException;
 import dev.pleach.docdb.Expression;
-import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.ListExpression;
-import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.Stage;
-import dev.pleach.docdb.UndoManager;
+import dev.pleach.docdb.Transaction;
 import dev.pleach.docdb.Update;
-import dev.pleach.docdb.UpdateResult;
-import dev.pleach.docdb.WriteResult;
+import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.simulator.SeededRandom;
-import dev.pleach.test.NetworkInspector;
 import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Performs the actions that edit documents. */
@@ -84,14 +74,10 @@ final class EditActions {
 
   private EditActions() {}
 
-  static Document newDocument(DocumentLocation location) {
-    return Document.of("_id", location.id(), "inserted", true, "rank", 0);
-  }
-
   /** Sets the field that the indexes, schemas and live queries use. */
   static void write(Run run, SeededRandom random) {
     int rank = random.nextInt(6);
-    update(run, random, "sets rank " + rank, (write, seen) -> Update.set("rank", rank));
+    update(run, random, "sets rank " + rank, (write, seen) -> Change.set("rank", rank));
   }
 
   static void applyOperator(Run run, SeededRandom random) {
@@ -105,20 +91,22 @@ final class EditActions {
 
   private static void apply(Run run, SeededRandom random, String template, String operand) {
     String json = template.replace("N", operand).replace('\'', '"');
-    update(run, random, "applies " + json, (write, seen) -> Update.parse(Document.parse(json)));
+    update(run, random, "applies " + json, (write, seen) -> Change.parse(json));
   }
 
   /** Appends to the log with an expression, which must merge like a push. */
   static void applyPipeline(Run run, SeededRandom random) {
     Peer peer = run.drawPeer(random);
     DocumentLocation location = DocumentLocation.draw(random);
-    Optional<Document> seen = peer.read(location);
-    if (seen.flatMap(document -> document.list("log")).isEmpty()) {
+    Optional<Document> seen = readCurrent(run, peer, location);
+    Optional<List<Value>> log = seen.flatMap(document -> document.list("log"));
+    if (log.isEmpty()) {
       // A pipeline sets a new list as a whole, which would conflict with concurrent pushes.
-      update(run, peer, location, "starts the log", (write, current) -> Update.set("rank", 0));
+      update(run, peer, location, "starts the log", (write, current) -> Change.set("rank", 0));
       return;
     }
-    Write write = track(run, peer, location, seen.orElseThrow(), Write.NO_AMOUNT);
+    Write write =
+        run.model.newWrite(peer, location, seen.orElseThrow().text("last"), BigDecimal.ZERO);
     run.log(peer + " applies a pipeline in " + location + " as " + write.token());
     ListExpression token = Expression.literal(List.of(write.token())).asList();
     Update update =
@@ -126,25 +114,66 @@ final class EditActions {
             Stage.set("log", Expression.list("log").concat(token)),
             Stage.set("last", Expression.list("log").elementAt(-1)),
             Stage.set("rank", Expression.list("log").size().mod(6)));
-    commitUpdate(run, peer, write, update);
+    Change plain =
+        Change.of("$push", "log", write.token())
+            .and(Change.set("last", write.token()))
+            .and(Change.set("rank", (log.orElseThrow().size() + 1) % 6));
+    commitUpdate(run, peer, write, new Change(update, plain.plain()));
+  }
+
+  /** Reads a document, unless a write would apply to a newer state than the device shows. */
+  static Optional<Document> readCurrent(Run run, Peer peer, DocumentLocation location) {
+    return DocumentView.read(run, peer, location)
+        .filter(view -> !view.isWaiting())
+        .flatMap(DocumentView::shown);
   }
 
   static void editText(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    DocumentLocation location = DocumentLocation.draw(random);
     double position = random.nextDouble();
-    boolean replaces = random.chance(0.3);
+    boolean replaces = random.chance(0.3) && readCurrent(run, peer, location).isPresent();
     update(
         run,
-        random,
+        peer,
+        location,
         replaces ? "replaces a character" : "types a character",
         (write, seen) -> {
           String text = seen.text("text").orElse("");
           int at = (int) (position * (text.length() + 1));
           int deleted = replaces && at < text.length() ? 1 : 0;
-          String character = Character.toString(FIRST_CHARACTER + write.number());
-          run.model.added.put(write, character);
-          run.model.deletedCharacters.put(write, text.substring(at, at + deleted));
-          return Update.editText("text", at, deleted, character);
+          run.model.deleted.put(write, text.substring(at, at + deleted));
+          return Change.editText("text", at, deleted, newCharacter(run, write));
         });
+  }
+
+  /**
+   * Types a character at the start of the text, and marks the character and some following text.
+   */
+  static void typeWithMark(Run run, SeededRandom random) {
+    int length = random.nextInt(4);
+    update(
+        run,
+        random,
+        "types a marked character",
+        (write, seen) -> {
+          String character = newCharacter(run, write);
+          String mark = "comment:" + write.number();
+          run.model.marks.put(write, mark);
+          Document marked = Document.of("attributes", Map.of(mark, true));
+          List<Document> delta = new ArrayList<>(List.of(marked.with("insert", character)));
+          if (length > 0 && length <= seen.text("text").orElse("").length()) {
+            delta.add(marked.with("retain", length));
+          }
+          return new Change(
+              Update.editText("text", delta), plain -> plain.editText("text", 0, 0, character));
+        });
+  }
+
+  private static String newCharacter(Run run, Write write) {
+    String character = Character.toString(FIRST_CHARACTER + write.number());
+    run.model.added.put(write, character);
+    return character;
   }
 
   static void editTree(Run run, SeededRandom random) {
@@ -155,32 +184,28 @@ final class EditActions {
         random,
         kind < 3 ? "adds a node" : kind < 5 ? "moves a node" : "deletes a node",
         (write, seen) -> {
-          List<String> nodes = nodeIds(seen.list("tree").orElse(List.of()));
-          TreePlace target =
+          List<String> nodes = PlainDocument.of(seen).nodeIds();
+          Optional<String> parent =
               nodes.isEmpty() || choice.chance(0.3)
-                  ? TreePlace.top()
-                  : TreePlace.into(choice.pick(nodes));
+                  ? Optional.empty()
+                  : Optional.of(choice.pick(nodes));
+          TreePlace place = parent.map(TreePlace::into).orElse(TreePlace.top());
           if (kind < 3 || nodes.isEmpty()) {
             String id = "[node " + write.number() + "]";
             run.model.added.put(write, id);
-            return Update.addNode("tree", Document.of("_id", id), target);
+            return new Change(
+                Update.addNode("tree", Document.of("_id", id), place),
+                plain -> plain.addNode(Map.of("_id", id), parent));
           }
+          String id = choice.pick(nodes);
           if (kind < 5) {
-            return Update.moveNode("tree", choice.pick(nodes), target);
+            return new Change(
+                Update.moveNode("tree", id, place),
+                plain -> plain.addNode(plain.removeNode(id), parent));
           }
-          run.model.prunedTrees.add(write.location());
-          return Update.unset("tree." + choice.pick(nodes));
+          run.model.deleted.put(write, id);
+          return new Change(Update.unset("tree." + id), plain -> plain.removeNode(id));
         });
-  }
-
-  private static List<String> nodeIds(List<Value> nodes) {
-    List<String> ids = new ArrayList<>();
-    for (Value value : nodes) {
-      Document node = Document.of(((Value.MapValue) value).entries());
-      ids.add(node.text("_id").orElseThrow());
-      ids.addAll(nodeIds(node.list("children").orElse(List.of())));
-    }
-    return ids;
   }
 
   /** Makes a tracked update of a random document on a random device, or inserts the document. */
@@ -188,7 +213,7 @@ final class EditActions {
       Run run,
       SeededRandom random,
       String description,
-      BiFunction<Write, Document, Update> change) {
+      BiFunction<Write, Document, Change> change) {
     update(run, run.drawPeer(random), DocumentLocation.draw(random), description, change);
   }
 
@@ -197,132 +222,127 @@ final class EditActions {
       Peer peer,
       DocumentLocation location,
       String description,
-      BiFunction<Write, Document, Update> change) {
+      BiFunction<Write, Document, Change> change) {
     Optional<Document> seen = peer.read(location);
     if (seen.isEmpty()) {
-      insert(run, peer, location);
+      insert(run, peer, location, Document.EMPTY);
       return;
     }
-    Write write = track(run, peer, location, seen.orElseThrow());
+    Write write = track(run, peer, location, nextAmount(run));
     run.log(peer + " " + description + " in " + location + " as " + write.token());
-    Update tracked = write.with(change.apply(write, seen.orElseThrow()));
-    Update update =
-        run.mayPurge() ? Update.combine(tracked, PurgeActions.setSecret(run, write)) : tracked;
-    commitUpdate(run, peer, write, update);
-  }
-
-  private static void commitUpdate(Run run, Peer peer, Write write, Update update) {
-    DocumentLocation location = write.location();
-    Collection collection = peer.find(location.collection()).orElseThrow();
-    commit(
+    Change tracked = write.with(change.apply(write, seen.orElseThrow()));
+    commitUpdate(
         run,
+        peer,
         write,
-        () -> {
-          UpdateResult result = collection.updateOne(location.filter(), update);
-          run.model.revertible.put(write, result.commits());
-          return result.matchedCount() == 1;
-        });
+        run.mayPurge() ? tracked.and(PurgeActions.setSecret(run, write)) : tracked);
   }
 
-  private static Write track(Run run, Peer peer, DocumentLocation location, Document seen) {
-    int scale = run.has(Feature.DECIMALS) ? (run.model.writes.size() + 1) % 4 : 0;
-    return track(run, peer, location, seen, scale);
+  private static void commitUpdate(Run run, Peer peer, Write write, Change change) {
+    Collection collection = peer.find(write.location().collection()).orElseThrow();
+    run.calls.write(
+        peer,
+        List.of(Intent.update(write, change)),
+        () -> collection.updateOne(write.location().filter(), change.update()));
   }
 
-  private static Write track(
-      Run run, Peer peer, DocumentLocation location, Document seen, int scale) {
-    Write write =
-        new Write(
-            run.model.writes.size() + 1,
-            peer.name(),
-            location,
-            peer.database().scope(location.collection()).scopeId(),
-            peer.find(location.collection()).orElseThrow().documentId(location.id()),
-            seen.text("last"),
-            scale);
-    run.model.writes.put(write.token(), write);
-    return write;
+  private static Write track(Run run, Peer peer, DocumentLocation location, BigDecimal amount) {
+    return run.model.newWrite(
+        peer, location, peer.read(location).flatMap(seen -> seen.text("last")), amount);
   }
 
-  private static void commit(Run run, Write write, BooleanSupplier call) {
-    try {
-      (call.getAsBoolean() ? run.model.writesOn(write.author()) : run.model.refused).add(write);
-    } catch (RuntimeException e) {
-      if (Run.isRefusal(e)) {
-        run.model.refused.add(write);
-      }
-      throw e;
-    }
+  /** Returns an amount that makes a wrong sum very unlikely to match by accident. */
+  private static BigDecimal nextAmount(Run run) {
+    int number = run.model.writes.size() + 1;
+    return BigDecimal.valueOf(
+        (long) number * number * number + 1, run.has(Feature.DECIMALS) ? number % 4 : 0);
   }
 
   /**
    * Inserts a missing document, and creates its collection again if the device has lost the
    * collection.
    */
-  private static void insert(Run run, Peer peer, DocumentLocation location) {
+  static void insert(Run run, Peer peer, DocumentLocation location, Document fields) {
     boolean isLocal = peer.find(location.collection()).isPresent();
     if (!isLocal && peer.database().collectionNames().contains(location.collection())) {
       return; // The device does not sync the collection.
     }
-    run.log(peer + (isLocal ? " inserts " : " creates the collection and inserts ") + location);
-    run.model.recreated.add(location);
-    try {
-      peer.database().createCollection(location.collection()).insertOne(newDocument(location));
-    } catch (DuplicateIdException e) {
-      run.logResult("the document exists");
-    }
+    Write write = run.model.newWrite(peer, location, Optional.empty(), BigDecimal.ZERO);
+    run.log(
+        peer
+            + (isLocal ? " inserts " : " creates the collection and inserts ")
+            + location
+            + " as "
+            + write.token());
+    Document document =
+        fields.with("_id", location.id()).with("rank", 0).with(write.field(), write.token());
+    Collection collection = peer.database().createCollection(location.collection());
+    run.calls.write(
+        peer, List.of(Intent.insert(write, document)), () -> collection.insertOne(document));
+  }
+
+  static void upsert(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    DocumentLocation location = DocumentLocation.draw(random);
+    int rank = random.nextInt(6);
+    peer.find(location.collection())
+        .ifPresent(
+            collection -> {
+              Write write = track(run, peer, location, nextAmount(run));
+              run.log(peer + " upserts " + location + " as " + write.token());
+              Change change = write.with(Change.of("$setOnInsert", "rank", rank));
+              run.calls.write(
+                  peer,
+                  List.of(
+                      Intent.upsert(
+                          write, Document.of("_id", location.id(), "rank", rank), change)),
+                  () ->
+                      collection.updateOne(
+                          location.filter(), change.update(), UpdateOptions.upsert()));
+            });
+  }
+
+  /**
+   * Reads a document, and writes the document back with one added, one changed and one removed
+   * field.
+   */
+  static void replace(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    DocumentLocation location = DocumentLocation.draw(random);
+    int rank = random.nextInt(6);
+    readCurrent(run, peer, location)
+        .ifPresent(
+            seen -> {
+              Write write = run.model.newWrite(peer, location, Optional.empty(), BigDecimal.ZERO);
+              run.log(peer + " replaces " + location + " as " + write.token());
+              run.model.replacements.add(write);
+              Document replacement =
+                  seen.without("v").with("rank", rank).with(write.field(), write.token());
+              Collection collection = peer.find(location.collection()).orElseThrow();
+              run.calls.write(
+                  peer,
+                  List.of(Intent.replace(write, replacement)),
+                  () -> collection.replaceOne(location.filter(), replacement));
+            });
   }
 
   static void deleteOrInsert(Run run, SeededRandom random) {
     Peer peer = run.drawPeer(random);
     DocumentLocation location = DocumentLocation.draw(random);
+    boolean isMany = random.chance(0.3);
     if (peer.read(location).isEmpty()) {
-      insert(run, peer, location);
+      insert(run, peer, location, Document.EMPTY);
       return;
     }
     run.log(peer + " deletes " + location);
-    run.model.recreated.add(location);
-    run.model.deleters.computeIfAbsent(location, any -> new HashSet<>()).add(peer.name());
-    try {
-      peer.find(location.collection())
-          .orElseThrow()
-          .findOneAndDelete(location.filter(), Sort.ascending("_id"))
-          .ifPresent(document -> run.model.deletedWrites.addAll(run.model.writesIn(document)));
-      run.model.deletedWrites.addAll(revokedWritesBeforeDelete(run, peer, location));
-      run.model.removed.addAll(run.model.deletedWrites);
-    } catch (RuntimeException e) {
-      if (!Run.isRefusal(e)) {
-        run.model.removeAll(location);
-      }
-      throw e;
-    }
-  }
-
-  /**
-   * Returns the revoked writes in the causal past of the delete that a device has just made. The
-   * delete removes these writes too, although they were not visible.
-   */
-  private static List<Write> revokedWritesBeforeDelete(
-      Run run, Peer peer, DocumentLocation location) {
-    Optional<TwinChecks.Copy> found =
-        run.model.demoted.isEmpty() ? Optional.empty() : run.twin.copy(peer, location, any -> true);
-    if (found.isEmpty()) {
-      return List.of();
-    }
-    TwinChecks.Copy copy = found.orElseThrow();
-    List<Cid> ownBlocks =
-        copy.history().stream()
-            .filter(block -> block.author().equals(NetworkInspector.author(peer.device)))
-            .map(Block::cid)
-            .toList();
-    String revoked =
-        PurgeChecks.ancestors(copy.history(), ownBlocks).stream()
-            .filter(block -> copy.hidden().contains(block.cid()))
-            .map(PurgeChecks::textOf)
-            .collect(Collectors.joining(" "));
-    return run.model.writes.values().stream()
-        .filter(write -> revoked.contains(write.token()))
-        .toList();
+    Collection collection = peer.find(location.collection()).orElseThrow();
+    run.calls.write(
+        peer,
+        List.of(Intent.delete(location)),
+        () ->
+            isMany
+                ? collection.deleteMany(location.filter())
+                : collection.deleteOne(location.filter()));
   }
 
   /**
@@ -337,15 +357,20 @@ final class EditActions {
     boolean isPadded = random.chance(0.4) && !run.has(Feature.HOSTING);
     byte[] padding = new byte[isPadded ? PADDING_BYTES : 0];
     random.fill(padding);
-    Optional<Document> seen = peer.read(location);
-    if (seen.isEmpty()
-        || DocumentLocation.COLLECTIONS.stream()
-            .anyMatch(
-                name ->
-                    peer.read(new DocumentLocation(name, DocumentLocation.ACCOUNT)).isEmpty())) {
+    DocumentLocation from = new DocumentLocation(DocumentLocation.JOBS, DocumentLocation.ACCOUNT);
+    DocumentLocation to = new DocumentLocation(DocumentLocation.NOTES, DocumentLocation.ACCOUNT);
+    boolean upserts = run.has(Feature.UPSERTS);
+    if (Stream.of(from, to, location)
+        .anyMatch(
+            one -> upserts ? peer.find(one.collection()).isEmpty() : peer.read(one).isEmpty())) {
       return;
     }
-    Write write = track(run, peer, location, seen.orElseThrow());
+    BigDecimal amount = nextAmount(run);
+    Map<Write, Change> changes = new LinkedHashMap<>();
+    changes.put(track(run, peer, from, amount.negate()), Change.set("rank", 0));
+    changes.put(track(run, peer, to, amount), Change.set("padding", padding));
+    changes.put(track(run, peer, location, amount), Change.set("rank", rank));
+    changes.replaceAll(Write::with);
     run.log(
         peer
             + " transfers money and sets rank "
@@ -353,118 +378,26 @@ final class EditActions {
             + " in "
             + location
             + " as "
-            + write.token());
-    run.model.transactional.add(write);
-    Filter account = Filter.eq("_id", DocumentLocation.ACCOUNT);
-    Update credit = Update.combine(write.increment("balance", 1), Update.set("padding", padding));
-    boolean[] matched = {false};
-    commit(
-        run,
-        write,
-        () -> {
-          WriteResult result =
-              peer.database()
-                  .runInTransaction(
-                      tx -> {
-                        tx.collection(DocumentLocation.JOBS)
-                            .updateOne(account, write.increment("balance", -1));
-                        tx.collection(DocumentLocation.NOTES).updateOne(account, credit);
-                        Update update = write.with(Update.set("rank", rank));
-                        Collection collection = tx.collection(location.collection());
-                        matched[0] =
-                            collection.updateOne(location.filter(), update).matchedCount() == 1;
-                      });
-          run.model.revertible.put(write, result.commits());
-          return matched[0];
-        });
-  }
-
-  static void undoOrRedo(Run run, SeededRandom random) {
-    Peer peer = run.drawPeer(random);
-    boolean isUndo = random.chance(0.7);
-    if (peer.undo.isEmpty()) {
-      return;
-    }
-    UndoManager manager = peer.undo.orElseThrow();
-    run.log(peer + (isUndo ? " undoes" : " redoes"));
-    runUndo(run, peer, () -> isUndo ? manager.undo() : manager.redo());
-  }
-
-  /**
-   * Reverts a write twice on one device. Concurrent reverts or undos on two devices would both
-   * count.
-   */
-  static void revert(Run run, SeededRandom random) {
-    Peer peer = run.drawPeer(random);
-    List<Write> writes =
-        run.model.revertible.keySet().stream()
-            .filter(one -> !run.has(Feature.UNDO) || one.author().equals(peer.name()))
-            .toList();
-    if (writes.isEmpty()) {
-      return;
-    }
-    Write write = random.pick(writes);
-    List<Cid> commits = run.model.revertible.remove(write);
-    run.log(peer + " reverts " + write.token());
-    runUndo(
-        run,
+            + changes.keySet().stream().map(Write::token).toList());
+    List<Intent> intents = new ArrayList<>();
+    changes.forEach(
+        (write, change) ->
+            intents.add(
+                upserts
+                    ? Intent.upsert(write, Document.of("_id", write.location().id()), change)
+                    : Intent.update(write, change)));
+    run.calls.write(
         peer,
-        () -> {
-          try {
-            return peer.database().revert(commits).outcome()
-                + ", "
-                + peer.database().revert(commits).outcome();
-          } catch (IllegalArgumentException e) {
-            if (!e.getMessage().matches(".*(not in this database|were purged).*")) {
-              throw e;
-            }
-            return "refused";
-          }
-        });
+        intents,
+        () -> peer.database().runInTransaction(tx -> updateAll(tx, changes, upserts)));
   }
 
-  private static void runUndo(Run run, Peer peer, Supplier<Object> call) {
-    List<Optional<Document>> before = DocumentLocation.ALL.stream().map(peer::read).toList();
-    try {
-      run.logResult(String.valueOf(call.get()));
-      for (int i = 0; i < before.size(); i++) {
-        recordUndo(
-            run.model,
-            DocumentLocation.ALL.get(i),
-            before.get(i),
-            peer.read(DocumentLocation.ALL.get(i)));
-      }
-    } catch (RuntimeException e) {
-      if (!Run.isRefusal(e)) {
-        DocumentLocation.ALL.forEach(run.model::removeAll);
-        run.model.undone.addAll(DocumentLocation.ALL);
-        run.model.recreatedByUndo.addAll(DocumentLocation.ALL);
-      }
-      throw e;
-    }
-  }
-
-  private static void recordUndo(
-      Model model, DocumentLocation location, Optional<Document> before, Optional<Document> after) {
-    if (before.equals(after)) {
-      return;
-    }
-    model.undone.add(location);
-    Optional<Attachment> photo = after.flatMap(one -> one.attachment("photo"));
-    if (!photo.equals(before.flatMap(one -> one.attachment("photo")))) {
-      photo.ifPresent(model.attachmentExpiry::onRestored);
-    }
-    // A redo leaves the log deleted if another device has removed the log by undoing its first
-    // entry.
-    boolean lacksLog =
-        Stream.concat(before.stream(), after.stream()).allMatch(one -> one.get("log").isEmpty());
-    if (before.isPresent() != after.isPresent() || lacksLog) {
-      model.recreatedByUndo.add(location);
-    }
-    List<Write> retained = after.map(model::writesIn).orElse(List.of());
-    before.map(model::writesIn).orElse(List.of()).stream()
-        .filter(write -> !retained.contains(write))
-        .forEach(model.undoneWrites::add);
-    model.removed.addAll(model.undoneWrites);
+  private static void updateAll(
+      Transaction transaction, Map<Write, Change> changes, boolean upserts) {
+    changes.forEach(
+        (write, change) ->
+            transaction
+                .collection(write.location().collection())
+                .updateOne(write.location().filter(), change.update(), new UpdateOptions(upserts)));
   }
 }

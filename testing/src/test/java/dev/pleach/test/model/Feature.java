@@ -1,10 +1,13 @@
 package dev.pleach.test.model;
 
+import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Lists the features and faults from which a scenario randomly selects three or four. */
+/** Lists the features and faults from which a scenario randomly selects three to six. */
 enum Feature {
   OPERATORS,
   DELETE,
@@ -55,12 +58,70 @@ enum Feature {
   /** Mixes decimals into the sums, the balances and the operators. */
   DECIMALS,
   /** Updates by pipelines, subscribes with expressions, and compares a report with a scan. */
-  EXPRESSIONS;
+  EXPRESSIONS,
+  /** Syncs after each call, and compares all devices with a plain map. */
+  SEQUENTIAL,
+  /** Keeps the devices connected, so that edits overlap with the sync. */
+  ONLINE,
+  UPSERTS,
+  REPLACEMENTS,
+  MARKS,
+  /** Adds a member that forwards data which it cannot read. */
+  RELAY,
+  /** Gives members several devices. */
+  OWN_DEVICES,
+  /** Lets admins change roles. */
+  ADMINS,
+  /** Restricts replicators to one direction or one collection. */
+  REPLICATORS,
+  WRITE_RULES,
+  WAITS,
+  /** Lets a store write a batch and then throw. */
+  IN_DOUBT_COMMITS,
+  BANDWIDTH;
+
+  /** The features with which a device cannot always sync, or no device keeps all documents. */
+  private static final Set<Feature> NOT_SEQUENTIAL =
+      EnumSet.of(
+          ONLINE,
+          FULL_DISK,
+          REPLICATORS,
+          MEMBERS,
+          ADMINS,
+          DROP_COLLECTION,
+          DROP_EVERYWHERE,
+          ERASE_COLLECTION);
+
+  boolean isCompatibleWith(Feature other) {
+    return !(this == SEQUENTIAL && NOT_SEQUENTIAL.contains(other))
+        && !(other == SEQUENTIAL && NOT_SEQUENTIAL.contains(this));
+  }
 
   /** Parses names that are joined by {@code +}. */
   static Set<Feature> parse(String names) {
     Set<Feature> features = EnumSet.noneOf(Feature.class);
-    Stream.of(names.split("\\+", -1)).map(Feature::valueOf).forEach(features::add);
+    Stream.of(names.split("\\+", -1)).map(Feature::named).forEach(features::add);
+    if (features.contains(SEQUENTIAL) && !Collections.disjoint(features, NOT_SEQUENTIAL)) {
+      throw new IllegalArgumentException("SEQUENTIAL cannot be combined with " + NOT_SEQUENTIAL);
+    }
     return features;
+  }
+
+  static Optional<Set<Feature>> fromProperty(String property) {
+    return Optional.ofNullable(System.getProperty(property)).map(Feature::parse);
+  }
+
+  private static Feature named(String name) {
+    return Stream.of(values())
+        .filter(one -> one.name().equalsIgnoreCase(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "unknown feature '"
+                        + name
+                        + "'; join names from "
+                        + List.of(values())
+                        + " with +"));
   }
 }

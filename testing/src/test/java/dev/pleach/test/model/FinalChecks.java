@@ -4,19 +4,17 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Member;
-import dev.pleach.docdb.Members;
+import dev.pleach.port.PeerId;
 import dev.pleach.test.ScenarioFailure;
 import dev.pleach.test.TestDevice;
 import java.io.IOException;
 import java.io.InputStream;
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Ends all faults of a run, syncs all devices, and checks the final state. */
 final class FinalChecks {
@@ -33,6 +31,12 @@ final class FinalChecks {
   void check() {
     run.log("all faults end, and all devices sync");
     run.network.recover();
+    if (run.has(Feature.REPLICATORS)) {
+      NetworkActions.removeReplicators(run);
+    }
+    if (run.has(Feature.FOLDER)) {
+      run.owner().device.pleach().syncThrough(SharingActions.FOLDER);
+    }
     run.network.settle();
     if (run.has(Feature.SUBSCRIPTIONS)) {
       SubscriptionActions.checkAndSyncAll(run, writers());
@@ -40,77 +44,77 @@ final class FinalChecks {
     if (run.has(Feature.RETENTION)) {
       PurgeActions.finishRetention(run);
     }
-    Set<String> writers = writers();
+    List<Peer> writers = writers();
     if (writers.size() < run.peers.size()) {
-      checkState(peer -> writers.contains(peer.name()), false);
+      checkState(writers, false);
       run.log(Run.OWNER + " gives all members their rights back");
-      restoreRights(writers);
+      restoreRights();
     }
-    if (run.mayPurge() && run.has(Feature.FOLDER)) {
-      run.log(Run.OWNER + " begins to sync with the folder");
-      run.owner().device.pleach().syncThrough(SharingActions.FOLDER);
-    }
+
     run.log("a fresh device joins");
     run.join(FRESH, Role.WRITE, "*");
     run.network.settle();
-    checkState(peer -> true, true);
+    checkState(writers(), true);
     if (run.has(Feature.CONFLICT_HANDLER)) {
       ConflictHandlers.check(run, run.peers.get(run.peers.size() - 1));
     }
   }
 
-  /** Returns the devices that may write according to the owner. */
-  private Set<String> writers() {
-    Set<String> names = new HashSet<>();
-    run.peers.forEach(peer -> names.add(peer.name()));
-    if (run.has(Feature.MEMBERS)) {
-      names.retainAll(
-          run.owner().database().members().list().stream()
-              .filter(member -> member.role().filter(Role::mayWrite).isPresent())
-              .filter(member -> !member.isInvited())
-              .map(Member::name)
-              .toList());
+  /**
+   * Returns the devices that may write according to the owner. A device whose invite was revoked or
+   * lost is no member.
+   */
+  private List<Peer> writers() {
+    if (!run.isPrivate()) {
+      return List.copyOf(run.peers);
     }
-    return names;
+    Set<PeerId> devices =
+        run.owner().database().members().list().stream()
+            .filter(member -> member.role().filter(Role::mayWrite).isPresent())
+            .flatMap(member -> member.devices().stream())
+            .filter(device -> !device.isOut())
+            .map(Member.Device::peer)
+            .collect(Collectors.toSet());
+    for (Peer peer : run.peers.subList(0, 3)) {
+      run.check(
+          devices.contains(peer.device.peerId()) || run.rights.wasDemoted(peer.name()),
+          Invariant.RIGHTS,
+          () -> peer + " has lost its role without a decision");
+    }
+    return run.peers.stream().filter(peer -> devices.contains(peer.device.peerId())).toList();
   }
 
   /**
-   * Restores the rights of demoted members. A late joiner whose invite has expired or was lost in a
-   * restore is removed from the run.
+   * Readmits the members in turn, because a readmitted admin may bring a decision about the other
+   * member.
    */
-  private void restoreRights(Set<String> writers) {
-    Members members = run.owner().database().members();
-    for (Peer peer : List.copyOf(run.peers)) {
-      if (!writers.contains(peer.name()) && model.demoted.containsKey(peer.name())) {
-        members.grant(peer.name(), Role.ADMIN, List.of());
-      } else if (!writers.contains(peer.name())) {
-        run.peers.remove(peer);
+  private void restoreRights() {
+    for (Peer peer : run.peers.subList(1, 3)) {
+      if (!writers().contains(peer)) {
+        MemberActions.changeRole(run, run.owner(), peer, Optional.of(Role.ADMIN));
+        run.network.settle();
       }
     }
-    run.network.settle();
   }
 
-  private void checkState(Predicate<Peer> isCompared, boolean areAllWritesAuthorized) {
-    List<Peer> compared = run.peers.stream().filter(isCompared).toList();
+  private void checkState(List<Peer> compared, boolean areAllWritesAuthorized) {
     for (Peer peer : compared) {
       DocumentLocation.COLLECTIONS.forEach(peer.database()::createCollection);
     }
-    if (model.hasLostData && run.has(Feature.TRANSACTIONS)) {
-      awaitLostParts(compared);
-    }
+    awaitLostParts(run, compared);
     checkConvergence(compared);
     run.checkSettled();
     if (run.mayPurge()) {
       new PurgeChecks(run, compared, areAllWritesAuthorized).check();
     }
-    Set<String> names = new HashSet<>();
-    compared.forEach(peer -> names.add(peer.name()));
-    DocumentChecks documents = new DocumentChecks(run, areAllWritesAuthorized);
-    documents.checkDurability(model.mustSurvive(names::contains));
-    DocumentLocation.ALL.forEach(documents::checkDocument);
-    checkAccounts(areAllWritesAuthorized);
+    run.conservation.check();
+    run.copies.checkDelivered(compared);
     for (Peer peer : compared) {
       checkErased(peer);
+      run.check(
+          !areAllWritesAuthorized || !Checks.hasHiddenChanges(run, peer),
+          Invariant.CONVERGENCE,
+          () -> peer + " still " + peer.device.waitingFor());
       if (areAllWritesAuthorized) {
         checkAttachments(peer);
       }
@@ -121,7 +125,10 @@ final class FinalChecks {
    * A document waits for a day if a part of a transaction is lost and no peer shows the document. A
    * device that joins afterwards must not wait again.
    */
-  private void awaitLostParts(List<Peer> compared) {
+  static void awaitLostParts(Run run, List<Peer> compared) {
+    if (run.ledger.edits(edit -> edit.call.size() > 1 && !run.copies.mustExist(edit)).isEmpty()) {
+      return;
+    }
     run.network.settle();
     if (compared.stream()
         .anyMatch(peer -> !peer.name().equals(FRESH) && Checks.hasHiddenChanges(run, peer))) {
@@ -152,43 +159,23 @@ final class FinalChecks {
     }
   }
 
-  /** Erasing a collection or restoring a snapshot may remove one half of a transfer on purpose. */
-  private void checkAccounts(boolean areAllDevicesMembers) {
-    if (!model.erasedScopes.isEmpty()) {
-      return;
-    }
-    List<BigDecimal> balances =
-        DocumentLocation.COLLECTIONS.stream()
-            .map(
-                name ->
-                    run.twin.read(
-                        run.owner(), new DocumentLocation(name, DocumentLocation.ACCOUNT)))
-            .flatMap(Optional::stream)
-            .map(account -> account.decimal("balance").orElse(BigDecimal.ZERO))
-            .toList();
-    boolean areAllPresent = balances.size() == DocumentLocation.COLLECTIONS.size();
-    // All devices may have dropped their copies, or the only complete copy may be lost or belong to
-    // a removed member.
-    run.check(
-        areAllPresent
-            || run.has(Feature.DROP_COLLECTION)
-            || ((model.hasLostData || !areAllDevicesMembers) && !model.subscribers.isEmpty()),
-        Invariant.DURABILITY,
-        () -> "an account that nobody has deleted is lost");
-    long expected = (long) balances.size() * DocumentLocation.OPENING_BALANCE;
-    run.check(
-        !areAllPresent
-            || model.hasLostData
-            || balances.stream()
-                    .reduce(BigDecimal.ZERO, BigDecimal::add)
-                    .compareTo(BigDecimal.valueOf(expected))
-                == 0,
-        Invariant.ATOMICITY,
-        () -> "the balances " + balances + " do not add up to " + expected);
-  }
-
+  /**
+   * An erasure may be lost with the data of its device, or revoked with the rights of its author.
+   */
   private void checkErased(Peer peer) {
-    for (Write write : model.mustBeErased()) {
+    Set<TrackedDocument> erased =
+        model.erasures.stream()
+            .filter(
+                one ->
+                    one.isAcknowledged()
+                        && !model.restored.contains(one.author())
+                        && !run.rights.wasDemoted(one.author()))
+            .flatMap(one -> one.documents().stream())
+            .collect(Collectors.toSet());
+    for (Write write :
+        run.ledger.edits(edit -> erased.contains(edit.document)).stream()
+            .flatMap(edit -> edit.write.stream())
+            .toList()) {
       run.check(
           !peer.device.diskContains(write.token()),
           Invariant.ERASED_IS_GONE,
@@ -196,14 +183,7 @@ final class FinalChecks {
     }
   }
 
-  /**
-   * Checks that a device can read all attachments. The check is skipped after a restore, because a
-   * restored device may have lost the only copy of the bytes after it had sent the document.
-   */
   private void checkAttachments(Peer peer) {
-    if (!model.restored.isEmpty()) {
-      return;
-    }
     for (DocumentLocation location : DocumentLocation.ALL) {
       Optional<Document> document = peer.read(location);
       document

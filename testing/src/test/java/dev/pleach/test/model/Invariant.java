@@ -2,6 +2,8 @@ package dev.pleach.test.model;
 
 /** Names the rules that every scenario must satisfy. */
 enum Invariant {
+  /** If the devices sync after each call, each device shows the documents of a plain map. */
+  SEQUENTIAL,
   /** All devices and a newly joined device return the same documents and conflicts. */
   CONVERGENCE,
   /**
@@ -13,21 +15,35 @@ enum Invariant {
    * purpose.
    */
   DURABILITY,
-  /**
-   * Each increment, push, character and tree node is applied once, and a refused write is never
-   * applied.
-   */
+  /** No push, character or tree node is applied twice. */
   EXACTLY_ONCE,
+  /** A counter equals the sum of the increments that are in effect. */
+  SUMS,
+  /** A deleted, undone or revoked write is not visible. */
+  STAYS_REMOVED,
   /**
-   * An undo does not subtract an increment that one of two concurrent deletes has also removed.
-   * This case of {@link #EXACTLY_ONCE} is separate, so that its known failure hides no other fault.
+   * A call is refused only for a reason, a refused call stores nothing, and a result names its
+   * commits.
    */
-  REMOVED_ONCE,
+  CALL_RESULT,
+  /**
+   * Only the scenario's role changes revoke writes, and a device writes only what its role allows.
+   */
+  RIGHTS,
+  /** A collection or a result that is reported as complete is complete. */
+  COMPLETE,
+  /** Devices that are reported as in sync have each other's edits. */
+  IN_SYNC,
+  /** A write that is reported as delivered has reached the disks of enough peers. */
+  DELIVERED,
+  /** An undo or a revert takes effect if it can, and its result says whether it has. */
+  REVERTED,
+  /** An eviction or a deletion with {@code KEEP} never deletes the last copy of a write. */
+  SAFE_TO_DELETE,
   /** A value never wins against the write that has replaced the value. */
   CAUSALITY,
-  /** A document retains the fields with which it was inserted. */
-  WHOLE_DOCUMENTS,
-  /** Transfers in transactions keep their sum. */
+
+  /** A device shows all parts of a transaction, or none. */
   ATOMICITY,
   /** A query through an index, and the list of schema violations, equal the result of a scan. */
   INDEX_EQUALS_SCAN,

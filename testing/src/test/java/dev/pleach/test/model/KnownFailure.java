@@ -6,21 +6,19 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /**
  * Describes one line of {@code known-failures.txt}.
  *
- * @param features a scenario with all of these features may violate the invariants
+ * @param cause the fault, which may violate the invariants
  * @param exampleFeatures the features of a scenario that violates the first invariant
  * @param exampleSeed the seed of that scenario
  */
 record KnownFailure(
-    Set<Feature> features,
-    List<Invariant> invariants,
-    Set<Feature> exampleFeatures,
-    long exampleSeed) {
+    Cause cause, List<Invariant> invariants, Set<Feature> exampleFeatures, long exampleSeed) {
   static final List<KnownFailure> ALL = read();
 
   private static List<KnownFailure> read() {
@@ -38,15 +36,21 @@ record KnownFailure(
   private static KnownFailure parse(String line) {
     String[] words = line.split("\\s+", -1);
     return new KnownFailure(
-        Feature.parse(words[0]),
+        Cause.valueOf(words[0]),
         Stream.of(words[1].split(",", -1)).map(Invariant::valueOf).toList(),
         Feature.parse(words[2]),
         Long.parseLong(words[3]));
   }
 
-  static boolean isKnown(Set<Feature> features, Invariant invariant) {
+  Violation example() {
+    return new Violation(invariants.get(0), Optional.of(cause));
+  }
+
+  static boolean isKnown(Violation violation) {
     return ALL.stream()
         .anyMatch(
-            known -> known.invariants.contains(invariant) && features.containsAll(known.features));
+            known ->
+                violation.cause().equals(Optional.of(known.cause))
+                    && known.invariants.contains(violation.invariant()));
   }
 }

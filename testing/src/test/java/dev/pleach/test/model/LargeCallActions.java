@@ -5,6 +5,7 @@ import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.WriteModel;
 import dev.pleach.replica.NotAllowedException;
@@ -37,6 +38,10 @@ final class LargeCallActions {
       return;
     }
     Collection collection = found.orElseThrow();
+    // The tester does not track the fillers, so it starts a new undo manager after this step.
+    peer.undo.ifPresent(UndoManager::close);
+    peer.undo = Optional.empty();
+    peer.clearUndoSteps();
     String field = "n" + Long.toHexString(random.nextLong());
     run.log(
         peer + " updates the fillers of " + collection.name() + (erases ? ", erasing one" : ""));
@@ -68,7 +73,7 @@ final class LargeCallActions {
             peer,
             DocumentLocation.draw(random),
             "writes",
-            (write, seen) -> Update.set("rank", 1));
+            (write, seen) -> Change.set("rank", 1));
       }
     } catch (NotAllowedException e) {
       run.logResult("the other call is refused");

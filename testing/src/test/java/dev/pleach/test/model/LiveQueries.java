@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Observes one collection with a watch and a live list, and compares both with their queries. */
 final class LiveQueries {
@@ -64,7 +65,7 @@ final class LiveQueries {
 
   private void changed(ChangeEvent event) {
     Optional<Document> last = Optional.ofNullable(watched.get(event.id()));
-    run.check(
+    require(
         event.before().equals(last),
         Invariant.EVENT_SEQUENCE,
         () -> peer + " had " + last + ", and gets " + event);
@@ -73,7 +74,7 @@ final class LiveQueries {
 
   private void listChanged(List<Document> documents, List<ResultChange> changes) {
     changes.forEach(change -> change.applyTo(list));
-    run.check(
+    require(
         list.equals(documents),
         Invariant.EVENT_SEQUENCE,
         () -> "the changes on " + peer + " lead to " + list + " instead of " + documents);
@@ -89,14 +90,20 @@ final class LiveQueries {
       return;
     }
     List<Document> all = collection.find(FILTER).toList();
-    run.check(
+    require(
         new HashSet<>(all).equals(new HashSet<>(watched.values())),
         Invariant.LIVE_EQUALS_QUERY,
         () -> "the watch of " + peer + " has " + watched.values() + " instead of " + all);
     List<Document> first = listQuery().toList();
-    run.check(
+    require(
         first.equals(list),
         Invariant.LIVE_EQUALS_QUERY,
         () -> "the live list of " + peer + " has " + list + " instead of " + first);
+  }
+
+  private void require(boolean holds, Invariant invariant, Supplier<String> message) {
+    if (!holds) {
+      run.fail(invariant, Cause.IN_DOUBT_COMMIT.when(peer.hasInDoubtCommit), message.get());
+    }
   }
 }

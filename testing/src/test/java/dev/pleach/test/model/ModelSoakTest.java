@@ -2,53 +2,84 @@ package dev.pleach.test.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests many random scenarios, and continues after a failure. Choose the scenarios with {@code
- * -Dpleach.soak.from} and {@code -Dpleach.soak.count}. {@code -Dpleach.model.features=A+B} replaces
- * the randomly selected features, and {@code -Dpleach.model.with=A+B} adds to them.
+ * Tests random scenarios for {@code -Dpleach.soak.minutes}, or until {@code -Dpleach.soak.count}
+ * scenarios have run, and continues after a failure. The first seed is new in each run, unless
+ * {@code -Dpleach.soak.from} sets the seed. {@code -Dpleach.model.features=A+B} replaces the
+ * randomly selected features, and {@code -Dpleach.model.with=A+B} adds to them.
  */
 @Tag("soak")
 class ModelSoakTest {
-  private static final long FROM = Long.getLong("pleach.soak.from", 0);
-  private static final long COUNT = Long.getLong("pleach.soak.count", 10_000);
   private static final int PROGRESS_INTERVAL = 100;
 
-  private static Scenario drawWithRequiredFeatures(long seed) {
-    Set<Feature> features = EnumSet.copyOf(Scenario.draw(seed).features());
-    Optional.ofNullable(System.getProperty("pleach.model.with"))
-        .map(Feature::parse)
-        .ifPresent(features::addAll);
+  private final List<Long> failed = new ArrayList<>();
+  private final Map<Cause, Integer> known = new EnumMap<>(Cause.class);
+
+  private static Optional<Long> number(String name) {
+    Optional<String> text = Optional.ofNullable(System.getProperty("pleach.soak." + name));
+    text.ifPresent(
+        one ->
+            assertThat(one)
+                .as("-Dpleach.soak.%s must be a whole number", name)
+                .containsOnlyDigits());
+    return text.map(Long::valueOf);
+  }
+
+  private static Scenario draw(long seed) {
+    Set<Feature> features =
+        Feature.fromProperty("pleach.model.features").orElse(Scenario.featuresOf(seed));
+    for (Feature required : Feature.fromProperty("pleach.model.with").orElse(Set.of())) {
+      features.removeIf(one -> !one.isCompatibleWith(required));
+      features.add(required);
+    }
     return Scenario.draw(seed, features);
   }
 
   @Test
   void scenarios_haveNoUnknownFailure() {
-    Optional<String> features = Optional.ofNullable(System.getProperty("pleach.model.features"));
-    List<Long> failed = new ArrayList<>();
-    for (long done = 1; done <= COUNT; done++) {
-      long seed = FROM + done - 1;
-      Scenario scenario =
-          features
-              .map(names -> Scenario.draw(seed, Feature.parse(names)))
-              .orElseGet(() -> drawWithRequiredFeatures(seed));
-      ModelTester.findUnknownFailure(scenario)
-          .ifPresent(
-              report -> {
-                failed.add(seed);
-                System.out.println(report);
-              });
-      if (done % PROGRESS_INTERVAL == 0 || done == COUNT) {
-        System.out.printf("%d of %d scenarios, %d failed%n", done, COUNT, failed.size());
+    long from = number("from").orElse(System.currentTimeMillis());
+    long count = number("count").orElse(number("minutes").isPresent() ? Long.MAX_VALUE : 10_000);
+    long minutes = number("minutes").orElse(Long.MAX_VALUE);
+    System.out.println("The first seed is " + from);
+    long start = System.nanoTime();
+    boolean isLast = false;
+    for (long done = 1; !isLast; done++) {
+      run(draw(from + done - 1));
+      Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
+      isLast = done >= count || elapsed.toMinutes() >= minutes;
+      if (done % PROGRESS_INTERVAL == 0 || isLast) {
+        System.out.printf(
+            "%d scenarios in %d s, %d failed%n", done, elapsed.toSeconds(), failed.size());
       }
     }
+    System.out.println("Scenarios with known failures: " + known);
     assertThat(failed).as("the seeds with unknown failures").isEmpty();
+  }
+
+  private void run(Scenario scenario) {
+    Set<Violation> violations = Run.execute(scenario).violations().keySet();
+    violations.stream()
+        .filter(KnownFailure::isKnown)
+        .map(one -> one.cause().orElseThrow())
+        .distinct()
+        .forEach(cause -> known.merge(cause, 1, Integer::sum));
+    violations.stream()
+        .filter(one -> !KnownFailure.isKnown(one))
+        .findFirst()
+        .ifPresent(
+            violation -> {
+              failed.add(scenario.seed());
+              System.out.println(ModelTester.report(scenario, violation));
+            });
   }
 }

@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -17,20 +23,35 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests Pleach against the model with scenarios from fixed seeds. */
 class ModelTest {
-  private static final int SCENARIOS = 44;
+  private static final int CANDIDATE_SEEDS = 3_000;
   private static final int SEARCH_SCENARIOS_MAX = 500;
 
+  /** Selects few seeds whose scenarios together contain every compatible pair of features. */
   static LongStream seeds() {
-    // The first seeds may omit a feature, so the first seed that draws each feature is added.
-    LongStream firstOfEachFeature =
-        Stream.of(Feature.values())
-            .mapToLong(
-                feature ->
-                    LongStream.range(0, SEARCH_SCENARIOS_MAX)
-                        .filter(seed -> Scenario.draw(seed).features().contains(feature))
-                        .findFirst()
-                        .orElseThrow());
-    return LongStream.concat(LongStream.range(0, SCENARIOS), firstOfEachFeature).distinct();
+    List<Set<Set<Feature>>> uncovered =
+        LongStream.range(0, CANDIDATE_SEEDS)
+            .mapToObj(seed -> pairsOf(Scenario.featuresOf(seed)))
+            .toList();
+    LongStream.Builder seeds = LongStream.builder();
+    while (true) {
+      Set<Set<Feature>> best =
+          Set.copyOf(Collections.max(uncovered, Comparator.comparingInt(Set::size)));
+      if (best.isEmpty()) {
+        return seeds.build();
+      }
+      seeds.add(uncovered.indexOf(best));
+      uncovered.forEach(pairs -> pairs.removeAll(best));
+    }
+  }
+
+  private static Set<Set<Feature>> pairsOf(Set<Feature> features) {
+    return features.stream()
+        .flatMap(
+            one ->
+                features.stream()
+                    .filter(other -> other != one && other.isCompatibleWith(one))
+                    .map(other -> EnumSet.of(one, other)))
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   static List<KnownFailure> knownFailures() {
@@ -38,9 +59,26 @@ class ModelTest {
   }
 
   @Test
-  void fixedSeeds_drawEveryFeature() {
-    assertThat(seeds().boxed().flatMap(seed -> Scenario.draw(seed).features().stream()))
-        .contains(Feature.values());
+  void fixedSeeds_drawEveryPairOfFeatures() {
+    assertThat(
+            seeds()
+                .boxed()
+                .flatMap(seed -> pairsOf(Scenario.draw(seed).features()).stream())
+                .collect(Collectors.toSet()))
+        .isEqualTo(pairsOf(EnumSet.allOf(Feature.class)));
+  }
+
+  @Test
+  void exemptions_quoteTheGuarantees() throws IOException {
+    String page =
+        Files.readString(Path.of("../docs/explanation/guarantees.md")).replaceAll("\\s+", " ");
+
+    assertThat(page).contains(Stream.of(Exemption.values()).map(one -> one.sentence).toList());
+  }
+
+  @Test
+  void everyCause_hasOneExample() {
+    assertThat(KnownFailure.ALL).map(KnownFailure::cause).containsExactlyInAnyOrder(Cause.values());
   }
 
   @Tag("long")
@@ -57,6 +95,7 @@ class ModelTest {
   @Tag("long")
   @ParameterizedTest
   @CsvSource({
+    "2147, ERASE_COLLECTION+FULL_DISK+ONLINE+ADMINS",
     "104, DELETE+ERASE+DROP_EVERYWHERE+SUBSCRIPTIONS+MEMBERS",
     "192, OPERATORS+TRANSACTIONS+SUBSCRIPTIONS+RETENTION",
     "22, UNDO+ATTACHMENTS+CLOCKS+RETENTION+LARGE_CALLS+DECIMALS",
@@ -65,7 +104,8 @@ class ModelTest {
     "2144, DELETE+UNDO+DROP_EVERYWHERE+MEMBERS+FOLDER+REVERT+DECIMALS"
   })
   void scenario_thatHasFoundAFault_passes(long seed, String features) {
-    assertThat(Run.execute(Scenario.draw(seed, Feature.parse(features))).violations()).isEmpty();
+    assertThat(ModelTester.findUnknownFailure(Scenario.draw(seed, Feature.parse(features))))
+        .isEmpty();
   }
 
   /** The search goes beyond the listed seed, because a change of timing may alter a run. */
@@ -76,7 +116,7 @@ class ModelTest {
     boolean isFound =
         LongStream.range(known.exampleSeed(), known.exampleSeed() + SEARCH_SCENARIOS_MAX)
             .mapToObj(seed -> Run.execute(Scenario.draw(seed, known.exampleFeatures())))
-            .anyMatch(outcome -> outcome.violations().containsKey(known.invariants().get(0)));
+            .anyMatch(outcome -> outcome.violations().containsKey(known.example()));
 
     assertThat(isFound)
         .as("%s no longer occurs; remove it from known-failures.txt", known)

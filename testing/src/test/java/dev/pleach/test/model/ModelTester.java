@@ -11,24 +11,26 @@ final class ModelTester {
   /** Returns a report of the first unknown violation, with a shrunk list of steps. */
   static Optional<String> findUnknownFailure(Scenario scenario) {
     return Run.execute(scenario).violations().keySet().stream()
-        .filter(invariant -> !KnownFailure.isKnown(scenario.features(), invariant))
+        .filter(violation -> !KnownFailure.isKnown(violation))
         .findFirst()
-        .map(invariant -> report(scenario, invariant));
+        .map(violation -> report(scenario, violation));
   }
 
-  static String report(Scenario scenario, Invariant invariant) {
-    Scenario shrunk = Shrinker.shrink(scenario, invariant);
+  static String report(Scenario scenario, Violation violation) {
+    Scenario shrunk = Shrinker.shrink(scenario, violation);
     Outcome outcome = Run.execute(shrunk);
     return String.format(
         "%s is violated with %s: %s%nSteps, shrunk:%n  %s%nTo repeat this failure: ./mvnw -pl testing"
-            + " -am test -Dtest=ReplayTest -Dpleach.model.seed=%d -Dpleach.model.features=%s -Dpleach.model.steps=%d",
-        invariant,
+            + " -am test -Dtest=ReplayTest %s",
+        violation,
         shrunk.features(),
-        Checks.abbreviate(outcome.violations().get(invariant)),
+        Checks.abbreviate(outcome.violations().get(violation)),
         String.join(System.lineSeparator() + "  ", outcome.steps()),
-        scenario.seed(),
-        format(scenario.features()),
-        Scenario.OPERATIONS);
+        KnownFailure.isKnown(violation)
+            ? "-Dpleach.model.cause=" + violation.cause().orElseThrow()
+            : String.format(
+                "-Dpleach.model.seed=%d -Dpleach.model.features=%s -Dpleach.model.steps=%d",
+                scenario.seed(), format(scenario.features()), Scenario.OPERATIONS));
   }
 
   static String format(Set<Feature> features) {

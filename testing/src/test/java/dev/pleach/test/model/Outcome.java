@@ -8,11 +8,11 @@ import java.util.Set;
 /**
  * The result of a scenario.
  *
- * @param violations the first violation of each invariant
+ * @param violations the first message for each invariant and cause
  * @param steps one line for each step
  */
 record Outcome(
-    Map<Invariant, String> violations,
+    Map<Violation, String> violations,
     Set<Milestone> milestones,
     List<String> steps,
     Digest traceHash) {}

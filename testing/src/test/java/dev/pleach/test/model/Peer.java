@@ -1,6 +1,7 @@
 package dev.pleach.test.model;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -9,11 +10,15 @@ import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.Watch;
 import dev.pleach.test.DeviceSnapshot;
 import dev.pleach.test.TestDevice;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** A device of a scenario, together with the state of the application on the device. */
@@ -29,9 +34,31 @@ final class Peer {
   Optional<byte[]> backup = Optional.empty();
   boolean isDiskFull;
 
+  final Role initialRole;
+
+  /** The steps that the undo manager must have, the newest first. */
+  final Deque<List<Edit>> undoSteps = new ArrayDeque<>();
+
+  final Deque<List<Edit>> redoSteps = new ArrayDeque<>();
+
+  /**
+   * The collections that the user has ever evicted, dropped or withheld from a peer on this device.
+   */
+  final Set<String> closed = new HashSet<>();
+
+  /** The collections of which the user has ever requested only some documents. */
+  final Set<String> subscribed = new HashSet<>();
+
+  /** True if the device has joined the database after the setup, for the first time or again. */
+  boolean hasJoinedLate;
+
+  /** True if the scenario has made the store throw after a write. */
+  boolean hasInDoubtCommit;
+
   private final DatabaseId databaseId;
 
-  Peer(TestDevice device, DatabaseId databaseId) {
+  Peer(TestDevice device, DatabaseId databaseId, Role initialRole) {
+    this.initialRole = initialRole;
     this.device = device;
     this.databaseId = databaseId;
     device.onStart(
@@ -39,7 +66,28 @@ final class Peer {
           liveQueries.clear();
           conflictHandlers.clear();
           undo = Optional.empty();
+          clearUndoSteps();
         });
+  }
+
+  /**
+   * Returns true if the user has ever kept the device from storing or syncing the whole collection.
+   */
+  boolean mayLack(String collection) {
+    return closed.contains(collection) || subscribed.contains(collection);
+  }
+
+  void addUndoStep(List<Edit> edits) {
+    if (undo.isPresent()) {
+      undoSteps.push(edits);
+      redoSteps.clear();
+    }
+  }
+
+  void clearUndoSteps() {
+    undo.ifPresent(UndoManager::clear);
+    undoSteps.clear();
+    redoSteps.clear();
   }
 
   String name() {

@@ -5,7 +5,6 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
-import dev.pleach.docdb.Update;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.Retention;
 import dev.pleach.simulator.SeededRandom;
@@ -29,17 +28,17 @@ final class PurgeActions {
   /**
    * Each pair of these edits is concurrent at some time, so that purged values are needed again.
    */
-  private static final List<Function<String, Update>> MEMO_EDITS =
+  private static final List<Function<String, Change>> MEMO_EDITS =
       List.of(
-          text -> Update.set("memo", text),
-          text -> Update.set("memo", text),
-          text -> Update.editText("memo", 0, 0, text),
-          text -> Update.editText("memo", 0, 2, text),
-          text -> Update.unset("memo"),
-          text -> Update.set("object", Document.of("first", text, "list", List.of(text))),
-          text -> Update.set("object.second", text),
-          text -> Update.push("object.list", text),
-          text -> Update.unset("object"));
+          text -> Change.set("memo", text),
+          text -> Change.set("memo", text),
+          text -> Change.editText("memo", 0, 0, text),
+          text -> Change.editText("memo", 0, 2, text),
+          text -> Change.of("$unset", "memo", ""),
+          text -> Change.set("object", Document.of("first", text, "list", List.of(text))),
+          text -> Change.set("object.second", text),
+          text -> Change.of("$push", "object.list", text),
+          text -> Change.of("$unset", "object", ""));
 
   /** Indexes into {@link #MEMO_EDITS}. */
   private static final int SET_MEMO = 0;
@@ -56,10 +55,10 @@ final class PurgeActions {
         .with("object", Document.of("first", "first value", "list", List.of(0)));
   }
 
-  static Update setSecret(Run run, Write write) {
+  static Change setSecret(Run run, Write write) {
     boolean isLarge =
         write.number() % 4 == 0 && run.has(Feature.RETENTION) && !run.has(Feature.HOSTING);
-    return Update.set("secret", write.secret() + "_".repeat(isLarge ? LARGE_VALUE_LENGTH : 0));
+    return Change.set("secret", write.secret() + "_".repeat(isLarge ? LARGE_VALUE_LENGTH : 0));
   }
 
   static void editMemo(Run run, SeededRandom random) {
@@ -68,7 +67,7 @@ final class PurgeActions {
   }
 
   private static void editMemo(Run run, Peer peer, DocumentLocation location, int kind) {
-    Function<String, Update> edit = MEMO_EDITS.get(kind);
+    Function<String, Change> edit = MEMO_EDITS.get(kind);
     EditActions.update(
         run,
         peer,
@@ -93,13 +92,14 @@ final class PurgeActions {
   /** Lets an admin purge and pass the purge on, before the owner removes the admin. */
   static void purgeAndLoseRights(Run run, SeededRandom random) {
     Peer admin = run.peers.get(1);
-    SharingActions.changeRole(run, admin, Optional.of(Role.ADMIN));
+    MemberActions.changeRole(run, run.owner(), admin, Optional.of(Role.ADMIN));
     if (random.chance(0.5)) {
       NetworkActions.meet(run, admin, run.owner());
     }
     purge(run, admin, DocumentLocation.JOBS);
     NetworkActions.meet(run, admin, run.peers.get(2));
-    SharingActions.changeRole(run, admin, Optional.of(Role.READ).filter(any -> random.chance(0.3)));
+    MemberActions.changeRole(
+        run, run.owner(), admin, Optional.of(Role.READ).filter(any -> random.chance(0.3)));
   }
 
   private static void purge(Run run, Peer peer, String name) {
@@ -182,10 +182,7 @@ final class PurgeActions {
     run.network.disconnectAll();
     for (String name : DocumentLocation.COLLECTIONS) {
       setRetention(run, run.owner(), name, Optional.of(new Retention(RETENTION_MIN, true)));
-      // A commit from a device whose clock was ahead expires much later.
-      if (!run.has(Feature.CLOCKS)) {
-        run.model.purges.addAll(expectedPurges(run, run.owner(), name));
-      }
+      run.model.purges.addAll(expectedPurges(run, run.owner(), name));
     }
     run.network.pass(EXPIRY_MAX);
     for (String name : DocumentLocation.COLLECTIONS) {

@@ -153,12 +153,16 @@ final class PurgeChecks {
 
   private void checkExpired(Copy copy, PurgeRecord record, Block block) {
     Duration age = recorder.timeOf(record.block().cid()).minus(recorder.timeOf(block.cid()));
-    run.check(
-        run.has(Feature.PURGE)
-            || run.has(Feature.CLOCKS)
-            || age.plusSeconds(1).compareTo(PurgeActions.RETENTION_MIN) >= 0,
-        Invariant.PURGES_ONLY_DEAD_VALUES,
-        () -> "the retention purges a commit of " + copy.location() + " at the age of " + age);
+    if (!run.has(Feature.PURGE) && age.plusSeconds(1).compareTo(PurgeActions.RETENTION_MIN) < 0) {
+      run.fail(
+          Invariant.PURGES_ONLY_DEAD_VALUES,
+          wrongClock(),
+          "the retention purges a commit of " + copy.location() + " at the age of " + age);
+    }
+  }
+
+  private Optional<Cause> wrongClock() {
+    return Cause.WRONG_CLOCK.when(run.has(Feature.RETENTION) && run.model.hasWrongClock);
   }
 
   static List<Block> ancestors(List<Block> causalOrder, List<Cid> heads) {
@@ -182,6 +186,9 @@ final class PurgeChecks {
     if (run.has(Feature.HOSTING)) {
       devices.add(run.host());
     }
+    if (run.has(Feature.RELAY)) {
+      devices.add(run.relay());
+    }
     for (TestDevice device : devices) {
       SimulatedDisk disk = NetworkInspector.disk(device);
       List<Block> blocks = disk.blocks().values().stream().map(SignedBlock::block).toList();
@@ -192,7 +199,11 @@ final class PurgeChecks {
       checkAbsent(
           secrets,
           secret -> text.contains(secret) || device.diskContains(secret),
-          "the disk of " + device);
+          "the disk of " + device,
+          Cause.IN_DOUBT_COMMIT.when(
+              run.has(Feature.INDEXES)
+                  && compared.stream()
+                      .anyMatch(peer -> peer.device.equals(device) && peer.hasInDoubtCommit)));
     }
     if (run.has(Feature.FOLDER)) {
       List<Block> blocks =
@@ -201,7 +212,7 @@ final class PurgeChecks {
               copy.peer().database().scope(copy.location().collection()));
       String text = plaintext(copy, originals, blocks);
       requireReadable(copy, text, "the folder");
-      checkAbsent(secrets, text::contains, "the folder");
+      checkAbsent(secrets, text::contains, "the folder", Optional.empty());
     }
   }
 
@@ -216,12 +227,15 @@ final class PurgeChecks {
         () -> "the search does not find the live secret of " + copy.location() + " on " + place);
   }
 
-  private void checkAbsent(List<String> secrets, Predicate<String> isPresent, String place) {
+  private void checkAbsent(
+      List<String> secrets, Predicate<String> isPresent, String place, Optional<Cause> cause) {
     for (String secret : secrets) {
-      run.check(
-          !isPresent.test(secret),
-          Invariant.PURGED_IS_GONE,
-          () -> "the purged " + secret + " is on " + place);
+      if (isPresent.test(secret)) {
+        run.fail(
+            Invariant.PURGED_IS_GONE,
+            cause.or(this::wrongClock),
+            "the purged " + secret + " is on " + place);
+      }
     }
   }
 
@@ -235,7 +249,7 @@ final class PurgeChecks {
     return model.purges.stream()
         .filter(purge -> purge.document().equals(copy.id()))
         .filter(purge -> purge.discards() == model.discards.getOrDefault(purge.author(), 0))
-        .filter(purge -> !model.demoted.containsKey(purge.author()))
+        .filter(purge -> !run.rights.wasDemoted(purge.author()))
         .flatMap(purge -> purge.deadWrites().stream())
         .distinct()
         .map(Write::secret)

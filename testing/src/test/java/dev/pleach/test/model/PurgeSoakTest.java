@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -56,8 +56,8 @@ class PurgeSoakTest {
   private void run(Scenario scenario) {
     Outcome outcome = Run.execute(scenario);
     outcome.milestones().forEach(one -> milestones.merge(one, 1, Integer::sum));
-    Map<Invariant, String> unknown = new TreeMap<>(outcome.violations());
-    if (unknown.keySet().removeIf(one -> KnownFailure.isKnown(scenario.features(), one))) {
+    Map<Violation, String> unknown = new LinkedHashMap<>(outcome.violations());
+    if (unknown.keySet().removeIf(KnownFailure::isKnown)) {
       knownFailures++;
     }
     if (!unknown.isEmpty()) {

@@ -1,17 +1,15 @@
 package dev.pleach.test.model;
 
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.Collection;
-import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.simulator.SeededRandom;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** Performs the actions that erase and drop data. */
 final class RemovalActions {
@@ -36,32 +34,30 @@ final class RemovalActions {
       return;
     }
     run.log(peer + " erases " + location);
-    DocumentId document = collection.orElseThrow().documentId(location.id());
-    List<Write> visibleWrites =
-        new ArrayList<>(peer.read(location).map(run.model::writesIn).orElse(List.of()));
-    ScopeId scope = peer.database().scope(location.collection()).scopeId();
-    run.model.writes.values().stream()
-        .filter(
-            write ->
-                write.location().equals(location)
-                    && write.scope().equals(scope)
-                    && isStored(run, peer, write.document()))
-        .forEach(visibleWrites::add);
+    TrackedDocument current = run.ledger.track(peer, location).orElseThrow();
+    Set<TrackedDocument> documents = new HashSet<>(Set.of(current));
+    run.ledger.editsOn(peer.device).stream()
+        .map(edit -> edit.document)
+        .filter(one -> one.location().equals(location) && one.scope().equals(current.scope()))
+        .forEach(documents::add);
+    int earlier = run.recorder.blocksSince(0).size();
+    boolean isAcknowledged = false;
     try {
       collection.orElseThrow().eraseById(location.id());
-      run.model.erasures.add(
-          new Model.Erasure(peer.name(), location, document, visibleWrites, true));
-    } catch (RuntimeException e) {
-      if (!Run.isRefusal(e)) {
-        run.model.erasures.add(
-            new Model.Erasure(peer.name(), location, document, visibleWrites, false));
+      isAcknowledged = true;
+    } finally {
+      if (isAcknowledged || !run.recorder.blocksSince(earlier).isEmpty()) {
+        run.model.erasures.add(new Model.Erasure(peer.name(), documents, isAcknowledged));
+        run.sequential.erase(location);
       }
-      throw e;
     }
   }
 
-  private static boolean isStored(Run run, Peer peer, DocumentId document) {
-    return !run.ask(peer, replica -> replica.heads(document)).isEmpty();
+  /** Records that the user gives up the matching edits and the attachments of a device. */
+  static void recordDiscard(Run run, Peer peer, Predicate<Edit> filter) {
+    run.copies.discard(peer, filter);
+    run.model.restored.add(peer.name());
+    run.model.attachmentExpiry.onDiscarded(peer.name());
   }
 
   /** Drops a collection from one device, and usually creates the collection again at once. */
@@ -81,28 +77,16 @@ final class RemovalActions {
             + unsent
             + (createsAgain ? " and creates it again" : ""));
     Database database = peer.database();
-    List<Write> writes =
-        run.model.writesOn(peer.name()).stream()
-            .filter(write -> write.location().collection().equals(name))
-            .toList();
-    writes.forEach(run.model.writesOn(peer.name())::remove);
+    peer.closed.add(name);
     run.model.discards.merge(peer.name(), 1, Integer::sum);
     if (unsent == UnsentChanges.DISCARD) {
-      run.model.onDataLoss();
+      recordDiscard(run, peer, edit -> edit.location().collection().equals(name));
     }
     peer.liveQueries.remove(name);
-    boolean isDeleted = database.evictCollection(name, unsent);
-    if (!isDeleted && !run.has(Feature.FOLDER)) { // The final sync does not read the folder.
-      run.logResult("deferred");
-      run.model.unsent.computeIfAbsent(peer.name(), any -> new LinkedHashSet<>()).addAll(writes);
-    }
-
+    run.logResult(database.evictCollection(name, unsent) ? "deleted" : "deferred");
+    run.copies.check();
     if (createsAgain) {
-      long count = database.createCollection(name).countDocuments();
-      run.check(
-          count > 0 || database.collectionState(name) == CollectionState.ARRIVING,
-          Invariant.TRUTHFUL_STATUS,
-          () -> peer + " reports that " + name + " is synced, but has none of its documents");
+      database.createCollection(name);
     }
   }
 
@@ -121,35 +105,43 @@ final class RemovalActions {
             + (meetsOwner ? ", meets the owner" : "")
             + " and joins again");
     DatabaseId id = peer.database().id();
-    List<Write> ownWrites =
-        run.model.writesOn(peer.name()).stream()
-            .filter(write -> write.author().equals(peer.name()))
-            .toList();
-    run.model.writesOn(peer.name()).clear();
+    peer.closed.addAll(DocumentLocation.COLLECTIONS);
+    peer.hasJoinedLate = true;
+    peer.undo = Optional.empty();
+    peer.clearUndoSteps();
     run.model.discards.merge(peer.name(), 1, Integer::sum);
     if (unsent == UnsentChanges.DISCARD) {
-      run.model.onDataLoss();
-      run.model.restored.add(peer.name());
+      recordDiscard(run, peer, any -> true);
     }
     peer.liveQueries.clear();
     run.attempt(
         () -> {
-          if (!peer.device.pleach().deleteDatabase(id, unsent)
-              && !run.has(Feature.FOLDER)
-              && !run.model.hasLostData) {
-            run.logResult("deferred");
-            run.model
-                .unsent
-                .computeIfAbsent(peer.name(), any -> new LinkedHashSet<>())
-                .addAll(ownWrites);
-          }
+          run.logResult(peer.device.pleach().deleteDatabase(id, unsent) ? "deleted" : "deferred");
+          run.copies.check();
           if (meetsOwner) {
             run.network.meet(peer.device, run.owner().device);
           }
         });
-    run.attempt(() -> peer.device.pleach().joinDatabase(id));
+    run.attempt(() -> joinAgain(run, peer, id));
     if (peer.device.pleach().databaseCount() == 0) {
-      peer.device.pleach().joinDatabase(id); // A crash has interrupted the first attempt.
+      run.attempt(() -> joinAgain(run, peer, id)); // A fault has interrupted the first attempt.
+    }
+  }
+
+  private static void joinAgain(Run run, Peer peer, DatabaseId id) {
+    try {
+      peer.device.pleach().joinDatabase(id);
+      peer.readAll();
+    } catch (IllegalStateException e) {
+      if (!String.valueOf(e.getMessage()).contains("is open already")) {
+        throw e;
+      }
+      run.fail(
+          Invariant.DOCUMENTED_EXCEPTIONS,
+          Cause.FAILED_LEAVE.when(peer.hasInDoubtCommit),
+          e.toString());
+      peer.device.restart();
+      peer.device.pleach().joinDatabase(id);
     }
   }
 
@@ -158,6 +150,7 @@ final class RemovalActions {
     String name = random.pick(DocumentLocation.COLLECTIONS);
     if (peer.find(name).isPresent()) {
       run.log(peer + " drops " + name + " everywhere");
+      run.model.dropped.add(name);
       peer.database().dropCollectionEverywhere(name);
     }
   }
@@ -167,15 +160,19 @@ final class RemovalActions {
     String name = random.pick(DocumentLocation.COLLECTIONS);
     if (peer.find(name).isPresent()) {
       run.log(peer + " erases the collection " + name);
-      ScopeId scope = peer.database().scope(name).scopeId();
-      boolean isFirst = run.model.erasedScopes.add(scope);
+      Set<ScopeId> scopes = new HashSet<>(Set.of(peer.database().scope(name).scopeId()));
+      // The call also erases the incarnations that follow a revoked erasure.
+      run.ledger.edits().stream()
+          .filter(edit -> run.rights.hasDecisions() && edit.location().collection().equals(name))
+          .forEach(edit -> scopes.add(edit.document.scope().scopeId()));
+      int earlier = run.recorder.blocksSince(0).size();
       try {
         peer.database().eraseCollection(name);
-      } catch (RuntimeException e) {
-        if (isFirst && Run.isRefusal(e)) {
-          run.model.erasedScopes.remove(scope);
+      } finally {
+        if (!run.recorder.blocksSince(earlier).isEmpty()) {
+          run.model.erasedScopes.addAll(scopes);
+          run.model.dropped.add(name);
         }
-        throw e;
       }
     }
   }

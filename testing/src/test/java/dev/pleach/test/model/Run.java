@@ -4,34 +4,24 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
-import dev.pleach.docdb.BulkWriteException;
 import dev.pleach.docdb.Database;
-import dev.pleach.docdb.Document;
-import dev.pleach.docdb.HostTerms;
-import dev.pleach.docdb.InvalidDocumentException;
-import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
-import dev.pleach.docdb.NotAMemberException;
-import dev.pleach.docdb.PurgeIncompleteException;
-import dev.pleach.docdb.UnknownCollectionException;
-import dev.pleach.docdb.Update;
 import dev.pleach.port.StorageException;
 import dev.pleach.port.StoreException;
-import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
 import dev.pleach.simulator.ProcessEndedException;
 import dev.pleach.simulator.SeededRandom;
+import dev.pleach.test.NetworkInspector;
 import dev.pleach.test.ScenarioFailure;
 import dev.pleach.test.TestDevice;
 import dev.pleach.test.TestNetwork;
 import java.io.IOException;
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,8 +36,7 @@ import java.util.stream.Stream;
 final class Run {
   static final String OWNER = "ann";
 
-  /** A quota that is small enough for the host to become full during a scenario. */
-  private static final long HOST_QUOTA_BYTES = 4_000;
+  static final int PEERS_MAX = 5;
 
   final TestNetwork network;
   final Model model = new Model();
@@ -56,8 +45,19 @@ final class Run {
   final Set<Milestone> milestones = EnumSet.noneOf(Milestone.class);
   final BlockRecorder recorder;
   final TwinChecks twin;
+  final Ledger ledger;
+  final Calls calls = new Calls(this);
+  final Rights rights = new Rights(this);
+  final Claims claims = new Claims(this);
+  final CopyChecks copies = new CopyChecks(this);
+  final SequentialLaw sequential = new SequentialLaw(this);
+  final ConservationChecks conservation = new ConservationChecks(this);
+
+  /** The device that has made the most recent write. */
+  Peer lastWriter;
+
   private final Scenario scenario;
-  private final Map<Invariant, String> violations = new EnumMap<>(Invariant.class);
+  private final Map<Violation, String> violations = new LinkedHashMap<>();
   private final List<String> steps = new ArrayList<>();
 
   interface Call {
@@ -69,16 +69,14 @@ final class Run {
     this.network = TestNetwork.of(scenario.seed());
     this.recorder = new BlockRecorder(network);
     this.twin = new TwinChecks(this);
+    this.ledger = new Ledger(recorder);
   }
 
   static Outcome execute(Scenario scenario) {
     Run run = new Run(scenario);
     try (TestNetwork network = run.network) {
       run.setUp();
-      for (Scenario.Operation operation : scenario.operations()) {
-        run.attempt(() -> operation.action().perform(run, SeededRandom.of(operation.seed())));
-        run.observeAll();
-      }
+      scenario.operations().forEach(run::perform);
       new FinalChecks(run).check();
     } catch (RuntimeException | ScenarioFailure e) {
       run.reportException(e);
@@ -87,54 +85,22 @@ final class Run {
   }
 
   private void setUp() {
-    if (mayPurge()) {
-      recorder.start();
+    recorder.start();
+    if (scenario.seed() % 4 != 0) {
+      NetworkInspector.useSmallThresholds(network);
     }
-    TestDevice first = network.device(OWNER);
-    Database database =
-        has(Feature.MEMBERS)
-            ? first.pleach().createPrivateDatabase(OWNER)
-            : first.pleach().createDatabase();
-    peers.add(new Peer(first, database.id()));
-    recorder.setDatabase(database.id());
-    for (String name : DocumentLocation.COLLECTIONS) {
-      database
-          .createCollection(name)
-          .insertOne(
-              Document.of(
-                  "_id", DocumentLocation.ACCOUNT, "balance", DocumentLocation.OPENING_BALANCE));
+    Setup.perform(this);
+    steps.clear();
+    observeAll();
+  }
+
+  private void perform(Scenario.Operation operation) {
+    SeededRandom random = SeededRandom.of(operation.seed());
+    attempt(() -> operation.action().perform(this, random));
+    if (has(Feature.ONLINE)) {
+      network.pass(Duration.ofMillis(random.pick(List.of(0, 5, 20, 100, 3_000))));
     }
-    for (DocumentLocation location : DocumentLocation.ALL) {
-      Document document =
-          EditActions.newDocument(location).with("text", "Dear ").with("list", List.of(1, 2));
-      if (mayPurge()) {
-        document = PurgeActions.withInitialValues(document);
-      }
-      boolean isDecimal =
-          has(Feature.DECIMALS) && location.collection().equals(DocumentLocation.JOBS);
-      Number sum = isDecimal ? new BigDecimal("-1.00") : Long.valueOf(0);
-      database
-          .collection(location.collection())
-          .insertOne(has(Feature.MISSING_COUNTER) ? document : document.with("sum", sum));
-      if (isDecimal && !has(Feature.MISSING_COUNTER)) {
-        // A decimal without increments would conflict with a concurrent integer increment.
-        database
-            .collection(location.collection())
-            .updateOne(location.filter(), Update.inc("sum", 1));
-      }
-    }
-    join("bob", Role.ADMIN, "*");
-    join("cat", Role.WRITE, has(Feature.PARTIAL_DEVICE) ? DocumentLocation.JOBS : "*");
-    if (has(Feature.HOSTING)) {
-      HostTerms terms =
-          new HostTerms(
-              (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)),
-              HOST_QUOTA_BYTES,
-              1);
-      database.hostAt(host().onStart(pleach -> pleach.hostFor(terms)).address().text(), OWNER);
-    }
-    network.settle();
-    network.disconnectAll();
+    attempt(sequential::syncAndCompare);
     observeAll();
   }
 
@@ -148,14 +114,30 @@ final class Run {
         database.isPrivate()
             ? database.members().invite(InviteTerms.of(role).withName(name))
             : database.invite();
-    boolean fetches = has(Feature.ATTACHMENTS) && name.equals("bob");
-    TestDevice device = network.device(name, options -> options.keepsAttachments(fetches));
-    device.pleach().join(invite, name, List.of(syncedCollections));
-    return add(device, database.id());
+    return join(name, invite, role, syncedCollections);
   }
 
-  Peer add(TestDevice device, DatabaseId database) {
-    Peer peer = new Peer(device, database);
+  Peer join(String name, Invite invite, Role role, String syncedCollections) {
+    TestDevice device = newDevice(name);
+    Peer peer =
+        add(device, device.pleach().join(invite, name, List.of(syncedCollections)).id(), role);
+    peer.hasJoinedLate = !ledger.initial.isEmpty();
+    return peer;
+  }
+
+  TestDevice newDevice(String name) {
+    return network.device(
+        name,
+        options -> {
+          options.keepsAttachments(has(Feature.ATTACHMENTS) && name.equals("bob"));
+          if (has(Feature.WRITE_RULES)) {
+            options.rule(write -> !write.fields().contains("price") || write.role().mayInvite());
+          }
+        });
+  }
+
+  Peer add(TestDevice device, DatabaseId database, Role role) {
+    Peer peer = new Peer(device, database, role);
     peers.add(peer);
     return peer;
   }
@@ -164,29 +146,62 @@ final class Run {
     return scenario.features().contains(feature);
   }
 
+  boolean isPrivate() {
+    return Stream.of(
+            Feature.MEMBERS,
+            Feature.ADMINS,
+            Feature.RELAY,
+            Feature.OWN_DEVICES,
+            Feature.WRITE_RULES)
+        .anyMatch(this::has);
+  }
+
+  boolean staysConnected() {
+    return has(Feature.ONLINE) || has(Feature.SEQUENTIAL);
+  }
+
+  /** Restores the connections that the scenario has between its steps. */
+  void resetLinks() {
+    if (staysConnected()) {
+      network.heal();
+    } else {
+      network.disconnectAll();
+    }
+  }
+
   boolean mayPurge() {
     return has(Feature.PURGE) || has(Feature.RETENTION);
   }
 
   /** Returns true if the author of a block has lost the right to write at some time. */
   boolean isByDemotedMember(Block block) {
-    return model.demoted.containsKey(recorder.deviceOf(block.author()));
+    return rights.wasDemoted(recorder.firstDeviceOf(block.cid()));
   }
 
   /** Calls the engine of a device. Unlike a plain wait, the call fails if the device crashes. */
   <T> T ask(Peer peer, Function<Replica, CompletionStage<T>> call) {
-    Replica replica = peer.device.pleach().replica();
-    CompletableFuture<T> result = call.apply(replica).toCompletableFuture();
+    CompletionStage<T> result = call.apply(peer.device.pleach().replica());
+    completesWithin(peer, result, Duration.ofHours(1));
+    return network.await(result);
+  }
+
+  /** Waits on a device for a stage, and returns true if the stage has completed normally. */
+  boolean completesWithin(Peer peer, CompletionStage<?> stage, Duration timeout) {
+    CompletableFuture<?> result = stage.toCompletableFuture();
     try {
-      replica.scheduler().await(result, Duration.ofHours(1));
+      peer.device.pleach().replica().scheduler().await(result, timeout);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return network.await(result);
+    return result.isDone() && !result.isCompletedExceptionally();
   }
 
   Peer owner() {
     return peers.get(0);
+  }
+
+  TestDevice relay() {
+    return network.device("relay");
   }
 
   TestDevice host() {
@@ -210,9 +225,15 @@ final class Run {
   }
 
   void check(boolean holds, Invariant invariant, Supplier<String> message) {
-    if (!holds && !violations.containsKey(invariant)) {
-      violations.put(invariant, message.get());
-      log("!! " + invariant + " is violated");
+    if (!holds) {
+      fail(invariant, Optional.empty(), message.get());
+    }
+  }
+
+  void fail(Invariant invariant, Optional<Cause> cause, String message) {
+    Violation violation = new Violation(invariant, cause);
+    if (violations.putIfAbsent(violation, message) == null) {
+      log("!! " + violation + " is violated");
     }
   }
 
@@ -221,13 +242,13 @@ final class Run {
     try {
       call.run();
     } catch (IOException | RuntimeException e) {
-      if (isInjected(e) || isRefusal(e)) {
+      if (isInjected(e) || Refusals.isRefusal(e)) {
         logResult(e.getClass().getSimpleName());
       } else {
         reportException(e);
       }
     }
-    peers.forEach(this::startIfDown);
+    startCrashedDevices();
   }
 
   private void reportException(Throwable thrown) {
@@ -247,7 +268,8 @@ final class Run {
   }
 
   private boolean isInjected(Throwable thrown) {
-    boolean mayFailToStore = has(Feature.FULL_DISK) || has(Feature.CRASHES);
+    boolean mayFailToStore =
+        has(Feature.FULL_DISK) || has(Feature.CRASHES) || has(Feature.IN_DOUBT_COMMITS);
     return causes(thrown)
         .anyMatch(
             cause ->
@@ -256,44 +278,39 @@ final class Run {
                         && (cause instanceof StoreException || cause instanceof StorageException)));
   }
 
-  /** Returns true for the exceptions with which Pleach refuses a call and changes nothing. */
-  static boolean isRefusal(Throwable thrown) {
-    if (thrown instanceof BulkWriteException bulk) {
-      return bulk.failures().values().stream().allMatch(Run::isRefusal);
-    }
-    return thrown instanceof NotAllowedException
-        || thrown instanceof NotAMemberException
-        || thrown instanceof PurgeIncompleteException
-        || thrown instanceof UnknownCollectionException
-        || thrown instanceof InvalidQueryException
-        || thrown instanceof InvalidDocumentException;
-  }
-
-  private void startIfDown(Peer peer) {
-    if (!peer.device.isRunning()) {
-      peer.isDiskFull = false;
-      peer.device.freeDisk();
-      peer.device.start();
+  void startCrashedDevices() {
+    for (Peer peer : peers) {
+      if (!peer.device.isRunning()) {
+        peer.isDiskFull = false;
+        peer.device.freeDisk();
+        NetworkInspector.cancelFailureAfterWrite(peer.device);
+        peer.device.start();
+      }
     }
   }
 
   private void observeAll() {
+    peers.forEach(peer -> peer.closed.addAll(model.dropped));
+    conservation.check();
     for (Peer peer : peers) {
       attempt(() -> observe(peer));
     }
+    network.pass(Duration.ZERO);
+    startCrashedDevices();
   }
 
   /**
-   * Records the writes that are visible on a device, and opens the live queries that the device
+   * Records the attachments that are in use on a device, and opens the live queries that the device
    * lacks.
    */
   void observe(Peer peer) {
-    Set<Attachment> photos = new HashSet<>();
-    for (List<Document> documents : peer.readAll().values()) {
-      documents.forEach(document -> model.writesOn(peer.name()).addAll(model.writesIn(document)));
-      documents.forEach(document -> document.attachment("photo").ifPresent(photos::add));
+    if (has(Feature.ATTACHMENTS)) {
+      Set<Attachment> photos = new HashSet<>();
+      DocumentLocation.ALL.forEach(
+          location ->
+              peer.read(location).flatMap(one -> one.attachment("photo")).ifPresent(photos::add));
+      model.attachmentExpiry.observe(peer.name(), photos, network.elapsed());
     }
-    model.attachmentExpiry.observe(peer.name(), photos, network.elapsed());
     if (has(Feature.UNDO) && peer.undo.isEmpty() && !peer.database().localCollections().isEmpty()) {
       peer.undo = Optional.of(peer.database().undoManager());
     }

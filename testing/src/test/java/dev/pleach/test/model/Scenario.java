@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
   static final int OPERATIONS = Integer.getInteger("pleach.model.steps", 50);
 
+  private static final double SEQUENTIAL_SHARE = 0.1;
+
   /** The features that make a scenario several times slower, mostly because much time passes. */
   private static final Set<Feature> SLOW_FEATURES =
       EnumSet.of(
@@ -29,25 +31,35 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
   record Operation(Action action, long seed) {}
 
   /**
-   * Generates a scenario with three or four random features. With more features, each feature would
+   * Generates a scenario with three to six random features. With more features, each feature would
    * be exercised too rarely.
    */
   static Scenario draw(long seed) {
-    return draw(seed, drawFeatures(seed, List.of(Feature.values())));
+    return draw(seed, featuresOf(seed));
+  }
+
+  static Set<Feature> featuresOf(long seed) {
+    return drawFeatures(seed, List.of(Feature.values()));
   }
 
   private static Set<Feature> drawFeatures(long seed, List<Feature> candidates) {
     SeededRandom random = SeededRandom.of(seed).split("features");
     Set<Feature> features = EnumSet.noneOf(Feature.class);
-    for (int count = random.between(3, 4); features.size() < count; ) {
-      features.add(random.pick(candidates));
+    if (random.chance(SEQUENTIAL_SHARE)) {
+      features.add(Feature.SEQUENTIAL);
+    }
+    for (int count = random.between(3, 6); features.size() < count; ) {
+      Feature feature = random.pick(candidates);
+      if (features.stream().allMatch(feature::isCompatibleWith)) {
+        features.add(feature);
+      }
     }
     return features;
   }
 
   /**
-   * Generates a scenario with purges or a retention, and with three or four other features. Only
-   * one scenario in five may have slow features.
+   * Generates a scenario with purges or a retention, and with three to six other features. Only one
+   * scenario in five may have slow features.
    */
   static Scenario drawWithPurges(long seed) {
     List<Feature> candidates =

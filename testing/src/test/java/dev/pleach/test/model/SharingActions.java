@@ -4,8 +4,6 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.Members;
-import dev.pleach.docdb.Update;
 import dev.pleach.replica.StorageSync;
 import dev.pleach.simulator.SeededRandom;
 import dev.pleach.test.TestDevice;
@@ -13,18 +11,15 @@ import dev.pleach.test.TestNetwork;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Performs the actions that change which devices have the data, and how the data is transferred.
  */
 final class SharingActions {
   static final String FOLDER = "folder:shared";
-  private static final int PEERS_MAX = 5;
 
   private SharingActions() {}
 
@@ -32,44 +27,6 @@ final class SharingActions {
     Peer partial = run.peers.get(2);
     run.log(partial + " requests " + DocumentLocation.NOTES);
     partial.database().collection(DocumentLocation.NOTES);
-  }
-
-  /** Lets the owner remove a member, make the member a reader, or give the rights back. */
-  static void changeRole(Run run, SeededRandom random) {
-    Peer member = run.peers.get(random.between(1, 2));
-    Optional<Role> role =
-        random.pick(
-            List.of(
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(Role.READ),
-                Optional.of(Role.ADMIN),
-                Optional.of(Role.ADMIN)));
-    changeRole(run, member, role);
-  }
-
-  static void changeRole(Run run, Peer member, Optional<Role> role) {
-    Members members = run.owner().database().members();
-    if (members.list().stream()
-        .anyMatch(one -> one.name().equals(member.name()) && one.role().equals(role))) {
-      return;
-    }
-    run.log(Run.OWNER + role.map(one -> " grants " + one + " to ").orElse(" removes ") + member);
-    if (role.filter(Role::mayWrite).isEmpty()) {
-      run.model.forgetEvictedWrites(); // The member may have the only copy.
-      Set<Write> seen = new HashSet<>(run.model.writesOn(Run.OWNER));
-      if (run.has(Feature.PARTIAL_DEVICE)
-          || run.has(Feature.SUBSCRIPTIONS)
-          || run.has(Feature.DROP_COLLECTION)
-          || run.has(Feature.DELETE_DATABASE)
-          || run.has(Feature.DROP_EVERYWHERE)) {
-        // The owner may show a part of a transaction, which the removal revokes with the rest.
-        seen.removeAll(run.model.transactional);
-      }
-      run.model.demoted.computeIfAbsent(member.name(), any -> seen).retainAll(seen);
-    }
-    role.ifPresentOrElse(
-        one -> members.grant(member.name(), one, List.of()), () -> members.revoke(member.name()));
   }
 
   static void attach(Run run, SeededRandom random) throws IOException {
@@ -83,7 +40,7 @@ final class SharingActions {
     run.model.attachments.put(photo, bytes);
     run.model.attachmentExpiry.onAdded(peer.name(), photo);
     EditActions.update(
-        run, peer, location, "attaches it", (write, seen) -> Update.set("photo", photo));
+        run, peer, location, "attaches it", (write, seen) -> Change.set("photo", photo));
   }
 
   /** Makes a backup and restores the backup on a new device, or merges an older backup. */
@@ -100,11 +57,13 @@ final class SharingActions {
     run.log(peer + " makes a backup");
     run.network.settle();
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
-    peer.database().backup(archive);
-    peer.backup = Optional.of(archive.toByteArray());
-    if (!Checks.hasHiddenChanges(run, peer) && Checks.hasOnlyAcceptedWrites(peer)) {
-      checkBackup(run, peer, archive.toByteArray());
+    if (peer.database().backup(archive).warnings().isEmpty()) {
+      peer.database()
+          .localCollections()
+          .forEach(name -> run.claims.checkComplete(peer, name, "the backup"));
     }
+    peer.backup = Optional.of(archive.toByteArray());
+    checkBackup(run, peer, archive.toByteArray());
   }
 
   private static void checkBackup(Run run, Peer peer, byte[] archive) throws IOException {
@@ -114,16 +73,17 @@ final class SharingActions {
       Database database =
           fresh.pleach().restore(new ByteArrayInputStream(archive)).databases().get(0);
       elsewhere.settle();
-      Map<String, List<Document>> restored = new Peer(fresh, database.id()).readAll();
-      run.check(
-          restored.entrySet().containsAll(expected.entrySet()),
-          Invariant.BACKUP_RESTORES,
-          () ->
-              peer
-                  + " has "
-                  + Checks.abbreviate(expected)
-                  + ", its backup "
-                  + Checks.abbreviate(restored));
+      Map<String, List<Document>> restored =
+          new Peer(fresh, database.id(), peer.initialRole).readAll();
+      for (String name : expected.keySet()) {
+        if (!Checks.difference(expected.get(name), restored.getOrDefault(name, List.of()))
+            .allMatch(one -> Checks.hasLocalState(run, peer, name, one))) {
+          run.fail(
+              Invariant.BACKUP_RESTORES,
+              Cause.IN_DOUBT_COMMIT.when(peer.hasInDoubtCommit && !restored.containsKey(name)),
+              peer + " has " + expected.get(name) + ", and its backup has " + restored.get(name));
+        }
+      }
     }
   }
 
@@ -153,10 +113,13 @@ final class SharingActions {
   }
 
   static void joinLate(Run run, SeededRandom random) {
-    if (run.peers.size() < PEERS_MAX) {
+    if (run.peers.size() < Run.PEERS_MAX) {
       String name = "joiner" + run.peers.size();
       run.log(name + " joins");
-      run.join(name, Role.WRITE, "*");
+      Peer joiner = run.join(name, run.has(Feature.ADMINS) ? Role.ADMIN : Role.WRITE, "*");
+      if (random.chance(0.5)) {
+        NetworkActions.meetInterrupted(run, joiner, run.owner(), random.between(5, 40));
+      }
     }
   }
 
@@ -166,14 +129,15 @@ final class SharingActions {
    */
   static void copyStore(Run run, SeededRandom random) {
     Peer original = run.drawPeer(random);
-    if (run.peers.size() < PEERS_MAX && !run.has(Feature.MEMBERS)) {
+    if (run.peers.size() < Run.PEERS_MAX && !run.isPrivate()) {
       String name = "copy" + run.peers.size();
       run.log(name + " starts with a copy of the store of " + original);
       Database database = original.database();
-      if (run.model.subscribers.contains(original.name())) {
-        run.model.subscribers.add(name);
-      }
-      run.add(run.network.copy(original.device, name), database.id());
+      Peer copy =
+          run.add(run.network.copy(original.device, name), database.id(), original.initialRole);
+      copy.closed.addAll(original.closed);
+      copy.subscribed.addAll(original.subscribed);
+      copy.hasJoinedLate = original.hasJoinedLate;
     }
   }
 }

@@ -7,41 +7,41 @@ final class Shrinker {
   private Shrinker() {}
 
   /**
-   * Returns a minimal scenario that violates the invariant: after any one further removal, the
-   * scenario no longer does.
+   * Returns a minimal scenario that has the violation: after any one further removal, the scenario
+   * no longer does.
    */
-  static Scenario shrink(Scenario failing, Invariant invariant) {
+  static Scenario shrink(Scenario failing, Violation violation) {
     Scenario current = failing;
     Scenario before;
     do {
       before = current;
-      current = removeOperations(removeFeatures(current, invariant), invariant);
+      current = removeOperations(removeFeatures(current, violation), violation);
     } while (!current.equals(before));
     return current;
   }
 
-  private static Scenario removeFeatures(Scenario failing, Invariant invariant) {
+  private static Scenario removeFeatures(Scenario failing, Violation violation) {
     Scenario current = failing;
     Set<Feature> features = failing.features();
     for (Feature feature : features) {
       Scenario smaller = current.without(feature);
-      current = violates(smaller, invariant) ? smaller : current;
+      current = violates(smaller, violation) ? smaller : current;
     }
     return current;
   }
 
-  private static Scenario removeOperations(Scenario failing, Invariant invariant) {
+  private static Scenario removeOperations(Scenario failing, Violation violation) {
     Scenario current = failing;
     for (int size = Math.max(1, current.operations().size() / 2); size > 0; size /= 2) {
       for (int from = (current.operations().size() - 1) / size * size; from >= 0; from -= size) {
         Scenario smaller = current.withoutOperations(from, from + size);
-        current = violates(smaller, invariant) ? smaller : current;
+        current = violates(smaller, violation) ? smaller : current;
       }
     }
     return current;
   }
 
-  private static boolean violates(Scenario scenario, Invariant invariant) {
-    return Run.execute(scenario).violations().containsKey(invariant);
+  private static boolean violates(Scenario scenario, Violation violation) {
+    return Run.execute(scenario).violations().containsKey(violation);
   }
 }

@@ -10,7 +10,6 @@ import dev.pleach.replica.Coverage;
 import dev.pleach.simulator.SeededRandom;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 
 /** Performs the actions that sync only some documents, and checks their results. */
 final class SubscriptionActions {
@@ -32,14 +31,28 @@ final class SubscriptionActions {
         : FILTERS.get(index);
   }
 
+  private static Peer drawSubscriber(Run run, SeededRandom random) {
+    return random.chance(0.5) || run.has(Feature.SEQUENTIAL)
+        ? run.peers.get(2)
+        : run.drawPeer(random);
+  }
+
+  /** Returns the union of the subscriptions of a device. */
+  static Filter filterOf(Peer peer, String collection) {
+    return Filter.or(
+        peer.database().subscriptions(collection).list().values().stream()
+            .map(Filter::parse)
+            .toArray(Filter[]::new));
+  }
+
   static void change(Run run, SeededRandom random) {
-    Peer peer = random.chance(0.5) ? run.peers.get(2) : run.drawPeer(random);
+    Peer peer = drawSubscriber(run, random);
     String collection = DocumentLocation.draw(random).collection();
     String name = random.pick(List.of("a", "b"));
     int filter = random.nextInt(FILTERS.size());
     Peer other = run.drawPeer(random);
     Subscriptions subscriptions = peer.database().subscriptions(collection);
-    run.model.subscribers.add(peer.name());
+    peer.subscribed.add(collection);
     boolean isOnline = random.chance(0.3);
     if (isOnline) {
       run.log("all devices connect");
@@ -47,7 +60,9 @@ final class SubscriptionActions {
       run.network.pass(Duration.ofMillis(random.between(20, 300)));
     }
     try {
-      switch (random.nextInt(9)) {
+      int kind = random.nextInt(9);
+      // A peer filter would keep the devices of a sequential scenario from syncing.
+      switch (kind == 2 && run.has(Feature.SEQUENTIAL) ? 3 : kind) {
         case 0 -> {
           run.log(peer + " syncs all of " + collection);
           subscriptions.syncAll();
@@ -58,6 +73,7 @@ final class SubscriptionActions {
         }
         case 2 -> {
           run.log(peer + " syncs " + collection + " with " + other + " by filter " + filter);
+          other.closed.add(collection);
           subscriptions.setPeerFilter(other.device.peerId(), filter(run, filter));
         }
         default -> {
@@ -67,13 +83,13 @@ final class SubscriptionActions {
       }
     } finally {
       run.network.settle();
-      run.network.disconnectAll();
+      run.resetLinks();
     }
   }
 
   /** Fetches a document or runs a remote query, while all devices are connected. */
   static void askPeers(Run run, SeededRandom random) {
-    Peer peer = random.chance(0.5) ? run.peers.get(2) : run.drawPeer(random);
+    Peer peer = drawSubscriber(run, random);
     DocumentLocation location = DocumentLocation.draw(random);
     int filter = random.nextInt(FILTERS.size());
     boolean isFetch = random.chance(0.5);
@@ -83,25 +99,27 @@ final class SubscriptionActions {
             + (isFetch
                 ? " fetches " + location
                 : " queries " + location.collection() + " with filter " + filter));
-    run.model.subscribers.add(peer.name());
+    peer.subscribed.add(location.collection());
     run.network.heal();
     try {
       Subscriptions subscriptions = peer.database().subscriptions(location.collection());
       subscriptions.setCacheSize(1);
-      run.logResult(
-          (isFetch
-                  ? subscriptions.fetch(location.id(), TIMEOUT)
-                  : subscriptions.query(filter(run, filter), TIMEOUT))
-              .coverage()
-              .name());
+      RemoteResult result =
+          isFetch
+              ? subscriptions.fetch(location.id(), TIMEOUT)
+              : subscriptions.query(filter(run, filter), TIMEOUT);
+      run.logResult(result.coverage().name());
+      if (result.coverage().isComplete()) {
+        run.claims.checkCovered(peer, location.collection());
+      }
     } finally {
       run.network.settle();
-      run.network.disconnectAll();
+      run.resetLinks();
     }
   }
 
   /** Compares each partial device with the owner, and then lets all devices sync everything. */
-  static void checkAndSyncAll(Run run, Set<String> writers) {
+  static void checkAndSyncAll(Run run, List<Peer> writers) {
     run.log(Run.OWNER + " syncs all documents, and the peer filters and caches end");
     for (String collection : DocumentLocation.COLLECTIONS) {
       run.owner().database().createCollection(collection);
@@ -113,16 +131,9 @@ final class SubscriptionActions {
       }
     }
     run.network.settle();
-    // A device shows its own revoked writes, and hides a transaction that has lost a part.
-    List<Peer> compared =
-        run.peers.stream()
-            .filter(peer -> writers.contains(peer.name()) && Checks.hasOnlyAcceptedWrites(peer))
-            .toList();
-    if (!(run.model.hasLostData || !run.model.demoted.isEmpty())
-        || run.peers.stream().noneMatch(peer -> Checks.hasHiddenChanges(run, peer))) {
-      compared.forEach(
-          peer -> peer.database().localCollections().forEach(name -> check(run, peer, name)));
-    }
+    FinalChecks.awaitLostParts(run, writers);
+    writers.forEach(
+        peer -> peer.database().localCollections().forEach(name -> check(run, peer, name)));
     run.log("all devices sync all documents");
     run.peers.forEach(
         peer ->
@@ -136,8 +147,7 @@ final class SubscriptionActions {
       return;
     }
     Subscriptions subscriptions = peer.database().subscriptions(name);
-    Filter any =
-        Filter.or(subscriptions.list().values().stream().map(Filter::parse).toArray(Filter[]::new));
+    Filter any = filterOf(peer, name);
     List<Document> all = run.owner().readAll().get(name);
     List<Document> expected = all.stream().filter(any::matches).toList();
     List<Document> stored = peer.readAll().get(name);

@@ -96,15 +96,14 @@ final class TwinChecks {
         copy.hidden());
   }
 
-  /** Reads a document, or its twin if the document lacks a purged value. */
-  Optional<Document> read(Peer peer, DocumentLocation location) {
+  /** Returns the twin of a document if the document lacks a purged value. */
+  Optional<Document> readIfIncomplete(Peer peer, DocumentLocation location) {
     return copy(peer, location, run.recorder.targets()::contains)
         .filter(
             copy -> MergedHistory.of(copy.history(), copy.hidden()).state().lacksPurgedContent())
         .map(copy -> twinOf(copy).state().snapshot())
         .filter(DocumentSnapshot::exists)
-        .map(twin -> Document.of(((Value.MapValue) twin.toValue()).entries()))
-        .or(() -> peer.read(location));
+        .map(twin -> Document.of(((Value.MapValue) twin.toValue()).entries()));
   }
 
   void checkIfChanged(Peer peer) {

@@ -1,0 +1,116 @@
+package dev.pleach.test.model;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.WriteResult;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Makes the calls that edit tracked documents, records their edits, and checks their results. */
+final class Calls {
+  private final Run run;
+
+  Calls(Run run) {
+    this.run = run;
+  }
+
+  /** Makes a call that is a new step for undo. */
+  void write(Peer peer, List<Intent> intents, Supplier<WriteResult> call) {
+    List<Cid> acknowledged = new ArrayList<>();
+    List<Edit> edits = commit(peer, intents, () -> acknowledged.addAll(call.get().commits()));
+    run.check(
+        edits.stream().allMatch(edit -> acknowledged.contains(edit.cid)),
+        Invariant.CALL_RESULT,
+        () -> "the result of the call omits " + edits);
+    if (!edits.isEmpty()) {
+      peer.addUndoStep(edits);
+      run.lastWriter = peer;
+      run.model.revertible.add(edits);
+    }
+    run.sequential.syncAndCompare();
+  }
+
+  /**
+   * Makes a call and returns its edits. The disk shows whether a call that a fault has interrupted
+   * took effect.
+   */
+  List<Edit> commit(Peer peer, List<Intent> intents, Runnable call) {
+    Map<Intent, DocumentView> before = new LinkedHashMap<>();
+    intents.forEach(
+        intent ->
+            DocumentView.read(run, peer, intent.location())
+                .ifPresent(view -> before.put(intent, view)));
+    before.values().forEach(run.conservation::onCall);
+    Set<Role> roles = run.rights.possibleRoles(peer);
+    Set<Edit> earlier = run.ledger.edits(any -> true);
+    try {
+      call.run();
+    } catch (RuntimeException e) {
+      List<Edit> edits = record(peer, before, earlier);
+      if (Refusals.isRefusal(e)) {
+        run.check(
+            edits.isEmpty(), Invariant.CALL_RESULT, () -> "a refused call has stored " + edits);
+        run.check(
+            Refusals.isJustified(run, e, roles, before),
+            Invariant.CALL_RESULT,
+            () -> peer + " refuses a valid call: " + e);
+      } else if (!edits.isEmpty()) {
+        peer.clearUndoSteps(); // The application cannot know whether the call is a step.
+        run.sequential.apply(before, edits);
+      }
+      throw e;
+    }
+    List<Edit> edits = record(peer, before, earlier);
+    run.check(
+        edits.isEmpty() || roles.stream().anyMatch(Role::mayWrite),
+        Invariant.RIGHTS,
+        () -> peer + " writes as " + roles);
+    before.forEach(
+        (intent, view) ->
+            run.check(
+                intent.target().isPresent()
+                    || edits.stream().anyMatch(edit -> edit.document.equals(view.document()))
+                    || Exemption.WAITING.covers(view.isWaiting()),
+                Invariant.DURABILITY,
+                () -> "the call has returned, but " + view + " has no new commit on the disk"));
+    run.sequential.apply(before, edits);
+    return edits;
+  }
+
+  private List<Edit> record(Peer peer, Map<Intent, DocumentView> before, Set<Edit> earlier) {
+    Set<Edit> added =
+        run.ledger.edits(edit -> !earlier.contains(edit) && edit.author.equals(peer.name()));
+    List<Edit> edits = new ArrayList<>();
+    before.forEach(
+        (intent, view) ->
+            added.stream()
+                .filter(edit -> edit.document.equals(view.document()))
+                .findFirst()
+                .ifPresent(
+                    edit -> {
+                      boolean exists =
+                          view.isWaiting() ? view.expected().exists() : view.shown().isPresent();
+                      edit.kind =
+                          intent.kind() == Edit.Kind.CREATE && exists
+                              ? Edit.Kind.UPDATE
+                              : intent.kind();
+                      edit.write = intent.write();
+                      edit.target = intent.target();
+                      edit.call = edits;
+                      edits.add(edit);
+                      run.check(
+                          view.expected().edits.stream()
+                              .allMatch(
+                                  one ->
+                                      edit.past.contains(one)
+                                          || view.expected().revoked.contains(one)),
+                          Invariant.CAUSALITY,
+                          () -> edit + " does not follow all edits on its device");
+                    }));
+    return edits;
+  }
+}

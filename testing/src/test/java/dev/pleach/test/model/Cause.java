@@ -1,0 +1,84 @@
+package dev.pleach.test.model;
+
+import java.util.Optional;
+
+/**
+ * Names the known faults of Pleach. A check assigns a cause only to a violation in the described
+ * situation. {@code known-failures.txt} lists the invariants that each cause may violate.
+ */
+enum Cause {
+  /** A write overrides the concurrent delete of a document that its author never saw. */
+  BLIND_WRITE,
+  /**
+   * An overridden delete takes effect again when a later delete is overridden, which leaves a part
+   * of the document.
+   */
+  EARLIER_DELETE,
+  /** An insert or upsert is undone, and a concurrent insert or upsert brings the write back. */
+  UNDONE_CREATION,
+  /** An undo subtracts an increment that a delete has removed too. */
+  UNDONE_AND_DELETED,
+  /** An undo or redo takes effect although an edit that it depends on is revoked. */
+  UNDONE_AND_REVOKED,
+  /** Two devices undo or revert one write, and both subtractions count. */
+  UNDONE_TWICE,
+  /** Undoing the first visible write of a field removes the hidden writes too. */
+  UNDO_OF_CREATED_FIELD,
+  /**
+   * Undoing the increment that has created a counter leaves 0, if a deleted version had the
+   * counter.
+   */
+  UNDO_LEAVES_ZERO,
+  /** Redoing the first write of a field sets the whole field, which hides concurrent writes. */
+  REDO_OF_CREATED_FIELD,
+  /** Undoing a delete writes a copy, which doubles or hides content beside concurrent edits. */
+  RESTORED_COPY,
+  /** An undo does nothing if its collection was closed and opened again after the write. */
+  REOPENED_COLLECTION,
+  /**
+   * A replacement sets an unchanged field that has a conflict, and so competes with concurrent
+   * edits of the field.
+   */
+  UNCHANGED_FIELD_REPLACED,
+
+  /** A subscriber inserts, upserts or undoes without the history of the document. */
+  EVICTED_DOCUMENT,
+  /** A device deletes the last copy, because a peer once had the write. */
+  STALE_CONFIRMATION,
+  /** The only remaining copy of an evicted write belongs to a removed member. */
+  EVICTED_TO_REMOVED_MEMBER,
+  /**
+   * A database cannot be joined until a restart, after a store failure has interrupted its
+   * deletion.
+   */
+  FAILED_LEAVE,
+  /**
+   * A device that has joined later reports a collection as complete before the documents arrive.
+   */
+  NEW_COLLECTION,
+  /** A device trusts a peer or folder that has only a part of a collection. */
+  INCOMPLETE_SOURCE,
+  /** A device that wrongly reports a complete collection revokes old writes. */
+  DEMOTED_BY_NEW_DEVICE,
+  /**
+   * A device reports being in sync with a peer, although one of them is removed and receives
+   * nothing.
+   */
+  REMOVED_PEER,
+  /** A demotion or a readmission affects only a part of a transaction. */
+  REVOKED_PART,
+  /** The result of a conflict handler competes with a concurrent edit of a user. */
+  CONCURRENT_RESOLUTION,
+  /** A conflict handler gets a base that lacks a value which one of the writers has removed. */
+  HANDLER_BASE,
+  /** A retention takes the age of a commit from a wrong clock. */
+  WRONG_CLOCK,
+  /**
+   * Watches, indexes and the list of collections miss a commit after which the store has thrown.
+   */
+  IN_DOUBT_COMMIT;
+
+  Optional<Cause> when(boolean applies) {
+    return applies ? Optional.of(this) : Optional.empty();
+  }
+}

@@ -1,0 +1,128 @@
+package dev.pleach.test.model;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.docdb.CollectionState;
+import dev.pleach.test.TestDevice;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Compares the reports "complete", "in sync" and "delivered" with the disks of all devices. */
+final class Claims {
+  private final Run run;
+
+  /** The collections that some device has wrongly reported as complete. */
+  private final Set<String> misreported = new HashSet<>();
+
+  Claims(Run run) {
+    this.run = run;
+  }
+
+  /** Returns true if a device has the edits that every complete copy of a collection contains. */
+  boolean hasInitialEdits(TestDevice device, String collection) {
+    Set<Cid> blocks = run.ledger.blocksOn(device);
+    return run.ledger.initial.stream()
+        .filter(
+            edit -> edit.location().collection().equals(collection) && run.copies.mustExist(edit))
+        .allMatch(edit -> blocks.contains(edit.cid));
+  }
+
+  void checkCollectionStates(Peer peer) {
+    for (String name : peer.database().localCollections()) {
+      if (peer.database().collectionState(name) == CollectionState.HERE) {
+        checkComplete(peer, name, "collectionState");
+      }
+    }
+  }
+
+  void checkComplete(Peer peer, String collection, String call) {
+    if (!hasInitialEdits(peer.device, collection)) {
+      Optional<Cause> cause =
+          Cause.NEW_COLLECTION
+              .when(peer.hasJoinedLate)
+              .or(() -> incompleteSource(peer, collection));
+      run.fail(
+          Invariant.COMPLETE,
+          cause,
+          call
+              + " of "
+              + peer
+              + " reports "
+              + collection
+              + " as complete, but documents are missing");
+      misreported.add(collection);
+    }
+  }
+
+  /** Checks the coverage {@code COMPLETE}, which needs a peer with the whole collection. */
+  void checkCovered(Peer peer, String collection) {
+    if (run.network.devices().stream().noneMatch(device -> hasInitialEdits(device, collection))) {
+      run.fail(
+          Invariant.COMPLETE,
+          incompleteSource(peer, collection),
+          peer + " reports a complete result, but no device has all of " + collection);
+    }
+  }
+
+  private Optional<Cause> incompleteSource(Peer peer, String collection) {
+    return Cause.INCOMPLETE_SOURCE.when(
+        misreported.contains(collection)
+            || run.peers.stream()
+                .anyMatch(
+                    other -> !other.equals(peer) && !hasInitialEdits(other.device, collection)));
+  }
+
+  /** Checks that enough other devices have stored each edit. */
+  void checkDelivered(Peer peer, List<Edit> edits, int peers) {
+    run.network.devices().forEach(run.ledger::blocksOn);
+    for (Edit edit : edits) {
+      long copies =
+          run.recorder.devicesOf(edit.cid).stream()
+              .filter(name -> !name.equals(peer.name()))
+              .count();
+      run.check(
+          copies >= peers || !run.copies.mustExist(edit),
+          Invariant.DELIVERED,
+          () ->
+              peer
+                  + " reports that "
+                  + peers
+                  + " peers have "
+                  + edit
+                  + ", but "
+                  + copies
+                  + " have stored the edit");
+    }
+  }
+
+  /**
+   * Checks that two devices both have the edits that either had before the call, in the collections
+   * that both sync whole.
+   */
+  void checkInSync(Peer peer, Peer other, Set<Edit> before, String call) {
+    for (Edit edit : before) {
+      String name = edit.location().collection();
+      if (run.copies.mustExist(edit)
+          && Stream.of(peer, other).noneMatch(one -> one.mayLack(name))
+          && !Stream.of(peer, other)
+              .allMatch(one -> run.ledger.blocksOn(one.device).contains(edit.cid))) {
+        Optional<Cause> cause =
+            Cause.REMOVED_PEER
+                .when(run.rights.wasDemoted(peer.name()) || run.rights.wasDemoted(other.name()))
+                .or(() -> Cause.NEW_COLLECTION.when(peer.hasJoinedLate || other.hasJoinedLate));
+        run.fail(
+            Invariant.IN_SYNC,
+            cause,
+            call
+                + " of "
+                + peer
+                + " reports being in sync with "
+                + other
+                + ", but one of them lacks "
+                + edit);
+      }
+    }
+  }
+}

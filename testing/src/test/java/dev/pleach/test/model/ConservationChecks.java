@@ -1,0 +1,131 @@
+package dev.pleach.test.model;
+
+import dev.pleach.docdb.Document;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Checks the documents and transactions of all devices after each step. */
+final class ConservationChecks {
+  private final Run run;
+
+  /** The state of each device at its last check. */
+  private final Map<Peer, List<Object>> checked = new HashMap<>();
+
+  /** The transactions that some device had a reason to show in part. Its peers then follow. */
+  private final Set<List<Edit>> split = new HashSet<>();
+
+  ConservationChecks(Run run) {
+    this.run = run;
+  }
+
+  void check() {
+    run.network.pass(Duration.ZERO);
+    run.startCrashedDevices();
+    run.copies.check();
+    run.peers.forEach(this::findSplitTransactions);
+    run.peers.forEach(peer -> run.attempt(() -> checkIfChanged(peer)));
+  }
+
+  private void checkIfChanged(Peer peer) {
+    List<Object> state = List.of(peer.device.pleach(), peer.device.writeCount());
+    if (state.equals(checked.put(peer, state))) {
+      return;
+    }
+    List<DocumentView> views =
+        DocumentLocation.ALL_AND_ACCOUNTS.stream()
+            .flatMap(location -> DocumentView.read(run, peer, location).stream())
+            .toList();
+    for (DocumentView view : views) {
+      run.rights.check(view);
+      new DocumentChecks(run, view).check();
+    }
+    checkTransactions(peer, views);
+    run.claims.checkCollectionStates(peer);
+  }
+
+  /** A write must see the current state, so a call ends the wait of its documents. */
+  void onCall(DocumentView view) {
+    if (view.isWaiting()) {
+      view.expected().edits.stream()
+          .filter(
+              edit ->
+                  edit.write.isEmpty()
+                      || !showsInEarlierState(view, edit)
+                      || !view.expected().isInEffect(edit))
+          .forEach(edit -> split.add(edit.call));
+    }
+  }
+
+  /**
+   * Returns true if a device has stored one part, and has closed the collection of another part at
+   * some time.
+   */
+  private boolean wasSentWithout(Edit part, Edit other) {
+    String name = other.location().collection();
+    return run.peers.stream()
+        .anyMatch(
+            peer ->
+                run.recorder.devicesOf(part.cid).contains(peer.name())
+                    && peer.closed.contains(name));
+  }
+
+  private void findSplitTransactions(Peer peer) {
+    Set<Edit> stored = run.ledger.editsOn(peer.device);
+    for (Edit part : Ledger.select(stored, edit -> edit.call.size() > 1)) {
+
+      boolean isOld = run.network.elapsed().minus(run.recorder.timeOf(part.cid)).toDays() > 0;
+      if (part.call.stream()
+          .anyMatch(
+              other ->
+                  !stored.contains(other)
+                      && (isOld || peer.mayLack(other.location().collection())))) {
+        split.add(part.call);
+      }
+    }
+  }
+
+  private void checkTransactions(Peer peer, List<DocumentView> views) {
+    Set<Edit> merged = new LinkedHashSet<>();
+    views.stream()
+        .filter(view -> !view.isWaiting())
+        .forEach(
+            view ->
+                merged.addAll(
+                    Ledger.select(
+                        view.expected().edits, edit -> !view.expected().revoked.contains(edit))));
+    for (Edit part : merged) {
+      for (Edit other : part.call) {
+        if (!merged.contains(other)
+            && views.stream().noneMatch(view -> showsInEarlierState(view, other))
+            && !Exemption.SPLIT.covers(
+                split.contains(part.call)
+                    || wasSentWithout(part, other)
+                    || run.model.mayBeErased(other.document))) {
+          boolean isAfterEviction = part.call.stream().anyMatch(run.copies::followsEviction);
+          run.fail(
+              Invariant.ATOMICITY,
+              Cause.EVICTED_DOCUMENT
+                  .when(isAfterEviction)
+                  .or(() -> Cause.REVOKED_PART.when(run.rights.isContested(part))),
+              peer + " shows " + part + " without " + other);
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns true if a document waits for a later transaction, and does not lack the content of an
+   * edit.
+   */
+  private boolean showsInEarlierState(DocumentView view, Edit edit) {
+    List<Write> shown = run.model.writesIn(view.shown().orElse(Document.EMPTY));
+    return view.isWaiting()
+        && view.expected().edits.contains(edit)
+        && (!view.expected().isInEffect(edit) || edit.write.stream().allMatch(shown::contains));
+  }
+}

@@ -1,0 +1,31 @@
+package dev.pleach.test.model;
+
+/**
+ * Lists every case in which the tester accepts that a write is missing. Each constant quotes its
+ * sentence in docs/explanation/guarantees.md. The sequential law has no exemption.
+ */
+enum Exemption {
+  ONLY_COPY("Data on a single device is lost with that device."),
+  ERASED("An erasure also removes the concurrent edits of the document."),
+  AFTER_ERASURE("An edit after a revoked erasure stays only if its author still has the edit."),
+  PURGED("A concurrent edit cannot bring back a purged value."),
+  REVOKED("A removal or demotion revokes the writes that the deciding device had not received."),
+  CUTOFF("A removed member's write can be hidden until the member's later writes arrive."),
+  NO_KEY("A device cannot show a write whose key the device has not received."),
+  WAITING("A document shows its earlier state while a part of a transaction is missing."),
+  SPLIT("A peer shows a part of a transaction if the peer cannot wait for the other parts."),
+  CONFLICT("A write to a field replaces all conflicting values that its device has received."),
+  TREE_NODE("Deleting a tree node also deletes the nodes that were placed in the node."),
+  ATTACHMENT("Undo does not restore the bytes of an attachment that was unused for a day.");
+
+  final String sentence;
+
+  Exemption(String sentence) {
+    this.sentence = sentence;
+  }
+
+  /** Returns the condition. The call lets a reader find each use of an exemption. */
+  boolean covers(boolean condition) {
+    return condition;
+  }
+}

@@ -1,0 +1,97 @@
+package dev.pleach.test.model;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Derives from the edits of one document which writes a user expects to see. The rules are:
+ *
+ * <ol>
+ *   <li>A delete removes the edits that its author had received.
+ *   <li>An edit that no delete has removed preserves the document that its author saw. If a
+ *       concurrent delete has removed that document, the document returns whole.
+ *   <li>An undo cancels its target, and a redo cancels the undo.
+ *   <li>A revoked edit has no effect.
+ * </ol>
+ */
+final class Expectation {
+  /** The edits that the device has, in causal order. */
+  final Set<Edit> edits;
+
+  final Set<Edit> revoked;
+
+  private final Map<Edit, Set<Edit>> seenByEdit = new HashMap<>();
+  private final Set<Edit> content;
+
+  Expectation(Set<Edit> edits, Set<Edit> revoked) {
+    this.edits = edits;
+    this.revoked = revoked;
+    this.content = contentOf(edits);
+  }
+
+  boolean exists() {
+    return !content.isEmpty();
+  }
+
+  /** Returns true if an edit is neither deleted, undone nor revoked. */
+  boolean isInEffect(Edit edit) {
+    return content.contains(edit)
+        && content.stream()
+            .noneMatch(
+                undo ->
+                    undo.target.equals(Optional.of(edit))
+                        && seenBy(undo).contains(edit)
+                        && isInEffect(undo));
+  }
+
+  Stream<Edit> ofKind(Edit.Kind kind) {
+    return edits.stream().filter(edit -> edit.kind == kind);
+  }
+
+  /** Returns the undos and redos of an edit. */
+  List<Edit> undosOf(Edit edit) {
+    return edits.stream().filter(one -> !one.equals(edit) && one.origin().equals(edit)).toList();
+  }
+
+  /** Returns true if the authors of two edits saw the same document. */
+  boolean haveSameDocument(Edit one, Edit other) {
+    return !Collections.disjoint(seenBy(one), seenBy(other));
+  }
+
+  /** Returns the edits in the document that an author has changed, deleted or restored. */
+  Set<Edit> seenBy(Edit edit) {
+    Set<Edit> seen = seenByEdit.get(edit);
+    if (seen == null) {
+      seen = contentOf(edit.past);
+      if (edit.kind == Edit.Kind.RESTORE) {
+        seen.addAll(seenBy(edit.target.orElseThrow()));
+      }
+      seenByEdit.put(edit, seen);
+    }
+    return seen;
+  }
+
+  private Set<Edit> contentOf(Set<Edit> version) {
+    Set<Edit> remaining = Ledger.select(version, edit -> !revoked.contains(edit));
+    Set<Edit> deletes = Ledger.select(remaining, edit -> edit.kind == Edit.Kind.DELETE);
+    if (deletes.isEmpty()) {
+      return remaining;
+    }
+    remaining.removeAll(deletes);
+    deletes.forEach(delete -> remaining.removeAll(delete.past));
+    Set<Edit> result = new LinkedHashSet<>(remaining);
+    for (Edit edit : remaining) {
+      result.addAll(seenBy(edit));
+      deletes.stream()
+          .filter(delete -> delete.isConcurrentWith(edit) && haveSameDocument(delete, edit))
+          .forEach(delete -> result.addAll(seenBy(delete)));
+    }
+    return result;
+  }
+}

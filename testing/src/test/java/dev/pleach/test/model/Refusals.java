@@ -1,0 +1,77 @@
+package dev.pleach.test.model;
+
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.BulkWriteException;
+import dev.pleach.docdb.DuplicateIdException;
+import dev.pleach.docdb.InvalidDocumentException;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.NotAMemberException;
+import dev.pleach.docdb.PurgeIncompleteException;
+import dev.pleach.docdb.UnknownCollectionException;
+import dev.pleach.replica.NotAllowedException;
+import java.math.BigDecimal;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** Decides whether a scenario has given Pleach a reason to refuse a call. */
+final class Refusals {
+  private Refusals() {}
+
+  /** Returns true for the exceptions with which Pleach refuses a call and changes nothing. */
+  static boolean isRefusal(Throwable thrown) {
+    if (thrown instanceof BulkWriteException bulk) {
+      return bulk.failures().values().stream().allMatch(Refusals::isRefusal);
+    }
+    return isAboutRights(thrown)
+        || isAboutContent(thrown)
+        || thrown instanceof PurgeIncompleteException
+        || thrown instanceof UnknownCollectionException;
+  }
+
+  private static boolean isAboutRights(Throwable thrown) {
+    return thrown instanceof NotAllowedException || thrown instanceof NotAMemberException;
+  }
+
+  private static boolean isAboutContent(Throwable thrown) {
+    return thrown instanceof InvalidQueryException
+        || thrown instanceof InvalidDocumentException
+        || thrown instanceof DuplicateIdException;
+  }
+
+  /**
+   * Checks the refusal of an edit against the roles of the device and the documents before the
+   * call.
+   */
+  static boolean isJustified(
+      Run run, RuntimeException thrown, Set<Role> roles, Map<Intent, DocumentView> before) {
+    if (isAboutRights(thrown)) {
+      boolean isAboutRule =
+          run.has(Feature.WRITE_RULES)
+              && String.valueOf(thrown.getMessage()).contains("write rule");
+      return !roles.stream().allMatch(isAboutRule ? Role::mayInvite : Role::mayWrite);
+    }
+    return isAboutContent(thrown)
+        && before.entrySet().stream()
+            .anyMatch(entry -> isInvalid(entry.getKey(), entry.getValue()));
+  }
+
+  private static boolean isInvalid(Intent intent, DocumentView view) {
+    Optional<PlainDocument> shown = view.shown().map(PlainDocument::of);
+    if (Exemption.WAITING.covers(view.isWaiting()) || intent.isRejectedBy(shown)) {
+      return true;
+    }
+    OptionalLong maximum = view.collection().schema().int64("properties.rank.maximum");
+    return maximum.isPresent()
+        && (intent.target().isPresent()
+            || intent
+                .effect()
+                .apply(shown)
+                .filter(
+                    after ->
+                        after.fields().get("rank") instanceof BigDecimal rank
+                            && rank.longValue() > maximum.getAsLong())
+                .isPresent());
+  }
+}

@@ -1,0 +1,191 @@
+package dev.pleach.test.model;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.member.Role;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Records the role changes of a scenario, and checks which edits a device treats as revoked. */
+final class Rights {
+  private final Run run;
+  private final List<Decision> decisions = new ArrayList<>();
+
+  /**
+   * A role change.
+   *
+   * @param entry the block in the member log
+   * @param role the new role, where a removal counts as {@link Role#RELAY}
+   * @param received the blocks on the deciding device
+   * @param incomplete the collections that the deciding device had ever evicted or filtered
+   * @param unsynced the collections that lacked initial documents on the deciding device
+   */
+  private record Decision(
+      Cid entry,
+      Peer decider,
+      String member,
+      Role role,
+      Set<Cid> received,
+      Set<String> incomplete,
+      Set<String> unsynced) {
+    boolean hasMissed(Edit edit) {
+      return !role.mayWrite() && !edit.call.stream().allMatch(part -> received.contains(part.cid));
+    }
+  }
+
+  Rights(Run run) {
+    this.run = run;
+  }
+
+  /**
+   * Makes a call that changes a role, and records the decision if the decision has reached the
+   * disk.
+   */
+  void decide(Peer decider, String member, Optional<Role> role, Runnable call) {
+    Set<Cid> received = run.ledger.blocksOn(decider.device);
+    Set<String> unsynced =
+        DocumentLocation.COLLECTIONS.stream()
+            .filter(name -> !run.claims.hasInitialEdits(decider.device, name))
+            .collect(Collectors.toSet());
+    int earlier = run.recorder.blocksSince(0).size();
+    try {
+      call.run();
+    } finally {
+      run.recorder.blocksSince(earlier).stream()
+          .filter(block -> block.payloadType() == Block.TYPE_MEMBERS)
+          .findFirst()
+          .ifPresent(
+              block ->
+                  decisions.add(
+                      new Decision(
+                          block.cid(),
+                          decider,
+                          member,
+                          role.orElse(Role.RELAY),
+                          received,
+                          DocumentLocation.COLLECTIONS.stream()
+                              .filter(decider::mayLack)
+                              .collect(Collectors.toSet()),
+                          unsynced)));
+    }
+  }
+
+  boolean hasDecisions() {
+    return !decisions.isEmpty();
+  }
+
+  /** Returns true if the member of a device has lost the right to write at some time. */
+  boolean wasDemoted(String device) {
+    return about(device).anyMatch(decision -> !decision.role.mayWrite());
+  }
+
+  /** Returns true if an edit may be revoked on some device at some time. */
+  boolean isContested(Edit edit) {
+    return about(edit.author).anyMatch(decision -> decision.hasMissed(edit));
+  }
+
+  private Stream<Decision> about(String device) {
+    return decisions.stream()
+        .filter(decision -> decision.member.equals(run.model.memberOf(device)));
+  }
+
+  /**
+   * Returns the decisions on a disk about the member of a device that the owner has not replaced.
+   */
+  private List<Decision> current(Peer peer, String device) {
+    Set<Cid> blocks = run.ledger.blocksOn(peer.device);
+    List<Decision> known =
+        about(device).filter(decision -> blocks.contains(decision.entry)).toList();
+    return known.stream()
+        .filter(
+            old ->
+                known.stream()
+                    .noneMatch(
+                        later ->
+                            isByOwner(later)
+                                && later.role.mayWrite()
+                                && later.received.contains(old.entry)))
+        .toList();
+  }
+
+  private boolean isByOwner(Decision decision) {
+    return decision.decider.equals(run.owner());
+  }
+
+  /**
+   * Returns the roles that a device may believe to have, according to the decisions on its disk.
+   */
+  Set<Role> possibleRoles(Peer peer) {
+    if (!run.isPrivate()) {
+      return Set.of(Role.OWNER);
+    }
+    List<Decision> known = current(peer, peer.name());
+    Set<Role> roles = EnumSet.noneOf(Role.class);
+    known.forEach(decision -> roles.add(decision.role));
+    if (known.stream().noneMatch(this::isByOwner)) {
+      roles.add(peer.initialRole);
+    }
+    if (peer.hasJoinedLate) {
+      roles.add(Role.RELAY); // The device cannot write until a member has accepted the device.
+    }
+    return roles;
+  }
+
+  /**
+   * Returns true if a device stores a commit that it cannot decrypt, and a role change explains
+   * why.
+   */
+  boolean lacksKey(DocumentView view) {
+    return hasDecisions()
+        && (wasDemoted(view.peer().name()) || view.peer().hasJoinedLate)
+        && run.ask(view.peer(), replica -> replica.history(view.document().id())).stream()
+            .anyMatch(block -> block.payloadType() == Block.TYPE_SEALED);
+  }
+
+  void check(DocumentView view) {
+    String collection = view.location().collection();
+    for (Edit edit : hasDecisions() ? view.expected().edits : Set.<Edit>of()) {
+      List<Decision> known = current(view.peer(), edit.author);
+      List<Decision> missed = known.stream().filter(decision -> decision.hasMissed(edit)).toList();
+      if (view.expected().revoked.contains(edit)) {
+        if (!Exemption.REVOKED.covers(
+                missed.stream().anyMatch(decision -> !decision.unsynced.contains(collection)))
+            && !Exemption.CUTOFF.covers(
+                known.stream().anyMatch(decision -> lacksCutoff(view, decision, edit)))) {
+          run.fail(
+              Invariant.RIGHTS,
+              Cause.DEMOTED_BY_NEW_DEVICE.when(!missed.isEmpty()),
+              view + ": " + edit + " is revoked without a valid decision");
+        }
+      } else if (!edit.author.equals(view.peer().name())
+          && !known.isEmpty()
+          && known.stream().allMatch(decision -> mustRevoke(decision, edit))) {
+        run.fail(Invariant.RIGHTS, Optional.empty(), view + ": " + edit + " is not revoked");
+      }
+    }
+  }
+
+  private boolean mustRevoke(Decision decision, Edit edit) {
+    return isByOwner(decision)
+        && !decision.role.mayWrite()
+        && !decision.received.contains(edit.cid)
+        && !decision.incomplete.contains(edit.location().collection());
+  }
+
+  /** A decision names only the last write that stays in effect, and the device lacks that write. */
+  private boolean lacksCutoff(DocumentView view, Decision decision, Edit edit) {
+    return !decision.role.mayWrite()
+        && run.ledger.edits().stream()
+            .anyMatch(
+                later ->
+                    later.author.equals(edit.author)
+                        && later.past.contains(edit)
+                        && decision.received.contains(later.cid)
+                        && !view.expected().edits.contains(later));
+  }
+}

@@ -1,0 +1,69 @@
+package dev.pleach.test.model;
+
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.HostTerms;
+import dev.pleach.docdb.InviteTerms;
+import dev.pleach.test.TestDevice;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Creates the database, the documents and the first three devices of a scenario. */
+final class Setup {
+  /** A quota that is small enough for the host to become full during a scenario. */
+  private static final long HOST_QUOTA_BYTES = 4_000;
+
+  private Setup() {}
+
+  static void perform(Run run) {
+    TestDevice first = run.newDevice(Run.OWNER);
+    Database database =
+        run.isPrivate()
+            ? first.pleach().createPrivateDatabase(Run.OWNER)
+            : first.pleach().createDatabase();
+    run.lastWriter = run.add(first, database.id(), Role.OWNER);
+    run.recorder.setDatabase(database.id());
+    DocumentLocation.COLLECTIONS.forEach(database::createCollection);
+    DocumentLocation.ALL_AND_ACCOUNTS.forEach(location -> insert(run, location));
+    run.join("bob", Role.ADMIN, "*");
+    Peer cat =
+        run.join("cat", Role.WRITE, run.has(Feature.PARTIAL_DEVICE) ? DocumentLocation.JOBS : "*");
+    if (run.has(Feature.PARTIAL_DEVICE)) {
+      cat.closed.add(DocumentLocation.NOTES);
+    }
+    if (run.has(Feature.RELAY)) {
+      run.relay()
+          .pleach()
+          .join(database.members().invite(InviteTerms.of(Role.RELAY).withName("relay")));
+    }
+    if (run.has(Feature.HOSTING)) {
+      // A full host that is always connected would only make each step wait for its retries.
+      long quota = run.staysConnected() ? Integer.MAX_VALUE : HOST_QUOTA_BYTES;
+      HostTerms terms =
+          new HostTerms(
+              (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)), quota, 1);
+      database.hostAt(
+          run.host().onStart(pleach -> pleach.hostFor(terms)).address().text(), Run.OWNER);
+    }
+    run.network.settle();
+    run.resetLinks();
+    run.ledger.initial.addAll(run.ledger.edits());
+    run.model.revertible.clear();
+  }
+
+  private static void insert(Run run, DocumentLocation location) {
+    Document fields = Document.of("text", "Dear ", "list", List.of(1, 2));
+    if (run.mayPurge()) {
+      fields = PurgeActions.withInitialValues(fields);
+    }
+    boolean isDecimal =
+        run.has(Feature.DECIMALS) && location.collection().equals(DocumentLocation.JOBS);
+    if (!run.has(Feature.MISSING_COUNTER)) {
+      fields = fields.with("sum", isDecimal ? new BigDecimal("0.00") : Long.valueOf(0));
+    }
+    EditActions.insert(run, run.owner(), location, fields);
+  }
+}
