@@ -29,7 +29,10 @@ enum Cause {
    * counter.
    */
   UNDO_LEAVES_ZERO,
-  /** Redoing the first write of a field sets the whole field, which hides concurrent writes. */
+  /**
+   * A redo loses content in a field that one device has created or removed beside another device's
+   * edit.
+   */
   REDO_OF_CREATED_FIELD,
   /** Undoing a delete writes a copy, which doubles or hides content beside concurrent edits. */
   RESTORED_COPY,
@@ -71,6 +74,10 @@ enum Cause {
   CONCURRENT_RESOLUTION,
   /** A conflict handler gets a base that lacks a value which one of the writers has removed. */
   HANDLER_BASE,
+  /**
+   * After a disk was full for long, an open connection waits for many minutes before it retries.
+   */
+  BACKOFF_AFTER_FULL_DISK,
   /** A retention takes the age of a commit from a wrong clock. */
   WRONG_CLOCK,
   /**

@@ -139,6 +139,16 @@ final class ConflictHandlers {
                     resolutions.stream()
                         .anyMatch(one -> removers.stream().anyMatch(one::isConcurrentWith)))
                 .or(() -> Cause.HANDLER_BASE.when(!resolutions.isEmpty() && !removers.isEmpty()))
+                .or(
+                    () ->
+                        Cause.UNCHANGED_FIELD_REPLACED.when(
+                            expected.edits.stream()
+                                .anyMatch(
+                                    one ->
+                                        one.past.contains(adder)
+                                            && one.write
+                                                .filter(run.model.replacements::contains)
+                                                .isPresent())))
                 .or(() -> new MergeCauses(expected, run.rights).ofLoss(adder));
         run.fail(
             removers.isEmpty() ? Invariant.DURABILITY : Invariant.STAYS_REMOVED,

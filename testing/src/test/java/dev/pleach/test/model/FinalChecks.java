@@ -38,6 +38,9 @@ final class FinalChecks {
       run.owner().device.pleach().syncThrough(SharingActions.FOLDER);
     }
     run.network.settle();
+    if (run.has(Feature.ONLINE)) {
+      checkReconnecting();
+    }
     if (run.has(Feature.SUBSCRIPTIONS)) {
       SubscriptionActions.checkAndSyncAll(run, writers());
     }
@@ -57,6 +60,24 @@ final class FinalChecks {
     checkState(writers(), true);
     if (run.has(Feature.CONFLICT_HANDLER)) {
       ConflictHandlers.check(run, run.peers.get(run.peers.size() - 1));
+    }
+  }
+
+  /**
+   * Checks that connections which have lasted through the faults transfer as much as new
+   * connections.
+   */
+  private void checkReconnecting() {
+    List<Set<Edit>> before =
+        run.peers.stream().map(peer -> run.ledger.editsOn(peer.device)).toList();
+    run.network.disconnectAll();
+    run.network.heal();
+    run.network.settle();
+    if (!before.equals(run.peers.stream().map(peer -> run.ledger.editsOn(peer.device)).toList())) {
+      run.fail(
+          Invariant.CONVERGENCE,
+          Cause.BACKOFF_AFTER_FULL_DISK.when(run.has(Feature.FULL_DISK)),
+          "the sync has continued only on a new connection");
     }
   }
 

@@ -126,27 +126,33 @@ final class MergeCauses {
   private Optional<Cause> ofCreatedField(Edit edit) {
     List<Edit> undos =
         expected.ofKind(Edit.Kind.UPDATE).filter(undo -> undo.target.isPresent()).toList();
+    boolean wasHidden =
+        undos.stream()
+            .anyMatch(
+                undo ->
+                    undo.past.contains(edit)
+                        && (rights.isContested(edit) || !expected.seenBy(undo).contains(edit)));
+    boolean isBesideRedo =
+        undos.stream()
+            .filter(undo -> undo.origin().write.flatMap(Write::replaced).isEmpty())
+            .anyMatch(undo -> meetsRedo(undo, edit));
     return Cause.UNDO_OF_CREATED_FIELD
-        .when(
-            undos.stream()
-                .anyMatch(
-                    undo ->
-                        undo.past.contains(edit)
-                            && (rights.isContested(edit) || !expected.seenBy(undo).contains(edit))))
-        .or(
-            () ->
-                Cause.REDO_OF_CREATED_FIELD.when(
-                    undos.stream()
-                        .filter(MergeCauses::redoesFirstWrite)
-                        .anyMatch(
-                            redo ->
-                                redo.isConcurrentWith(edit)
-                                    || expected.undosOf(edit).stream()
-                                        .anyMatch(redo::isConcurrentWith))));
+        .when(wasHidden)
+        .or(() -> Cause.REDO_OF_CREATED_FIELD.when(isBesideRedo));
   }
 
-  private static boolean redoesFirstWrite(Edit edit) {
-    return edit.target.flatMap(undo -> undo.target).isPresent()
-        && edit.origin().write.flatMap(Write::replaced).isEmpty();
+  /**
+   * Returns true if an undo or redo of a first write is concurrent with an edit, and one side has a
+   * redo.
+   */
+  private boolean meetsRedo(Edit undo, Edit edit) {
+    List<Edit> own = expected.undosOf(edit);
+    if (own.contains(undo)) {
+      return own.size() > 1 && expected.edits.stream().anyMatch(undo::isConcurrentWith);
+    }
+    return (own.size() > 1 || expected.undosOf(undo.origin()).size() > 1)
+        && (undo.isConcurrentWith(edit)
+            || undo.origin().isConcurrentWith(edit)
+            || own.stream().anyMatch(undo::isConcurrentWith));
   }
 }
