@@ -103,8 +103,9 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private final Semaphore bodyBytes = new Semaphore(TOTAL_BODY_BYTES_MAX);
-  private final HttpServer server;
+
   private final RequestExecutor workers = new RequestExecutor(REQUESTS_MAX, READ_TIMEOUT);
+  private final StoppingExecutor executor;
   private final ActiveRequests requests = new ActiveRequests();
   private final Map<String, Handler> handlers;
   private final Map<String, UploadHandler> uploadHandlers;
@@ -175,7 +176,7 @@ public final class AdminServer implements AutoCloseable {
       Map<String, UploadHandler> uploadHandlers,
       AccessPolicy accessPolicy,
       Counters counters) {
-    this.server = server;
+    this.executor = new StoppingExecutor(server, workers);
     this.bound = bound;
     this.handlers = Map.copyOf(handlers);
     this.uploadHandlers = Map.copyOf(uploadHandlers);
@@ -211,7 +212,7 @@ public final class AdminServer implements AutoCloseable {
     AdminServer admin =
         new AdminServer(server, bound, handlers, uploadHandlers, accessPolicy, counters);
     server.createContext("/", admin::handleExchange);
-    server.setExecutor(admin.workers);
+    server.setExecutor(admin.executor);
     server.start();
     return admin;
   }
@@ -245,7 +246,7 @@ public final class AdminServer implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    server.stop(0);
+    executor.stopServer();
     workers.shutdownNow();
   }
 

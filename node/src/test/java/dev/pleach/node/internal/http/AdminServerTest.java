@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,6 +80,27 @@ class AdminServerTest {
   @AfterEach
   void close() {
     server.close();
+  }
+
+  @Test
+  void close_whileClientsConnect_closesEveryConnection() throws IOException {
+    for (int round = 0; round < 300; round++) {
+      List<Socket> clients = new ArrayList<>();
+      for (int i = 0; i < 8; i++) {
+        clients.add(new Socket(InetAddress.getLoopbackAddress(), server.address().port()));
+      }
+      server.close();
+      for (Socket client : clients) {
+        try (client) {
+          client.setSoTimeout(20_000);
+          client.getOutputStream().write('P');
+          assertThat(client.getInputStream().read()).isEqualTo(-1);
+        } catch (SocketException reset) {
+          // A reset also ends the connection. A timeout is not a SocketException.
+        }
+      }
+      server = start(Optional.empty());
+    }
   }
 
   private String send(String request) throws IOException {
