@@ -59,7 +59,7 @@ class ModelSoakTest {
       isLast = done >= count || elapsed.toMinutes() >= minutes;
       if (done % PROGRESS_INTERVAL == 0 || isLast) {
         System.out.printf(
-            "%d scenarios in %d s, %d failed%n", done, elapsed.toSeconds(), failed.size());
+            "%d scenarios in %d s, %d new failures%n", done, elapsed.toSeconds(), failed.size());
       }
     }
     System.out.println("Scenarios with known failures: " + known);
