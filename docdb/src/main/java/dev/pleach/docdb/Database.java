@@ -3,6 +3,7 @@ package dev.pleach.docdb;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.access.DirectAccess;
@@ -10,6 +11,7 @@ import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.DatabaseNames;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
+import dev.pleach.docdb.internal.catalog.DatabaseSyncState;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
@@ -32,7 +34,9 @@ import dev.pleach.docdb.internal.update.UpdateParser;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
 import dev.pleach.replica.Direction;
+import dev.pleach.replica.PeerSyncState;
 import dev.pleach.replica.PurgeProblem;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaStatus;
@@ -50,6 +54,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -84,6 +89,7 @@ public final class Database {
   private final TopicFactory topics;
   private final Entropy entropy;
   private final Function<JoinedDatabase, Members> membersFactory;
+  private final Executor listenerExecutor;
   private final DatabaseRegistry databases;
   private final DatabaseId id;
 
@@ -102,11 +108,13 @@ public final class Database {
       TopicFactory topics,
       Entropy entropy,
       Function<JoinedDatabase, Members> membersFactory,
+      Executor listenerExecutor,
       DatabaseRegistry databases,
       DatabaseId id,
       Optional<DatabaseRegistry.Lease> lease) {
     this.replica = replica;
     this.executor = executor;
+    this.listenerExecutor = listenerExecutor;
     this.databaseNames = databaseNames;
     this.transactions = transactions;
     this.undoManagers = undoManagers;
@@ -125,6 +133,10 @@ public final class Database {
       if (!lease.compareAndSet(currentLease, Optional.of(acquired))) {
         acquired.release().run();
       }
+      return database();
+    }
+    if (!databases.isCurrent(id, currentLease.get())) {
+      release();
       return database();
     }
     CompletableFuture<JoinedDatabase> joined = currentLease.get().joined().toCompletableFuture();
@@ -290,6 +302,54 @@ public final class Database {
       members().scopes().forEach(scopes::add);
     }
     return scopes;
+  }
+
+  /** Returns what this device has not sent or received, and why. Does not wait for peers. */
+  public SyncState syncState() {
+    return executor.await(this::syncStateAsync);
+  }
+
+  /** Returns the {@link #syncState} without blocking. */
+  public CompletionStage<SyncState> syncStateAsync() {
+    return databases.syncState(database()).read();
+  }
+
+  /**
+   * Calls a listener with the current {@link #syncState}, and again within about 100 ms of each
+   * change. The listener runs on the thread of all listeners.
+   */
+  public Watch watchSyncState(Consumer<SyncState> listener) {
+    return databases
+        .syncState(database())
+        .watch(listenerExecutor, listener, databases.acquire(id).release());
+  }
+
+  /**
+   * Describes the other devices of all members of a private database, or the peers that have synced
+   * a public database with this device. The list is sorted by peer id.
+   */
+  public List<PeerSyncState> peerSyncStates() {
+    Set<PeerId> devices = new TreeSet<>();
+    if (isPrivate()) {
+      members()
+          .list()
+          .forEach(member -> member.devices().forEach(device -> devices.add(device.peer())));
+    }
+    DatabaseSyncState state = databases.syncState(database());
+    return executor.await(() -> state.peers(devices)).stream()
+        .filter(one -> !one.peer().equals(replica.peerId()))
+        .toList();
+  }
+
+  /**
+   * Returns true unless a collection has been synced automatically since its name arrived. Commands
+   * wait only for the initial sync of a requested collection.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean isRequested(String collection) {
+    return catalogue().isRequested(collection);
   }
 
   /**

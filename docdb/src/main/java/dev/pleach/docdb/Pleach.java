@@ -1,10 +1,12 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
+import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.CollectionFactory;
 import dev.pleach.docdb.internal.catalog.DatabaseNames;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
@@ -52,6 +54,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -288,7 +291,7 @@ public final class Pleach implements AutoCloseable {
    * database can read and write it.
    */
   public Database createDatabase() {
-    return joinDatabase(randomId());
+    return executor.awaitWrite(() -> load(randomId()));
   }
 
   private DatabaseId randomId() {
@@ -308,7 +311,8 @@ public final class Pleach implements AutoCloseable {
    * @param name a case-sensitive name of 1 to 255 characters, without control characters
    */
   public Database database(String name) {
-    return getOrJoin(names.findOrAssign(name, this::randomId));
+    DatabaseId id = names.findOrAssign(name, this::randomId);
+    return databases.contains(id) ? database(id) : executor.awaitWrite(() -> load(id));
   }
 
   /**
@@ -437,12 +441,14 @@ public final class Pleach implements AutoCloseable {
   }
 
   private Database joinAndConnect(Invite invite, String device) {
+    ScopeId catalogue = Catalogue.scopeOf(invite.database());
+    executor.await(() -> replica.syncStates().expectData(catalogue));
     Database database = joinDatabase(invite.database());
     invite.secret().ifPresent(secret -> acceptInvite(invite.database(), secret, device));
     String self = "/p2p/" + replica().peerId();
     for (PeerAddress peer : invite.peers()) {
       if (replica().canDial(peer) && !peer.text().endsWith(self)) {
-        executor.await(() -> replica().addReplicator(peer));
+        executor.await(() -> replica.syncStates().addReplicator(peer, catalogue, true));
       }
     }
     return database;
@@ -486,6 +492,15 @@ public final class Pleach implements AutoCloseable {
 
   /** Joins a database without blocking. See {@link #joinDatabase}. */
   public CompletionStage<Database> joinDatabaseAsync(DatabaseId database) {
+    return database.isPrivate()
+        ? load(database)
+        : replica
+            .syncStates()
+            .expectAnySource(Catalogue.scopeOf(database))
+            .thenCompose(expected -> load(database));
+  }
+
+  private CompletionStage<Database> load(DatabaseId database) {
     return deleter
         .cancel(database)
         .thenCompose(cancelled -> databases.join(database))
@@ -526,6 +541,7 @@ public final class Pleach implements AutoCloseable {
         topics,
         options.entropy(),
         this::members,
+        this::dispatchToListener,
         databases,
         database,
         lease);
@@ -651,6 +667,23 @@ public final class Pleach implements AutoCloseable {
    */
   public List<PendingRemoval> pendingRemovals() {
     return executor.await(new PendingRemovals(replica)::list);
+  }
+
+  /**
+   * Names the only peers that may accept data before this device evicts or deletes its copy, for
+   * example the servers that have backups. The setting is durable, and applies to all databases. A
+   * remote storage always counts.
+   *
+   * @param peers at most 1,024 peers; an empty set restores the default of
+   *     docs/how-to/sync-collections.md
+   */
+  public void setStoragePeers(Set<PeerId> peers) {
+    executor.awaitWrite(() -> replica.syncStates().setStoragePeers(peers));
+  }
+
+  /** Returns the peers that {@link #setStoragePeers} has named. */
+  public Set<PeerId> storagePeers() {
+    return executor.await(replica.syncStates()::storagePeers);
   }
 
   /**

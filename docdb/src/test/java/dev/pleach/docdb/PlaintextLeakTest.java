@@ -15,6 +15,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.SyncResult;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -237,7 +238,7 @@ class PlaintextLeakTest {
         .members()
         .invite(InviteTerms.of(Role.WRITE).withName(markers.word("member after")));
     relay.awaitInSync();
-    bob.awaitInSync();
+    assertThat(bob.pleach.sync(TIMEOUT).outcome()).isEqualTo(SyncResult.Outcome.PARTIAL);
     assertThat(atBob.members().list()).noneMatch(member -> containsMarker(member.name()));
     assertThat(syncedCollection.find().toList()).isEmpty();
     assertThat(atBob.collectionNames()).containsExactly("before");

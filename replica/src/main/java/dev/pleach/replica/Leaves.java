@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Leaves scopes without losing the changes that exist only on this device. Such a scope is
- * <i>leaving</i>: the scope syncs, also after restarts, until a peer or a remote storage has the
- * changes. Joining the scope again cancels the request.
+ * <i>leaving</i>: the scope syncs, also after restarts, until a peer or a remote storage has
+ * accepted the data. Joining the scope again cancels the request.
  *
  * <p>Thread-safe. Results complete on the engine thread.
  *
@@ -46,6 +46,22 @@ public final class Leaves {
     return executor
         .call(() -> engine.leaves().request(scope, true, label))
         .thenCompose(left -> left);
+  }
+
+  /**
+   * Waits briefly for the connected peers to accept a leaving scope. Completes with true if the
+   * scope was left.
+   */
+  public CompletionStage<Boolean> awaitAnswers(ScopeId scope) {
+    return executor.composeWait(() -> engine.leaves().awaitAnswers(scope));
+  }
+
+  /**
+   * Leaves a leaving scope that no peer syncs any more, if its local edits have been sent at some
+   * time.
+   */
+  public CompletionStage<Boolean> leaveIfSent(ScopeId scope) {
+    return executor.call(() -> engine.leaves().leaveIfSent(scope)).thenCompose(left -> left);
   }
 
   /** Returns the joined scopes of a private database, with the member log last. */

@@ -216,6 +216,16 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
+   * Returns the operations on the sync state.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public SyncStates syncStates() {
+    return new SyncStates(executor, engine, storages);
+  }
+
+  /**
    * Returns the operations that sync only some documents of a scope.
    *
    * @hidden
@@ -655,7 +665,9 @@ public final class Replica implements AutoCloseable {
    */
   @InternalApi
   public CompletionStage<SyncResult> syncOnce(Duration timeout) {
-    return executor.startWait(result -> engine.newOneTimeSync(storages).start(timeout, result));
+    return executor.startWait(
+        result ->
+            engine.syncState().syncOnce(storages, engine.missingData()::list, timeout, result));
   }
 
   /**
@@ -901,7 +913,7 @@ public final class Replica implements AutoCloseable {
    * has not been in sync since, or if it makes no progress during one minute of waiting.
    */
   public CompletionStage<Void> awaitInSync() {
-    return executor.composeWait(() -> engine.links().inSync());
+    return executor.composeWait(() -> engine.syncState().waits().inSync());
   }
 
   /**
@@ -910,7 +922,7 @@ public final class Replica implements AutoCloseable {
    * scope is not joined, or is left in the meantime.
    */
   public CompletionStage<Void> awaitInSync(ScopeId scope) {
-    return executor.composeWait(() -> engine.links().inSync(scope));
+    return executor.composeWait(() -> engine.syncState().waits().inSync(scope));
   }
 
   /**

@@ -32,6 +32,7 @@ class StoredScopeSummaryTest {
             new LocalStore(store, new ReplicaEvents()),
             new Scopes(),
             new ReplicaEvents(),
+            () -> 0,
             () -> false);
     replica.resume();
     replica.join(StandaloneReplica.SCOPE);

@@ -101,6 +101,8 @@ class DeleteDatabaseTest {
           pleach.attachments().put(new ByteArrayInputStream(new byte[100_000]), "image/png");
       team.collection(team.ann, "till").insertOne(Document.of("photo", photo));
       team.join("bob");
+      team.network.heal();
+      team.network.settle();
 
       assertThat(pleach.deleteDatabase(team.id, unsent)).isTrue();
       pleach.compact();

@@ -79,6 +79,10 @@ class OneTimeSyncTest {
       team.ann.pleach().syncThrough("folder:shared");
       assertThat(team.ann.pleach().sync(TIMEOUT).isComplete()).isTrue();
       bob.pleach().syncThrough("folder:shared");
+      assertThat(bob.pleach().sync(TIMEOUT).isComplete())
+          .as("the invite's address is a hint")
+          .isTrue();
+      team.network.await(bob.pleach().replica().addReplicator(team.ann.address()));
 
       SyncResult result = bob.pleach().sync(TIMEOUT);
 

@@ -171,10 +171,10 @@ class SubscriptionsTest {
     orders(phone).insertOne(order(9, 0));
     subscriptions(phone).unsubscribe("mine");
     network.meet(phone, tablet);
-    assertThat(ids(phone)).containsExactly(1, 9);
+    assertThat(ids(phone)).containsExactly(1, 4, 9);
     assertThat(ids(tablet)).containsExactly(1, 2, 5);
-    assertThat(phone.diskContains("<order 4>")).isFalse();
     network.meet(phone, ann);
+    assertThat(phone.diskContains("<order 4>")).isFalse();
     assertThat(ids(phone)).isEmpty();
     assertThat(ids(ann)).containsExactly(0, 1, 2, 3, 4, 5, 9);
   }

@@ -44,14 +44,16 @@ class UnsentChangesTest {
   }
 
   @Test
-  void evictCollection_offlineAfterEverythingWasSent_deletesAtOnce() {
+  void evictCollection_offlineAfterEverythingWasSent_waitsForAnAcceptance() {
     try (Team team = new Team(false)) {
       TestDevice bob = team.join("bob");
       team.collection(bob, "bank").insertOne(visit("bob"));
       team.network.meet(team.ann, bob);
       bob.restart();
 
-      assertThat(team.database(bob).evictCollection("bank", UnsentChanges.KEEP)).isTrue();
+      assertThat(team.database(bob).evictCollection("bank", UnsentChanges.KEEP)).isFalse();
+      assertThat(bob.diskContains("visit of bob")).isTrue();
+      team.network.meet(team.ann, bob);
       assertThat(bob.diskContains("visit of bob")).isFalse();
     }
   }
@@ -154,14 +156,15 @@ class UnsentChangesTest {
   void evict_attachmentExistsOnlyHere_keepsItUnlessDiscarding(UnsentChanges unsent)
       throws IOException {
     try (Team shop = new Team(false)) {
-      TestDevice peer = shop.join("peer");
+      shop.join("peer");
       Attachment photo =
           shop.ann
               .pleach()
               .attachments()
               .put(new ByteArrayInputStream(new byte[100_000]), "image/png");
       shop.collection(shop.ann, "till").insertOne(Document.of("_id", "receipt", "photo", photo));
-      shop.network.meet(shop.ann, peer);
+      shop.network.heal();
+      shop.network.settle();
 
       assertThat(shop.database(shop.ann).evictCollection("till", unsent)).isTrue();
       shop.ann.restart();

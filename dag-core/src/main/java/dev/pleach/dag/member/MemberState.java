@@ -483,4 +483,12 @@ public final class MemberState {
     }
     return row;
   }
+
+  /**
+   * Returns true if the log contains the invite with a secret, even if the invite is used or
+   * revoked.
+   */
+  public boolean hasInvite(byte[] secret) {
+    return !invitesWith(SigningKey.ofSeed(secret).publicKey()).isEmpty();
+  }
 }

@@ -101,6 +101,11 @@ public sealed interface Message {
   /** A bit of {@code caps} in HELLO: the sender answers {@link Subscribe}. */
   long CAP_SUBSCRIPTIONS = 1_024;
 
+  /**
+   * The capability bit of a peer that answers questions with reports (docs/spec/wire.md#reports).
+   */
+  long CAP_REPORTS = 2_048;
+
   /** Returns the number of the message type on the wire. */
   int type();
 

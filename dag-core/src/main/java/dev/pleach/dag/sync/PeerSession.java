@@ -423,6 +423,11 @@ public final class PeerSession {
     return context.peerHas(Message.CAP_SUBSCRIPTIONS);
   }
 
+  /** Returns true if the peer has announced that it answers questions with reports. */
+  public boolean isPeerSendingReports() {
+    return context.peerHas(Message.CAP_REPORTS);
+  }
+
   /** Returns true if the peer has announced that it accepts stubs. */
   public boolean isPeerAcceptingStubs() {
     return context.peerHas(Message.CAP_STUBS);

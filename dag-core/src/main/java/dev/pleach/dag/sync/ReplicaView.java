@@ -104,4 +104,9 @@ public interface ReplicaView {
    * is none.
    */
   Optional<ScopeView> scopeOf(DocumentId document);
+
+  /** Returns true if the driver answers questions with reports. The default is false. */
+  default boolean sendsReports() {
+    return false;
+  }
 }

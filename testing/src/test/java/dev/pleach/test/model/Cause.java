@@ -46,28 +46,10 @@ enum Cause {
 
   /** A subscriber inserts, upserts or undoes without the history of the document. */
   EVICTED_DOCUMENT,
-  /** A device deletes the last copy, because a peer once had the write. */
-  STALE_CONFIRMATION,
+
   /** The only remaining copy of an evicted write belongs to a removed member. */
   EVICTED_TO_REMOVED_MEMBER,
-  /**
-   * A database cannot be joined until a restart, after a store failure has interrupted its
-   * deletion.
-   */
-  FAILED_LEAVE,
-  /**
-   * A device that has joined later reports a collection as complete before the documents arrive.
-   */
-  NEW_COLLECTION,
-  /** A device trusts a peer or folder that has only a part of a collection. */
-  INCOMPLETE_SOURCE,
-  /** A device that wrongly reports a complete collection revokes old writes. */
-  DEMOTED_BY_NEW_DEVICE,
-  /**
-   * A device reports being in sync with a peer, although one of them is removed and receives
-   * nothing.
-   */
-  REMOVED_PEER,
+
   /** A demotion or a readmission affects only a part of a transaction. */
   REVOKED_PART,
   /** The result of a conflict handler competes with a concurrent edit of a user. */

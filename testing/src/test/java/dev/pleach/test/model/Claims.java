@@ -3,7 +3,6 @@ package dev.pleach.test.model;
 import dev.pleach.dag.Cid;
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.test.TestDevice;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -12,9 +11,6 @@ import java.util.stream.Stream;
 /** Compares the reports "complete", "in sync" and "delivered" with the disks of all devices. */
 final class Claims {
   private final Run run;
-
-  /** The collections that some device has wrongly reported as complete. */
-  private final Set<String> misreported = new HashSet<>();
 
   Claims(Run run) {
     this.run = run;
@@ -39,20 +35,16 @@ final class Claims {
 
   void checkComplete(Peer peer, String collection, String call) {
     if (!hasInitialEdits(peer.device, collection)) {
-      Optional<Cause> cause =
-          Cause.NEW_COLLECTION
-              .when(peer.hasJoinedLate)
-              .or(() -> incompleteSource(peer, collection));
+
       run.fail(
           Invariant.COMPLETE,
-          cause,
+          Optional.empty(),
           call
               + " of "
               + peer
               + " reports "
               + collection
               + " as complete, but documents are missing");
-      misreported.add(collection);
     }
   }
 
@@ -61,17 +53,9 @@ final class Claims {
     if (run.network.devices().stream().noneMatch(device -> hasInitialEdits(device, collection))) {
       run.fail(
           Invariant.COMPLETE,
-          incompleteSource(peer, collection),
+          Optional.empty(),
           peer + " reports a complete result, but no device has all of " + collection);
     }
-  }
-
-  private Optional<Cause> incompleteSource(Peer peer, String collection) {
-    return Cause.INCOMPLETE_SOURCE.when(
-        misreported.contains(collection)
-            || run.peers.stream()
-                .anyMatch(
-                    other -> !other.equals(peer) && !hasInitialEdits(other.device, collection)));
   }
 
   /** Checks that enough other devices have stored each edit. */
@@ -108,13 +92,10 @@ final class Claims {
           && Stream.of(peer, other).noneMatch(one -> one.mayLack(name))
           && !Stream.of(peer, other)
               .allMatch(one -> run.ledger.blocksOn(one.device).contains(edit.cid))) {
-        Optional<Cause> cause =
-            Cause.REMOVED_PEER
-                .when(run.rights.wasDemoted(peer.name()) || run.rights.wasDemoted(other.name()))
-                .or(() -> Cause.NEW_COLLECTION.when(peer.hasJoinedLate || other.hasJoinedLate));
+
         run.fail(
             Invariant.IN_SYNC,
-            cause,
+            Optional.empty(),
             call
                 + " of "
                 + peer

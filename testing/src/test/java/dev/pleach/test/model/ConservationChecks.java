@@ -29,6 +29,8 @@ final class ConservationChecks {
     run.copies.check();
     run.peers.forEach(this::findSplitTransactions);
     run.peers.forEach(peer -> run.attempt(() -> checkIfChanged(peer)));
+    run.attempt(() -> SyncStateChecks.recordHolders(run));
+    run.peers.forEach(peer -> run.attempt(() -> SyncStateChecks.check(run, peer)));
   }
 
   private void checkIfChanged(Peer peer) {

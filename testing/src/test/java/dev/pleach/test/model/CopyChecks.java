@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -75,7 +76,7 @@ final class CopyChecks {
       if (!Exemption.ONLY_COPY.covers(droppedOnPurpose.contains(edit))) {
         run.fail(
             Invariant.SAFE_TO_DELETE,
-            Cause.STALE_CONFIRMATION.when(run.recorder.devicesOf(edit.cid).size() > 1),
+            Optional.empty(),
             "the last copy of " + edit + " was deleted");
       }
     }
@@ -84,12 +85,15 @@ final class CopyChecks {
   private boolean hasCopy(Edit edit) {
     return run.network.devices().stream()
             .anyMatch(device -> run.ledger.blocksOn(device).contains(edit.cid))
-        || (run.has(Feature.FOLDER)
-            && FolderReader.blocksOf(
-                    NetworkInspector.files(run.network, SharingActions.FOLDER),
-                    edit.document.scope())
-                .stream()
-                .anyMatch(block -> block.cid().equals(edit.cid)));
+        || isInFolder(edit);
+  }
+
+  boolean isInFolder(Edit edit) {
+    return run.has(Feature.FOLDER)
+        && FolderReader.blocksOf(
+                NetworkInspector.files(run.network, SharingActions.FOLDER), edit.document.scope())
+            .stream()
+            .anyMatch(block -> block.cid().equals(edit.cid));
   }
 
   /** Checks after the final sync that the owner has every edit of the given devices. */

@@ -137,6 +137,7 @@ final class FinalChecks {
           Invariant.CONVERGENCE,
           () -> peer + " still " + peer.device.waitingFor());
       if (areAllWritesAuthorized) {
+        SyncStateChecks.checkFinal(run, peer);
         checkAttachments(peer);
       }
     }

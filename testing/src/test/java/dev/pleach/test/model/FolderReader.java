@@ -26,6 +26,9 @@ final class FolderReader {
     int nonceEnd = 1 + SealingKey.NONCE_BYTES;
     List<Block> blocks = new ArrayList<>();
     for (byte[] file : files) {
+      if (file.length < nonceEnd) {
+        continue; // The file marks an incomplete log.
+      }
       byte[] nonce = Arrays.copyOfRange(file, 1, nonceEnd);
       key.open(nonce, Arrays.copyOfRange(file, nonceEnd, file.length)).stream()
           .flatMap(FolderReader::messagesIn)

@@ -61,6 +61,9 @@ final class Model {
   final Map<Attachment, byte[]> attachments = new HashMap<>();
   final AttachmentExpiry attachmentExpiry = new AttachmentExpiry();
 
+  /** The devices that have ever stored each attachment. */
+  final Map<Attachment, Set<String>> holders = new HashMap<>();
+
   /** The devices that have discarded unsent work, by a restore or with {@code DISCARD}. */
   final Set<String> restored = new HashSet<>();
 

@@ -122,27 +122,15 @@ final class RemovalActions {
             run.network.meet(peer.device, run.owner().device);
           }
         });
-    run.attempt(() -> joinAgain(run, peer, id));
+    run.attempt(() -> joinAgain(peer, id));
     if (peer.device.pleach().databaseCount() == 0) {
-      run.attempt(() -> joinAgain(run, peer, id)); // A fault has interrupted the first attempt.
+      run.attempt(() -> joinAgain(peer, id)); // A fault has interrupted the first attempt.
     }
   }
 
-  private static void joinAgain(Run run, Peer peer, DatabaseId id) {
-    try {
-      peer.device.pleach().joinDatabase(id);
-      peer.readAll();
-    } catch (IllegalStateException e) {
-      if (!String.valueOf(e.getMessage()).contains("is open already")) {
-        throw e;
-      }
-      run.fail(
-          Invariant.DOCUMENTED_EXCEPTIONS,
-          Cause.FAILED_LEAVE.when(peer.hasInDoubtCommit),
-          e.toString());
-      peer.device.restart();
-      peer.device.pleach().joinDatabase(id);
-    }
+  private static void joinAgain(Peer peer, DatabaseId id) {
+    peer.device.pleach().joinDatabase(id);
+    peer.readAll();
   }
 
   static void dropEverywhere(Run run, SeededRandom random) {

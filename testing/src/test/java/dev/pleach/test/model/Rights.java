@@ -159,7 +159,7 @@ final class Rights {
                 known.stream().anyMatch(decision -> lacksCutoff(view, decision, edit)))) {
           run.fail(
               Invariant.RIGHTS,
-              Cause.DEMOTED_BY_NEW_DEVICE.when(!missed.isEmpty()),
+              Optional.empty(),
               view + ": " + edit + " is revoked without a valid decision");
         }
       } else if (!edit.author.equals(view.peer().name())

@@ -45,6 +45,17 @@ final class WaitActions {
         default -> {
           SyncResult result = peer.device.pleach().sync(timeout);
           run.logResult(result.outcome().name());
+          List<Edit> unsent =
+              SyncStateChecks.unsentEdits(run, peer).stream()
+                  .filter(
+                      edit ->
+                          before.contains(edit)
+                              && !peer.closed.contains(edit.location().collection()))
+                  .toList();
+          run.check(
+              !result.isComplete() || unsent.isEmpty(),
+              Invariant.DELIVERED,
+              () -> "the sync of " + peer + " is complete, but no other device has had " + unsent);
           if (result.synced().contains(other.device.peerId())) {
             run.claims.checkInSync(peer, other, before, "sync");
           }

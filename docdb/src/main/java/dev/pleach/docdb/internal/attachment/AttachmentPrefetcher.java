@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.attachment;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.DagCbor;
@@ -76,10 +77,20 @@ public final class AttachmentPrefetcher implements AutoCloseable {
    * A missing attachment. The database stays loaded until {@code finished} completes, so that the
    * next startup detects which attachments are missing.
    */
-  private record Missing(
-      Set<DocumentId> documents,
-      CompletableFuture<Void> finished,
-      CompletableFuture<Void> attempted) {}
+  private static final class Missing {
+    final Attachment attachment;
+    final ScopeMembership scope;
+    final Set<DocumentId> documents = ConcurrentHashMap.newKeySet();
+    final CompletableFuture<Void> finished = new CompletableFuture<>();
+
+    /** Completes after the next attempt that begins. Guarded by the prefetcher. */
+    Optional<CompletableFuture<Void>> requested = Optional.empty();
+
+    Missing(Attachment attachment, ScopeMembership scope) {
+      this.attachment = attachment;
+      this.scope = scope;
+    }
+  }
 
   /** The unfinished startup scans and first fetches, each with the scope that has caused it. */
   private final Map<CompletableFuture<?>, ScopeMembership> running = new ConcurrentHashMap<>();
@@ -96,6 +107,7 @@ public final class AttachmentPrefetcher implements AutoCloseable {
     this.attachments = attachments;
     this.worker = worker;
     this.hasCapacity = hasCapacity;
+    var unused = replica.syncStates().watchSources(this::retry);
   }
 
   /** Starts to fetch the current and future attachments of a joined collection. */
@@ -138,6 +150,7 @@ public final class AttachmentPrefetcher implements AutoCloseable {
 
   private void markRunning(CompletableFuture<?> work, ScopeMembership scope) {
     running.put(work, scope);
+    replica.syncStates().trackDownload(scope.scopeId(), work);
     var unused = work.thenRun(() -> running.remove(work));
   }
 
@@ -224,23 +237,42 @@ public final class AttachmentPrefetcher implements AutoCloseable {
 
   private void enqueue(
       OpenResources resources, ScopeMembership scope, DocumentId document, Attachment attachment) {
-    Missing created =
-        new Missing(
-            ConcurrentHashMap.newKeySet(), new CompletableFuture<>(), new CompletableFuture<>());
-    created.documents().add(document);
+    Missing created = new Missing(attachment, scope);
+    created.documents.add(document);
     Missing existing = missing.putIfAbsent(ApiBridge.chunk(attachment), created);
-    var unused = resources.keepLoadedDuring((existing == null ? created : existing).finished());
+    var unused = resources.keepLoadedDuring((existing == null ? created : existing).finished);
     if (existing == null) {
-      markRunning(created.attempted(), scope);
-      fetchAfter(0, attachment, RETRY_DELAY_MILLIS_MIN);
+      fetchNow(created);
     } else {
-      existing.documents().add(document);
+      existing.documents.add(document);
     }
+  }
+
+  private void retry(Predicate<ScopeId> scopes) {
+    missing.values().stream()
+        .filter(item -> scopes.test(item.scope.scopeId()))
+        .forEach(this::fetchNow);
+  }
+
+  private synchronized void fetchNow(Missing item) {
+    if (item.requested.isEmpty() && !isClosed) {
+      CompletableFuture<Void> attempted = new CompletableFuture<>();
+      item.requested = Optional.of(attempted);
+      markRunning(attempted, item.scope);
+      Optional.ofNullable(scheduled.remove(ApiBridge.chunk(item.attachment)))
+          .ifPresent(Scheduler.Cancellation::cancel);
+      worker.run(() -> fetch(item, RETRY_DELAY_MILLIS_MIN));
+    }
+  }
+
+  /** Returns the number of attachments of the matching scopes that are not known to be stored. */
+  public long countMissing(Predicate<ScopeId> scopes) {
+    return missing.values().stream().filter(item -> scopes.test(item.scope.scopeId())).count();
   }
 
   private void dequeue(Attachment attachment) {
     Optional.ofNullable(missing.remove(ApiBridge.chunk(attachment)))
-        .ifPresent(item -> item.finished().complete(null));
+        .ifPresent(item -> item.finished.complete(null));
   }
 
   /**
@@ -250,7 +282,7 @@ public final class AttachmentPrefetcher implements AutoCloseable {
   private boolean isNeeded(Attachment attachment) {
     return !ApiBridge.isErased(attachments, attachment)
         && Optional.ofNullable(missing.get(ApiBridge.chunk(attachment))).stream()
-            .flatMap(item -> item.documents().stream())
+            .flatMap(item -> item.documents.stream())
             .anyMatch(item -> !executor.await(() -> replica.heads(item)).isEmpty());
   }
 
@@ -259,36 +291,39 @@ public final class AttachmentPrefetcher implements AutoCloseable {
    *
    * @param retryMillis the delay before the next attempt if the attachment is not available
    */
-  private synchronized void fetchAfter(long millis, Attachment attachment, long retryMillis) {
-    if (!isClosed) {
+  private synchronized void fetchAfter(long millis, Missing item, long retryMillis) {
+    if (!isClosed && item.requested.isEmpty()) {
       scheduled.put(
-          ApiBridge.chunk(attachment),
-          worker.runAfter(Duration.ofMillis(millis), () -> fetch(attachment, retryMillis)));
+          ApiBridge.chunk(item.attachment),
+          worker.runAfter(Duration.ofMillis(millis), () -> fetch(item, retryMillis)));
     }
   }
 
-  private void fetch(Attachment attachment, long waitMillis) {
-    Optional<Missing> item = Optional.ofNullable(missing.get(ApiBridge.chunk(attachment)));
+  private void fetch(Missing item, long waitMillis) {
+    Attachment attachment = item.attachment;
+    Optional<CompletableFuture<Void>> attempted;
     synchronized (this) {
+      attempted = item.requested;
+      item.requested = Optional.empty();
       scheduled.remove(ApiBridge.chunk(attachment));
     }
     try {
 
-      if (!attachments.isLocal(attachment) && isNeeded(attachment)) {
+      if (!isClosed && !attachments.isLocal(attachment) && isNeeded(attachment)) {
         ApiBridge.prefetch(attachments, attachment, hasCapacity);
       }
       dequeue(attachment);
     } catch (IOException e) {
       LOG.debug("could not fetch an attachment, will retry later: {}", e.getMessage());
       long next = Math.min(2 * waitMillis, RETRY_DELAY_MILLIS_MAX);
-      fetchAfter(waitMillis, attachment, next);
+      fetchAfter(waitMillis, item, next);
     } catch (RuntimeException e) {
       dequeue(attachment);
       if (!isClosed) {
         LOG.error("could not fetch an attachment, will retry after the next start", e);
       }
     } finally {
-      item.ifPresent(one -> one.attempted().complete(null));
+      attempted.ifPresent(one -> one.complete(null));
     }
   }
 

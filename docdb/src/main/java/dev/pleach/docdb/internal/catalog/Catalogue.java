@@ -1,9 +1,12 @@
 package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.member.CollectionSecret;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Document;
@@ -13,6 +16,7 @@ import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
+import dev.pleach.docdb.internal.catalog.JoinedCollections.Origin;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.query.PlannedQuery;
@@ -160,6 +164,17 @@ public final class Catalogue {
     return secrets;
   }
 
+  /**
+   * Returns the scope of a database's catalogue, which is known before the catalogue can be read.
+   */
+  public static ScopeId scopeOf(DatabaseId database) {
+    ScopeSecret secret = CollectionSecret.catalogue(database);
+    return (database.isPrivate()
+            ? ScopeMembership.closed(secret, database)
+            : ScopeMembership.open(secret))
+        .scopeId();
+  }
+
   /** Returns the scope of the catalogue itself, which all members share. */
   public ScopeId scope() {
     return secrets.membership(LISTING).scopeId();
@@ -226,7 +241,7 @@ public final class Catalogue {
                   .readAccess()
                   .thenCompose(access -> onEngineThread(() -> applyReadAccess(access)));
       CompletionStage<Void> applied = onEngineThread(() -> joined.runSerialized(LISTING, work));
-      JoinedCollections.logFailure("find", applied);
+      JoinedCollections.logFailure("find", replica.syncStates().trackJoin(applied));
       resources.retryOnStoreFailure(commonScope(), applied, () -> refreshReadAccess(members));
     }
   }
@@ -313,17 +328,27 @@ public final class Catalogue {
    * that were evicted or exceed the collection limit. Reads the entire list.
    */
   public List<String> incompleteNames() {
-    return listedNames()
-        .filter(name -> !isLocalCollection(name) || selection.isAwaitingInitialSync(name))
-        .toList();
+    return listedNames().filter(name -> !isLocalCollection(name) || isIncomplete(name)).toList();
   }
 
-  /** Returns the scopes of the local collections whose initial sync has not finished. */
+  /** Returns the scopes of the incomplete local collections, and of an incomplete list. */
   public Set<ScopeId> arrivingScopes() {
-    return localNames().stream()
-        .filter(selection::isAwaitingInitialSync)
+    return Stream.concat(localNames().stream(), Stream.of(LISTING))
+        .filter(this::isIncomplete)
         .map(name -> secrets.membership(name).scopeId())
         .collect(Collectors.toSet());
+  }
+
+  private boolean isIncomplete(String name) {
+    return selection.isAwaitingInitialSync(name) || !joined.isDelivered(name);
+  }
+
+  /**
+   * Returns true unless a collection was synced automatically from the time at which its name
+   * arrived.
+   */
+  public boolean isRequested(String name) {
+    return !isLocalCollection(name) || selection.isAwaitingInitialSync(name);
   }
 
   private Stream<String> listedNames() {
@@ -373,7 +398,7 @@ public final class Catalogue {
     if (selection.isPartial(name)) {
       return CollectionState.PARTIAL;
     }
-    return selection.isAwaitingInitialSync(name) ? CollectionState.ARRIVING : CollectionState.HERE;
+    return isIncomplete(name) ? CollectionState.ARRIVING : CollectionState.HERE;
   }
 
   // ---- Automatic joining and leaving
@@ -434,7 +459,9 @@ public final class Catalogue {
   }
 
   private void joinInBackground(String name, boolean needsInitialSync) {
-    CompletionStage<Void> done = joinCollection(name, needsInitialSync);
+    CompletionStage<Void> done =
+        joinCollection(name, needsInitialSync, Origin.REMOTE)
+            .thenRun(() -> decideIfTentative(name));
     JoinedCollections.logFailure("join", done);
     resources.retryOnStoreFailure(
         commonScope(),
@@ -455,9 +482,10 @@ public final class Catalogue {
     return joined.names().size() < collectionsMax;
   }
 
-  private CompletionStage<Void> joinCollection(String name, boolean needsInitialSync) {
+  private CompletionStage<Void> joinCollection(
+      String name, boolean needsInitialSync, Origin origin) {
     overLimit.remove(name);
-    CompletionStage<Void> done = joined.join(name, needsInitialSync);
+    CompletionStage<Void> done = joined.join(name, needsInitialSync, origin);
     notifyWaiters(name);
     return done;
   }
@@ -518,10 +546,10 @@ public final class Catalogue {
     requireListed(name);
     return isLocalCollection(name)
         ? joined.open(name)
-        : joinWithinLimit(name, true).thenCompose(local -> requestCollection(name));
+        : joinWithinLimit(name, Origin.REMOTE).thenCompose(local -> requestCollection(name));
   }
 
-  private CompletionStage<Void> joinWithinLimit(String name, boolean needsInitialSync) {
+  private CompletionStage<Void> joinWithinLimit(String name, Origin origin) {
     if (!isBelowLimit()) {
       throw new IllegalStateException(
           "this node has "
@@ -532,7 +560,7 @@ public final class Catalogue {
               + name
               + "'");
     }
-    return joinCollection(name, needsInitialSync);
+    return joinCollection(name, origin == Origin.REMOTE, origin);
   }
 
   /**
@@ -545,7 +573,7 @@ public final class Catalogue {
   }
 
   private CompletionStage<Boolean> awaitInitialSync(String name, CompletionStage<Void> deadline) {
-    if (!selection.isAwaitingInitialSync(name) || selection.isPartial(name)) {
+    if (!isIncomplete(name) || selection.isPartial(name)) {
       return CompletableFuture.completedFuture(!selection.isPartial(name));
     }
     return onEngineThread(() -> joined.initialSync(name))
@@ -571,7 +599,9 @@ public final class Catalogue {
           if (isLocalCollection(name) || !record.isPartial()) {
             return joined.applySubscriptions(name);
           }
-          return isInList(name) ? joinWithinLimit(name, true) : selection.clearEviction(name);
+          return isInList(name)
+              ? joinWithinLimit(name, Origin.REMOTE)
+              : selection.clearEviction(name);
         });
   }
 
@@ -598,7 +628,7 @@ public final class Catalogue {
                                             open.scope(),
                                             open.indexes(),
                                             replica,
-                                            () -> !selection.isAwaitingInitialSync(name),
+                                            () -> !isIncomplete(name),
                                             onClose))))
                 .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
   }
@@ -633,8 +663,9 @@ public final class Catalogue {
     if (!knownSecrets.has(name)) {
       throw KnownSecrets.limitedReaderException();
     }
-    return joinWithinLimit(name, isInList(name))
+    return joinWithinLimit(name, originOf(name))
         .thenCompose(local -> addToList(name))
+        .thenRun(() -> decideIfTentative(name))
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -653,13 +684,37 @@ public final class Catalogue {
     }
   }
 
+  private Origin originOf(String name) {
+    if (isInList(name)) {
+      return Origin.REMOTE;
+    }
+    boolean isNew = joined.isDelivered(LISTING) && replica.historyOnLane(entryId(name)).isEmpty();
+    return isNew ? Origin.CREATED : Origin.TENTATIVE;
+  }
+
+  private DocumentId entryId(String name) {
+    return listing().scope().idMapper().resolve(entryName(name)).documentId();
+  }
+
+  private void decideIfTentative(String name) {
+    ScopeId collection = secrets.membership(name).scopeId();
+    if (replica.syncStates().isTentative(collection) && listing.isPresent()) {
+      resources.retryOnStoreFailure(
+          commonScope(),
+          TentativeCollections.decide(replica, scope(), entryId(name), collection),
+          () -> decideIfTentative(name));
+    }
+  }
+
   private CompletionStage<Void> addToList(String name) {
     if (isInList(name)) { // This also succeeds for a member without write access.
       return CompletableFuture.completedFuture(null);
     }
+    Document entry = Document.of(Document.ID, Value.of(name));
     return listing()
         .writer(listing().access())
-        .insertIfAbsent(Document.of(Document.ID, Value.of(name)))
+        .insertIfAbsent(
+            joined.isDelivered(LISTING) ? entry : entry.with(TentativeCollections.FIELD, true))
         .thenAccept(done -> {});
   }
 
@@ -718,7 +773,13 @@ public final class Catalogue {
                   || !pending.contains(new PendingRemoval(database(), Optional.of(name)))) {
                 requireListed(name);
               }
-              return onEngineThread(() -> joined.evict(name, unsent));
+              ScopeId collection = secrets.membership(name).scopeId();
+              return onEngineThread(() -> joined.evict(name, unsent))
+                  .thenCompose(
+                      isDeleted ->
+                          isDeleted
+                              ? CompletableFuture.completedFuture(true)
+                              : replica.leaves().awaitAnswers(collection));
             });
   }
 

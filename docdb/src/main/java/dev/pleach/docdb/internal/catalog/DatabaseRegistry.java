@@ -15,6 +15,7 @@ import dev.pleach.docdb.internal.subscription.SubscriptionRecord;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
+import dev.pleach.port.support.FutureBackports;
 import dev.pleach.replica.FilterEvaluator;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
@@ -23,12 +24,14 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,6 +112,7 @@ public final class DatabaseRegistry {
     List<DatabaseId> stored = MetadataRecords.databases(options.store().states());
     joinedIds.addAll(stored);
     replica.partialSync().evaluateWith(this::openEvaluator);
+    replica.syncStates().setCatalogues(scope -> databaseOf(scope).map(Catalogue::scopeOf));
     replica.watchScopes(scope -> databaseOf(scope).ifPresent(this::loadOnCommit));
     Set<DatabaseId> unchanged =
         mayUnload() ? executor.await(() -> executor.call(() -> findUnchanged(stored))) : Set.of();
@@ -287,6 +291,7 @@ public final class DatabaseRegistry {
     LoadedDatabase entry =
         new LoadedDatabase(id, new OpenResources(replica, scope -> registerScope(scope, id)));
     loaded.put(id, entry);
+    var unusedTracked = replica.syncStates().trackJoin(entry.joined);
     var unused =
         executor
             .call(
@@ -331,16 +336,53 @@ public final class DatabaseRegistry {
   }
 
   /**
-   * Removes a database from the registry. The result completes with the database, which the caller
-   * must then leave.
+   * Removes a database, and runs the work that leaves its scopes. If the work fails, the database
+   * is joined again.
    */
-  public synchronized CompletionStage<JoinedDatabase> remove(DatabaseId id) {
+  public synchronized <T> CompletionStage<T> remove(
+      DatabaseId id, Function<JoinedDatabase, CompletionStage<T>> leave) {
     Lease lease = acquire(id);
     joinedIds.remove(id);
-    loaded.remove(id);
+    LoadedDatabase entry = Objects.requireNonNull(loaded.remove(id));
     databaseByScope.values().removeIf(id::equals);
-    var unused = lease.joined().thenAccept(JoinedDatabase::preventOpening);
-    return lease.joined();
+    return lease
+        .joined()
+        .thenCompose(
+            joined -> {
+              joined.preventOpening();
+              return leave.apply(joined);
+            })
+        .handle(
+            (result, failure) ->
+                failure == null
+                    ? CompletableFuture.completedFuture(result)
+                    : executor
+                        .call(() -> restore(entry))
+                        .thenCompose(restored -> FutureBackports.<T>failedFuture(failure)))
+        .thenCompose(stage -> stage);
+  }
+
+  /** Releases a partly left database, and loads the database again as a restart would. */
+  private boolean restore(LoadedDatabase entry) {
+    var unused = entry.joined.thenAccept(JoinedDatabase::unload);
+    entry.resources.close();
+    boolean isStored =
+        options.store().states().get(MetadataRecords.database(entry.id).name()).isPresent();
+    if (isStored) {
+      joinedIds.add(entry.id);
+      loadOnCommit(entry.id);
+    }
+    return isStored;
+  }
+
+  /** Returns false for the lease of a joined database that has been loaded again since. */
+  public boolean isCurrent(DatabaseId id, Lease lease) {
+    LoadedDatabase entry = loaded.get(id);
+    return entry == null ? !joinedIds.contains(id) : entry.joined.equals(lease.joined());
+  }
+
+  public DatabaseSyncState syncState(JoinedDatabase database) {
+    return new DatabaseSyncState(replica, database, prefetcher);
   }
 
   // ---- Unloading, on the engine thread

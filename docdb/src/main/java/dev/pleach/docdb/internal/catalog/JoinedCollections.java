@@ -32,6 +32,16 @@ import org.slf4j.LoggerFactory;
 final class JoinedCollections {
   private static final Logger LOG = LoggerFactory.getLogger(JoinedCollections.class);
 
+  /** Tells where the documents of a newly joined collection are. */
+  enum Origin {
+    /** Another device has created the collection. */
+    REMOTE,
+    /** This device creates the collection, and knows of no earlier creation. */
+    CREATED,
+    /** This device creates the collection, and cannot know yet whether the collection exists. */
+    TENTATIVE
+  }
+
   private final Replica replica;
   private final OpenResources resources;
   private final CollectionFactory factory;
@@ -122,11 +132,24 @@ final class JoinedCollections {
   /**
    * Joins a collection durably.
    *
-   * @param needsInitialSync whether query results are incomplete until the collection has synced
-   *     with a peer
+   * @param needsInitialSync whether the application has requested a collection that it has known
+   *     only by name
    */
-  CompletionStage<Void> join(String name, boolean needsInitialSync) {
+  CompletionStage<Void> join(String name, boolean needsInitialSync, Origin origin) {
+    ScopeId scope = secrets.membership(name).scopeId();
+    // Earlier releases have recorded an incomplete collection only in the selection.
+    if (replica.hasJoined(scope)
+        ? selection.isAwaitingInitialSync(name)
+        : origin != Origin.CREATED) {
+      replica.syncStates().expectData(scope, origin == Origin.TENTATIVE);
+    }
     names.add(name);
+    // A collection whose eviction is still pending has lost nothing.
+    boolean isWhole = replica.hasJoined(scope) && isDelivered(name);
+    return replica.syncStates().trackJoin(joinInOrder(name, needsInitialSync && !isWhole));
+  }
+
+  private CompletionStage<Void> joinInOrder(String name, boolean needsInitialSync) {
     return runSerialized(
         name,
         () ->
@@ -174,15 +197,22 @@ final class JoinedCollections {
                 ? done()
                 : selection
                     .recordJoin(name, false)
+                    .thenCompose(
+                        recorded -> isDelivered(name) ? selection.recordInitialSync(name) : done())
                     .thenRun(
                         () -> {
                           CollectionScope scope = factory.create(resources, secrets, name).scope();
                           setLimits(scope);
                           if (selection.isAwaitingInitialSync(name)
-                              && initialSync(name).toCompletableFuture().isDone()) {
+                              && initialSyncs.getOrDefault(name, done()).isDone()) {
                             initialSyncs.put(name, awaitInSync(name, scope.id()));
                           }
                         }));
+  }
+
+  /** Returns true if the replica has the whole collection. Thread-safe. */
+  boolean isDelivered(String name) {
+    return replica.syncStates().isComplete(secrets.membership(name).scopeId());
   }
 
   /** A failure does not prevent the join. The next start tries again. */
@@ -221,7 +251,10 @@ final class JoinedCollections {
    * left before then.
    */
   CompletionStage<Void> initialSync(String name) {
-    return initialSyncs.getOrDefault(name, done());
+    if (selection.isAwaitingInitialSync(name) && initialSyncs.containsKey(name)) {
+      return initialSyncs.get(name);
+    }
+    return isDelivered(name) ? done() : replica.awaitInSync(secrets.membership(name).scopeId());
   }
 
   /**

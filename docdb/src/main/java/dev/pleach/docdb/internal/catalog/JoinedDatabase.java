@@ -102,7 +102,8 @@ public final class JoinedDatabase {
             .thenAccept(
                 joined ->
                     catalogueIfReadable().ifPresent(loaded -> loaded.refreshReadAccess(handle)));
-    resources.retryOnStoreFailure(commonScope(), opened, () -> openLater(resources, opener));
+    resources.retryOnStoreFailure(
+        commonScope(), replica.syncStates().trackJoin(opened), () -> openLater(resources, opener));
   }
 
   /** Prevents further attempts to open the catalogue. */

@@ -64,7 +64,8 @@ public final class PendingRemovals {
         DatabaseId.parse(parts[0]), parts.length == 2 ? Optional.of(parts[1]) : Optional.empty());
   }
 
-  private CompletionStage<List<ScopeId>> scopesOf(DatabaseId database) {
+  /** Returns the leaving scopes of a database. */
+  CompletionStage<List<ScopeId>> scopesOf(DatabaseId database) {
     return replica
         .leaves()
         .labels()
@@ -74,6 +75,15 @@ public final class PendingRemovals {
                     .filter(entry -> parse(entry.getValue()).database().equals(database))
                     .map(Map.Entry::getKey)
                     .toList());
+  }
+
+  /** Waits briefly for the connected peers to accept the leaving scopes of a database. */
+  public CompletionStage<Void> awaitAnswers(DatabaseId database) {
+    return scopesOf(database)
+        .thenCompose(
+            all ->
+                SequentialRunner.run(
+                    all, scope -> replica.leaves().awaitAnswers(scope).thenAccept(hasLeft -> {})));
   }
 
   /** Carries out all requests of a database now. */

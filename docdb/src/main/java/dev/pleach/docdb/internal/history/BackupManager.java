@@ -11,6 +11,7 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.PendingRemoval;
 import dev.pleach.docdb.RestoreResult;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
+import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.replica.Archives;
 import dev.pleach.replica.NotAllowedException;
@@ -104,6 +105,12 @@ public final class BackupManager {
       List<String> missing = ApiBridge.incompleteCollections(database);
       missing.forEach(name -> incomplete.add(database.scope(name).scopeId()));
       BackupWarnings.missingCollections(missing).ifPresent(warnings::add);
+      ScopeId catalogue = Catalogue.scopeOf(database.id());
+      if (!replica.syncStates().isComplete(catalogue)) {
+        incomplete.add(catalogue);
+        warnings.add(
+            "this device has not received the whole list of collections yet; sync, and repeat the backup");
+      }
     }
     var content =
         new Archives.Content(
@@ -172,6 +179,7 @@ public final class BackupManager {
                   .filter(name -> report.isIncomplete(database.scope(name).scopeId()))
                   .toList();
       if (!known.contains(database.id())) {
+        restoreCompleteness(database, report);
         incomplete.forEach(name -> executor.await(() -> ApiBridge.markArriving(database, name)));
       }
       BackupWarnings.incompleteInArchive(incomplete).ifPresent(warnings::add);
@@ -201,5 +209,16 @@ public final class BackupManager {
               + " is restored without its name: "
               + e.getMessage());
     }
+  }
+
+  /** An archive is a complete source of the collections that were complete on its device. */
+  private void restoreCompleteness(Database database, StoreImport.Report report) {
+    List<ScopeId> scopes = new ArrayList<>(List.of(Catalogue.scopeOf(database.id())));
+    ApiBridge.listedCollections(database)
+        .forEach(name -> scopes.add(database.scope(name).scopeId()));
+    scopes.forEach(
+        scope ->
+            executor.await(
+                () -> replica.syncStates().setComplete(scope, !report.isIncomplete(scope))));
   }
 }

@@ -5,6 +5,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.DatabaseNames;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
@@ -21,6 +22,7 @@ import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ScopeMembership;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -172,6 +174,7 @@ public final class DatabaseDeleter {
     return replica
         .join(scope)
         .thenCompose(joined -> replica.leaves().leaveWhenSent(joined, id.address()))
+        .thenCompose(hasLeft -> replica.leaves().leaveIfSent(scope.scopeId()))
         .thenAccept(hasLeft -> {});
   }
 
@@ -196,10 +199,26 @@ public final class DatabaseDeleter {
                           SequentialRunner.run(
                               scopes.entrySet(),
                               scope -> discard(id, scope.getKey(), scope.getValue())))
+                  .thenCompose(
+                      done ->
+                          SequentialRunner.run(
+                              scopes.keySet(),
+                              scope ->
+                                  replica
+                                      .purges()
+                                      .setRetention(scope, Optional.empty())
+                                      .thenAccept(removed -> {})))
+                  .thenCompose(done -> removeReplicators(id, scopes.keySet()))
                   .thenCompose(done -> deleteSettings(id))
                   .thenCompose(done -> deleteRecords(id))
                   .thenApply(done -> true);
             });
+  }
+
+  private CompletionStage<Void> removeReplicators(DatabaseId id, Set<ScopeId> scopes) {
+    Set<ScopeId> all = new HashSet<>(scopes);
+    all.add(Catalogue.scopeOf(id));
+    return replica.syncStates().removeReplicators(all);
   }
 
   private CompletionStage<Void> deleteSettings(DatabaseId id) {

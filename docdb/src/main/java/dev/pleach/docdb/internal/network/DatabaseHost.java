@@ -12,6 +12,7 @@ import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
+import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Tasks;
@@ -330,7 +331,8 @@ public final class DatabaseHost {
             ? CompletableFuture.completedFuture(null)
             : deleter
                 .cancel(id)
-                .thenCompose(cancelled -> databases.join(id))
+                .thenCompose(cancelled -> replica.syncStates().expectData(Catalogue.scopeOf(id)))
+                .thenCompose(expected -> databases.join(id))
                 .thenAccept(lease -> lease.release().run());
     return invite.secret().isEmpty()
         ? joined

@@ -50,7 +50,7 @@ public final class DatabaseLeaver {
             chosen ->
                 chosen == UnsentChanges.DISCARD
                     ? removals.discardUnsent(database)
-                    : CompletableFuture.completedFuture(null))
+                    : removals.awaitAnswers(database))
         .thenRun(() -> stopDiscoveryWhenLeft(database))
         .thenCompose(left -> removals.hasAny(database))
         .thenApply(isPending -> !isPending);
@@ -62,15 +62,17 @@ public final class DatabaseLeaver {
    */
   private CompletionStage<UnsentChanges> leaveJoined(
       DatabaseId database, UnsentChanges unsent, Optional<DatabaseHost> host) {
-    CompletionStage<JoinedDatabase> open = databases.remove(database);
-    return executor
-        .call(() -> host.filter(one -> one.onDatabaseLeft(database)).isPresent())
-        .thenApply(wasHosted -> wasHosted ? UnsentChanges.DISCARD : unsent)
-        .thenCompose(
-            chosen ->
-                open.thenCompose(joined -> leaveScopes(joined, chosen))
-                    .thenCompose(left -> deleteRecords(database))
-                    .thenApply(deleted -> chosen));
+    return databases.remove(
+        database,
+        joined ->
+            executor
+                .call(() -> host.filter(one -> one.onDatabaseLeft(database)).isPresent())
+                .thenApply(wasHosted -> wasHosted ? UnsentChanges.DISCARD : unsent)
+                .thenCompose(
+                    chosen ->
+                        leaveScopes(joined, chosen)
+                            .thenCompose(left -> deleteRecords(database))
+                            .thenApply(deleted -> chosen)));
   }
 
   private CompletionStage<Void> leaveScopes(JoinedDatabase joined, UnsentChanges unsent) {

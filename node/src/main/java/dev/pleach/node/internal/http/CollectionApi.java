@@ -58,6 +58,7 @@ final class CollectionApi {
               .formatted(name));
     }
     if (!in.path("partial").asBoolean()
+        && database.isRequested(name)
         && !database.awaitInitialSync(name, Duration.ofSeconds(seconds))) {
       throw new Failures.FailedException(
           ("collection '%s' was requested but has not arrived within %d s: no peer or"

@@ -24,6 +24,7 @@ import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.ReadAccess;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.internal.store.BlockReader;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.charset.StandardCharsets;
@@ -80,6 +81,7 @@ public final class LocalMemberLog {
   private Optional<byte[]> messageSecret = Optional.empty();
   private Optional<String> joinFailure = Optional.empty();
   private boolean isConfirmed;
+  private boolean isInviteRefused;
   private boolean isJoined;
   private boolean wasMember;
   private boolean wasLimited;
@@ -137,6 +139,7 @@ public final class LocalMemberLog {
     byte[] secret = Arrays.copyOf(value, SECRET_BYTES);
     byte[] nameBytes = Arrays.copyOfRange(value, SECRET_BYTES, value.length);
     keys.addInvite(secret);
+    isInviteRefused = false;
     invites.add(new AcceptedInvite(secret, new String(nameBytes, StandardCharsets.UTF_8)));
   }
 
@@ -338,6 +341,25 @@ public final class LocalMemberLog {
   }
 
   /**
+   * Returns the reason why this device is no accepted member, once the device has received the log.
+   */
+  public Optional<SyncReason> exclusion() {
+    if (isJoined() || log().heads().isEmpty()) {
+      return Optional.empty();
+    }
+    if (removalMessage().isPresent()) {
+      return Optional.of(SyncReason.REMOVED);
+    }
+    if (!invites.isEmpty()
+        && invites.stream()
+            .allMatch(
+                invite -> state().expiry(invite.secret()).orElse(Long.MAX_VALUE) < millis())) {
+      return Optional.of(SyncReason.INVITE_EXPIRED);
+    }
+    return Optional.of(isInviteRefused ? SyncReason.INVITE_USED : SyncReason.NOT_A_MEMBER);
+  }
+
+  /**
    * Returns true if this device is a member and, as far as it can know, the other members agree.
    */
   public boolean isJoined() {
@@ -450,6 +472,7 @@ public final class LocalMemberLog {
       try {
         return Optional.of(entries().join(log, invite.secret(), invite.name()));
       } catch (IllegalStateException e) {
+        isInviteRefused = state().hasInvite(invite.secret());
         joinFailure = removalMessage().or(() -> Optional.of(String.valueOf(e.getMessage())));
       }
     }
@@ -469,6 +492,7 @@ public final class LocalMemberLog {
     }
     if (refusal.isPresent()) {
       joinFailure = refusal;
+      isInviteRefused = true;
       throw new NotAllowedException(refusal.get());
     }
     add(entry);

@@ -63,6 +63,7 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   private final ChunkRefCounts refCounts;
   private final ChunkSetIndex chunkSets;
   private final ChunkReferrers referrers;
+  private final LocalAttachments attachments;
   private final AttachmentSweeper sweeper;
   private final boolean hasLimit;
   private final Set<ChunkLease> leases = ConcurrentHashMap.newKeySet();
@@ -97,7 +98,10 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
     ticker = ports.ticker();
     refCounts = new ChunkRefCounts(ports.store(), ticker);
     chunkSets = new ChunkSetIndex(refCounts, new ChunkTable(ports.store()));
-    referrers = new ChunkReferrers(refCounts, chunkSets, local, scopes, histories, states, finder);
+    attachments = new LocalAttachments(local, refCounts);
+    referrers =
+        new ChunkReferrers(
+            refCounts, chunkSets, attachments, local, scopes, histories, states, finder);
     sweeper = new AttachmentSweeper(ports.store(), refCounts, chunkSets, leases, limit);
     hasLimit = limit.isPresent();
     runner = jobRunner.register(JobRunner.Policy.CONTINUOUS, this::step);
@@ -181,6 +185,22 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   /** Keeps the attachments that may exist only here, although their documents are evicted. */
   public void retainLocalOnlySets(Supplier<List<DocumentId>> documents) {
     referrers.retainLocalOnlySets(documents);
+  }
+
+  public boolean hasLocalAttachments() {
+    return refCounts.totals().bytes() != refCounts.totals().fetchedBytes();
+  }
+
+  /** Returns the local attachments, after updating the references as far as the store allows. */
+  public LocalAttachments localAttachments() {
+    try {
+      while (referrers.isBehind()) {
+        referrers.step();
+      }
+    } catch (StoreException e) {
+      LOG.debug("the references of attachments are updated later", e);
+    }
+    return attachments;
   }
 
   public boolean hasCapacityFor(long bytes) {

@@ -76,6 +76,7 @@ final class ChunkReferrers {
   private final ChunkRefCounts refCounts;
   private final ChunkSetIndex chunkSets;
   private final LocalStore local;
+  private final LocalAttachments attachments;
   private final Scopes scopes;
   private final HistoryReader histories;
 
@@ -96,6 +97,7 @@ final class ChunkReferrers {
   ChunkReferrers(
       ChunkRefCounts refCounts,
       ChunkSetIndex chunkSets,
+      LocalAttachments attachments,
       LocalStore local,
       Scopes scopes,
       HistoryReader histories,
@@ -104,6 +106,7 @@ final class ChunkReferrers {
     this.refCounts = refCounts;
     this.chunkSets = chunkSets;
     this.local = local;
+    this.attachments = attachments;
     this.scopes = scopes;
     this.histories = histories;
 
@@ -190,7 +193,7 @@ final class ChunkReferrers {
 
   /**
    * Retains the sets that some documents reference now and that no other device is known to have,
-   * until a document references them again.
+   * until a peer accepts them or the documents return.
    */
   void retainLocalOnlySets(Supplier<List<DocumentId>> documents) {
     while (isBehind()) {
@@ -205,9 +208,7 @@ final class ChunkReferrers {
           .page(REFERENCES_TABLE, document.bytes(), ChunkRefCounts.EMPTY_KEY, Integer.MAX_VALUE)
           .stream()
           .filter(row -> row.value()[0] == 1)
-          .map(row -> edit.rowFor(ChunkRefCounts.secondId(row.key())))
-          .filter(set -> set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY))
-          .forEach(set -> set.setFlags(ChunkSetRow.RETAINED));
+          .forEach(row -> attachments.retain(document, ChunkRefCounts.secondId(row.key()), edit));
     }
     edit.write();
   }
@@ -331,8 +332,8 @@ final class ChunkReferrers {
       ChunkRefCounts.Edit edit) {
     ChunkSetRow set = edit.rowFor(id);
     set.setFlags(ChunkSetRow.WAS_REFERENCED);
-    if (oldReference.isEmpty() && newReference.isPresent()) {
-      set.clearFlags(ChunkSetRow.RETAINED);
+    if (newReference.isPresent()) {
+      attachments.onReferenced(document, id, oldReference.isEmpty(), edit);
     }
     set.everReferencing += count(newReference.isPresent()) - count(oldReference.isPresent());
     set.referencing += count(newReference.orElse(false)) - count(oldReference.orElse(false));

@@ -170,7 +170,8 @@ final class ChunkSetIndex {
           ChunkSetRow.DELETING
               | ChunkSetRow.LOCAL_ONLY
               | ChunkSetRow.ADOPTED
-              | ChunkSetRow.UNFINISHED);
+              | ChunkSetRow.UNFINISHED
+              | ChunkSetRow.DELIVERED);
     } else {
       set.setFlags(ChunkSetRow.DELETING);
     }

@@ -8,7 +8,10 @@ import java.nio.ByteBuffer;
  * has read it.
  */
 final class ChunkSetRow {
-  /** Flag: no other device is known to have the set. */
+  /**
+   * Flag: this device has added or accepted the set, and no other device has promised to keep the
+   * set.
+   */
   static final int LOCAL_ONLY = 1;
 
   /** Flag: a document has referenced the set at some time. */
@@ -28,6 +31,11 @@ final class ChunkSetRow {
 
   /** Flag: the set's documents were evicted, but peers may still need this device's copy. */
   static final int RETAINED = 64;
+
+  /**
+   * Flag: a peer or a remote storage has had the whole set, but has not promised to keep the set.
+   */
+  static final int DELIVERED = 128;
 
   private static final int BYTES = 1 + 2 * Integer.BYTES + 3 * Long.BYTES;
 

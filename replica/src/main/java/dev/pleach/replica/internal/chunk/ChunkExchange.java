@@ -62,6 +62,11 @@ public final class ChunkExchange {
     return ChunkFrame.isChunkFrame(frame);
   }
 
+  /** Returns true if a frame of the chunk exchange requests a chunk. */
+  public static boolean isRequest(byte[] frame) {
+    return frame.length > 1 && frame[1] == ChunkFrame.Kind.WANT.ordinal();
+  }
+
   /** Handles a received frame. Returns true if the frame contained requested bytes. */
   public boolean receive(byte[] bytes) {
     Optional<ChunkFrame> decoded = ChunkFrame.read(bytes);

@@ -43,7 +43,7 @@ public record StandaloneCommitter(
     var gate =
         new TransactionGate(local, scopes, histories, documents, () -> 0, (peer, scope) -> true);
     var pipeline = new CommitPipeline(local.store(), jobs);
-    var replica = new StoredReplica(local, scopes, events, pipeline::isInDoubt);
+    var replica = new StoredReplica(local, scopes, events, () -> 0, pipeline::isInDoubt);
     var derived = new DerivedRows(documents, histories, gate, new NoIndexes(), id -> List.of());
     var publisher =
         new ChangePublisher(local, histories, documents, pins, gate, new Subscriptions(), events);

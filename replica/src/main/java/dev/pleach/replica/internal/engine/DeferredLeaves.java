@@ -1,33 +1,27 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.block.Tip;
 import dev.pleach.port.Batch;
-import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.commit.LocalAuthor;
-import dev.pleach.replica.internal.peers.PeerLinks;
-import dev.pleach.replica.internal.peers.PeerNotices;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.Acceptance;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.state.SyncStateService;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.PartialScopeRecord;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,28 +31,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leaves a scope only after a peer or a remote storage has the changes that exist only on this
- * device. Until then the scope is <i>leaving</i>, and syncs as before. Must be used only on the
- * engine thread.
- *
- * <p>Two devices that both leave a scope must not rely on each other. A device therefore asks the
- * peer that has received its changes, and leaves only if that peer stays. The peer may now have the
- * only copy of those changes, so the peer will not leave without asking either.
+ * Leaves a scope only after a peer has accepted its data for this request, or after an upload to a
+ * remote storage. Until then the scope is <i>leaving</i>, and syncs as before. Must be used only on
+ * the engine thread.
  *
  * <p>The state record {@code leaving/<scope>} contains one byte, which is 1 if the documents are to
- * be deleted, and the caller's label in UTF-8. The state record {@code handed-over/<scope>} exists
- * after a peer has asked this device.
+ * be deleted, and the caller's label in UTF-8.
  */
 public final class DeferredLeaves implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(DeferredLeaves.class);
   private static final String LEAVING = StoreSchema.Records.LEAVING_SCOPES;
   private static final String HANDED_OVER = StoreSchema.Records.HANDED_OVER_SCOPES;
   private static final int PAGE_SIZE = 256;
-  private static final int SCOPE_ID_BYTES = 32;
 
   /** The commit sequence number that stands for a scope that was never sent. */
   private static final long NEVER = -1;
@@ -68,15 +57,11 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
   private final LocalStore local;
   private final Scopes scopes;
   private final StoredReplica stored;
-  private final LocalAuthor author;
-  private final PeerLinks links;
+  private final SyncStateService state;
   private final Consumer<ScopeId> leave;
   private final Function<ScopeId, CompletionStage<Void>> discard;
   private final Consumer<ScopeId> retainAttachments;
   private final Map<ScopeId, Request> requests = new TreeMap<>();
-
-  /** The commit sequence number up to which each scope was uploaded since the start. */
-  private final Map<ScopeId, Long> uploaded = new HashMap<>();
 
   private static final class Request {
     final boolean deletesDocuments;
@@ -85,6 +70,11 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
 
     /** True for a member log that is sent, and only waits for the other scopes of its database. */
     boolean isSent;
+
+    /** Completes when the documents are deleted, if the deletion has begun. */
+    CompletionStage<Void> deleted = CompletableFuture.completedFuture(null);
+
+    Optional<Acceptance.Request> acceptance = Optional.empty();
 
     Request(boolean deletesDocuments, String label) {
       this.deletesDocuments = deletesDocuments;
@@ -118,8 +108,7 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
       LocalStore local,
       Scopes scopes,
       StoredReplica stored,
-      LocalAuthor author,
-      PeerLinks links,
+      SyncStateService state,
       Consumer<ScopeId> leave,
       Function<ScopeId, CompletionStage<Void>> discard,
       Consumer<ScopeId> retainAttachments) {
@@ -129,12 +118,9 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
     this.local = local;
     this.scopes = scopes;
     this.stored = stored;
-    this.author = author;
-    this.links = links;
+    this.state = state;
     this.leave = leave;
     this.discard = discard;
-    links.notices().setHandler(PeerNotices.Kind.LEAVING, this::onPeerLeaving);
-    links.notices().setHandler(PeerNotices.Kind.STAYING, this::onPeerStaying);
   }
 
   void resume() {
@@ -145,6 +131,7 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
             LEAVING,
             (name, value) ->
                 requests.put(ScopeId.parse(name.substring(LEAVING.length())), Request.read(value)));
+    requests.forEach(this::askPeers);
   }
 
   /** Returns true if a store records that a scope is leaving. May be called from any thread. */
@@ -183,22 +170,48 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
     write(StateRecord.put(LEAVING + scope.hex(), request.toBytes()));
     Request former = requests.put(scope, request);
     if (former != null) {
+      former.acceptance.ifPresent(Acceptance.Request::close);
       var unused = request.ended.thenRun(() -> former.ended.complete(null));
     }
-    long sentUpTo =
-        former != null || isHandedOver(scope)
-            ? NEVER
-            : Math.max(
-                stored.lastAgreement(scope).orElse(NEVER), uploaded.getOrDefault(scope, NEVER));
-    return leaveIfSent(scope, sentUpTo)
-        .thenApply(
-            hasLeft -> {
-              if (!hasLeft) {
-                links.peersInSync(scope).forEach(peer -> peerAcknowledged(peer, scope));
-                stored.events().notifyListeners(listener -> listener.scopeLeaving(scope));
-              }
-              return hasLeft;
-            });
+    askPeers(scope, request);
+    stored.events().notifyListeners(listener -> listener.scopeLeaving(scope));
+    // A member log is never deleted, and an empty scope has nothing to lose.
+    if (stored.isMemberLog(scope)) {
+      return leaveIfSent(scope);
+    }
+    return leaveUnlessChanged(scope, request, NEVER, any -> true);
+  }
+
+  /**
+   * Leaves a leaving scope without an acceptance, if its local edits have been sent at some time.
+   */
+  public CompletionStage<Boolean> leaveIfSent(ScopeId scope) {
+    Request request = requests.get(scope);
+    return request == null
+        ? CompletableFuture.completedFuture(true)
+        : leaveUnlessChanged(
+            scope,
+            request,
+            stored.sentUpTo(scope).orElse(NEVER),
+            document -> state.policy().mayBeOnlyCopy(scope, document));
+  }
+
+  /**
+   * Waits briefly for the connected peers to accept a leaving scope. Completes with true if the
+   * scope was left.
+   */
+  public CompletionStage<Boolean> awaitAnswers(ScopeId scope) {
+    Request request = requests.get(scope);
+    CompletionStage<Void> answered =
+        request == null
+            ? CompletableFuture.completedFuture(null)
+            : request
+                .acceptance
+                .orElseThrow()
+                .answered()
+                .thenCompose(done -> executor.call(() -> request.deleted))
+                .thenCompose(deleted -> deleted);
+    return answered.thenApply(done -> scopes.find(scope).isEmpty());
   }
 
   /** Keeps a leaving scope, because the application has joined the scope again. */
@@ -217,7 +230,7 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
 
   /** Ends the request of a scope that was left for any reason. */
   void onLeft(ScopeId scope) {
-    uploaded.remove(scope);
+
     Optional.ofNullable(requests.remove(scope)).ifPresent(one -> one.ended.complete(null));
     new TreeMap<>(requests)
         .forEach(
@@ -232,79 +245,55 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
 
   // ---- confirmations
 
-  @Override
-  public void peerAcknowledged(PeerId peer, ScopeId scope) {
-    if (!isLeaving(scope)) {
-      return;
-    }
-    if (links.notices().ignoresNotices(peer)) { // An earlier release has no leaving scopes.
-      executor.run(() -> onPeerStaying(peer, scope.bytes()));
-    } else {
-      links.notices().send(peer, PeerNotices.Kind.LEAVING, scope.bytes());
-    }
+  private void askPeers(ScopeId scope, Request request) {
+    Acceptance.Request asking =
+        state.request(scope, acceptance -> onAccepted(scope, request, acceptance));
+    request.acceptance = Optional.of(asking);
+    var unused = request.ended.thenRun(asking::close);
   }
 
-  private void onPeerLeaving(PeerId peer, byte[] payload) {
-    sharedScope(peer, payload)
-        .ifPresent(
-            scope -> {
-              recordHandOver(scope);
-              if (!isLeaving(scope) && !PartialScopeRecord.exists(local.store(), scope)) {
-                links.notices().send(peer, PeerNotices.Kind.STAYING, payload);
-              }
-            });
-  }
-
-  /** Records that a peer relies on this device to keep the changes in a scope. */
-  void recordHandOver(ScopeId scope) {
-    if (!isHandedOver(scope)) {
-      write(StateRecord.put(HANDED_OVER + scope.hex(), new byte[] {1}));
-    }
-  }
-
-  /**
-   * Returns true if this device has edited a document, or if a peer relies on this device for its
-   * scope.
-   */
-  boolean mayBeOnlyCopy(DocumentName name) {
-    return isHandedOver(name.scope()) || hasLocalEdits(name.documentId());
-  }
-
-  private void onPeerStaying(PeerId peer, byte[] payload) {
-    sharedScope(peer, payload)
-        .filter(this::isLeaving)
-        .ifPresent(
-            scope ->
-                stored
-                    .lastAgreement(peer, scope)
-                    .ifPresent(sequence -> logFailure(scope, leaveIfSent(scope, sequence))));
-  }
-
-  private Optional<ScopeId> sharedScope(PeerId peer, byte[] payload) {
-    return Optional.of(payload)
-        .filter(bytes -> bytes.length == SCOPE_ID_BYTES)
-        .map(ScopeId::of)
-        .filter(scope -> links.shares(peer, scope));
+  private CompletionStage<Boolean> onAccepted(
+      ScopeId scope, Request request, Acceptance acceptance) {
+    Predicate<DocumentId> isExcluded =
+        document ->
+            acceptance.coversOnlyCopies()
+                || state.policy().mayBeOnlyCopy(scope, document)
+                || local
+                    .rows()
+                    .entry(document)
+                    .filter(entry -> entry.lastChange() > acceptance.upTo())
+                    .isPresent();
+    CompletionStage<Boolean> left =
+        state
+            .attachments()
+            .handOver(acceptance.peer(), scope)
+            .thenCompose(
+                done ->
+                    leaveUnlessChanged(
+                        scope,
+                        request,
+                        acceptance.coversOnlyCopies() ? acceptance.upTo() : NEVER,
+                        isExcluded));
+    logFailure(scope, left);
+    return left;
   }
 
   @Override
   public void scopeUploaded(ScopeId scope, long commitSequence) {
-    if (scopes.find(scope).isPresent()) {
-      uploaded.put(scope, commitSequence);
-    }
-    if (isLeaving(scope)) {
-      logFailure(scope, leaveIfSent(scope, commitSequence));
-    }
+    Optional.ofNullable(requests.get(scope))
+        .ifPresent(
+            request ->
+                logFailure(scope, leaveUnlessChanged(scope, request, commitSequence, any -> true)));
   }
 
   // ---- leaving
 
   /**
-   * Leaves a scope unless it has unsent changes after a commit. The search follows the change log,
-   * so the search also finds the edits that are made meanwhile.
+   * Leaves a scope unless a matching document has changed after a commit. The search follows the
+   * change log, so the search also finds the edits that are made meanwhile.
    */
-  private CompletionStage<Boolean> leaveIfSent(ScopeId scope, long sentUpTo) {
-    Request request = Objects.requireNonNull(requests.get(scope));
+  private CompletionStage<Boolean> leaveUnlessChanged(
+      ScopeId scope, Request request, long sentUpTo, Predicate<DocumentId> filter) {
     ChangeLog log = new ChangeLog(local.store().indexes());
     Position[] position = {sentUpTo == NEVER ? Position.START : ChangeLog.positionAfter(sentUpTo)};
     List<CompletionStage<Boolean>> result = new ArrayList<>(1);
@@ -314,23 +303,12 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
           position[0] = page.next();
           if (page.documents().isEmpty()) {
             result.add(leaveUnlessNeeded(scope, request));
-          } else if (isHandedOver(scope)
-              || page.documents().stream().anyMatch(this::hasLocalEdits)) {
+          } else if (page.documents().stream().anyMatch(filter)) {
             result.add(CompletableFuture.completedFuture(false));
           }
           return result.isEmpty();
         };
     return jobs.runNow(JobRunner.Policy.CONTINUOUS, search).thenCompose(done -> result.get(0));
-  }
-
-  private boolean hasLocalEdits(DocumentId document) {
-    return local.rows().tips(document).stream()
-        .map(Tip::author)
-        .anyMatch(one -> one.equals(author.id()) || author.formerAuthors().contains(one));
-  }
-
-  private boolean isHandedOver(ScopeId scope) {
-    return local.store().states().get(HANDED_OVER + scope.hex()).isPresent();
   }
 
   /** The other scopes of a private database cannot sync without its member log. */
@@ -362,7 +340,8 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
 
   private CompletionStage<Void> leaveNow(ScopeId scope, Request request) {
     if (request.deletesDocuments) {
-      return discard.apply(scope);
+      request.deleted = discard.apply(scope);
+      return request.deleted;
     }
     leave.accept(scope);
     return CompletableFuture.completedFuture(null);

@@ -83,9 +83,11 @@ import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.state.SyncStateService;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -149,6 +151,7 @@ public final class Engine {
   private final ErasureApplier erasures;
   private final PurgeService purges;
   private final DeferredLeaves leaves;
+  private final SyncStateService syncState;
   private final PartialSyncService partial;
   private Optional<AttachmentGc> attachmentGc = Optional.empty();
 
@@ -177,7 +180,7 @@ public final class Engine {
 
     // The commit pipeline.
     pipeline = new CommitPipeline(local.store(), jobs);
-    stored = new StoredReplica(local, scopes, events, pipeline::isInDoubt);
+    stored = new StoredReplica(local, scopes, events, ports.wallClock(), pipeline::isInDoubt);
     var derived =
         new DerivedRows(documents, histories, gate, views, compactor::snapshotCacheDeletes);
     var publisher =
@@ -190,12 +193,13 @@ public final class Engine {
     // Peers.
     orphans = new OrphanBuffer(options);
     receiver = newBlockReceiver(options);
-    quotas = new QuotaEnforcer(local, scopes, gate, receiver);
+    quotas = new QuotaEnforcer(local, scopes, gate, events, receiver);
     replicators = new Replicators(ports, options, events, this::isLinked);
     chunks = new ChunkTable(store);
     fetches = new ChunkFetcher(executor, chunks);
     partial = newPartialSync();
     links = newPeerLinks(clocks);
+    syncState = newSyncState();
 
     // Members, erasure and purging.
     purges = newPurgeService(clocks);
@@ -228,8 +232,9 @@ public final class Engine {
         links::readvertise);
   }
 
-  private DeferredLeaves newDeferredLeaves() {
-    return new DeferredLeaves(
+  private SyncStateService newSyncState() {
+    return new SyncStateService(
+        ports,
         executor,
         jobs,
         local,
@@ -237,6 +242,26 @@ public final class Engine {
         stored,
         author,
         links,
+        replicators,
+        partial,
+        quotas,
+        () -> attachmentGc,
+        gate::scopes);
+  }
+
+  /** Returns the sync state. May be called from any thread. */
+  public SyncStateService syncState() {
+    return syncState;
+  }
+
+  private DeferredLeaves newDeferredLeaves() {
+    return new DeferredLeaves(
+        executor,
+        jobs,
+        local,
+        scopes,
+        stored,
+        syncState,
         this::leave,
         this::discard,
         scope ->
@@ -249,9 +274,10 @@ public final class Engine {
             local,
             stored,
             committer,
+            (scope, listener) -> syncState.request(scope, listener),
             pipeline::isInDoubt,
             document -> pins.ids().contains(document) || gate.contains(document),
-            name -> leaves.mayBeOnlyCopy(name),
+            name -> syncState.policy().mayBeOnlyCopy(name.scope(), name.documentId()),
             evicted -> attachmentGc.ifPresent(gc -> gc.retainLocalOnlySets(() -> evicted)));
     // Subscriptions are matched during commits, when the cache must not be trimmed.
     JobRunner.Handle trim =
@@ -275,7 +301,7 @@ public final class Engine {
           return reader.visible(document);
         },
         discarder,
-        scope -> leaves.recordHandOver(scope));
+        scope -> syncState.policy().recordHandOver(scope));
   }
 
   /** Returns the service for partial sync. May be called from any thread. */
@@ -462,7 +488,8 @@ public final class Engine {
         erasures,
         purges.applier(),
         receiver,
-        links,
+        stored,
+        syncState.attachments()::prepareUpload,
         members::scopeInSync);
   }
 
@@ -495,11 +522,6 @@ public final class Engine {
 
   public MissingDataFinder missingData() {
     return new MissingDataFinder(orphans, gate);
-  }
-
-  public OneTimeSync newOneTimeSync(List<StorageWorker> storages) {
-    return new OneTimeSync(
-        ports, local.rows(), scopes, links, replicators, missingData(), partial, storages);
   }
 
   public Replicators replicators() {
@@ -587,6 +609,12 @@ public final class Engine {
     if (!leaves.isLeaving(membership.scopeId())
         && !leaves.isLeaving(log)
         && scopes.find(log).isPresent()) {
+      if (scopes.find(membership.scopeId()).isEmpty()) {
+        StateRecord unused =
+            stored
+                .completeness()
+                .initialize(membership.scopeId(), ScopeCompleteness.State.INCOMPLETE);
+      }
       join(membership);
     }
   }
@@ -599,7 +627,11 @@ public final class Engine {
     ScopeId id = membership.scopeId();
     leaves.cancel(id);
     if (scopes.find(id).isEmpty() && !local.tombstones().isScopeErased(id)) {
-      write(Scopes.record(membership));
+      List<StateRecord> records = new ArrayList<>(List.of(Scopes.record(membership)));
+      if (!stored.completeness().isComplete(id)) {
+        records.add(stored.completeness().initialize(id, ScopeCompleteness.State.INCOMPLETE));
+      }
+      ports.store().commit(Batch.ofStates(records));
       scopes.add(membership);
       stored.join(membership);
       partial.update(id);
@@ -615,6 +647,7 @@ public final class Engine {
     if (scopes.find(scope).isPresent()) {
       List<StateRecord> records = new ArrayList<>(DeferredLeaves.deletions(scope));
       records.add(Scopes.removal(scope));
+      records.add(stored.completeness().initialize(scope, ScopeCompleteness.State.COMPLETE));
       records.addAll(partial.deletions(scope));
       authorization.recordAtLeave(scope).ifPresent(records::add);
       ports.store().commit(Batch.ofStates(records));
@@ -622,6 +655,7 @@ public final class Engine {
       stored.leave(scope);
       partial.onLeft(scope);
       releaser.releaseExpired();
+      events.notifyListeners(listener -> listener.scopeLeft(scope));
       links.scopeChanged(scope);
       leaves.onLeft(scope);
     }
@@ -629,6 +663,9 @@ public final class Engine {
 
   private void leaveAndDrop(ScopeId scope) {
     members.onScopeErased();
+    if (!stored.isMemberLog(scope)) {
+      stored.completeness().set(scope, ScopeCompleteness.State.INCOMPLETE);
+    }
     leave(scope);
     var unused = views.dropAll(scope); // If interrupted, resumes at the next start.
   }
@@ -674,10 +711,6 @@ public final class Engine {
     boolean exists = replicators.pause(address, isPaused);
     links.reconnectIfSelectionChanged();
     return exists;
-  }
-
-  private void write(StateRecord record) {
-    ports.store().commit(Batch.ofStates(List.of(record)));
   }
 
   /** Returns the visible state of a document. Must not be called during a commit. */
@@ -864,6 +897,7 @@ public final class Engine {
 
     replicators.close();
     links.close();
+    syncState.close();
     partial.close();
     fetches.close();
     attachmentGc.ifPresent(AttachmentGc::close);

@@ -27,7 +27,7 @@ public final class MissingDataFinder {
   }
 
   /** Returns the first waiting documents in the order of their ids. */
-  List<MissingData> list(int max) {
+  public List<MissingData> list(int max) {
     Map<DocumentId, List<Cid>> parents = orphans.missingParents();
     return Stream.concat(parents.keySet().stream(), gate.documents().stream())
         .distinct()

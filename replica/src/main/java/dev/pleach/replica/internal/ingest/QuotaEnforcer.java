@@ -22,8 +22,10 @@ import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +40,8 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
   private final LocalStore local;
   private final Scopes scopes;
   private final TransactionGate gate;
+  private final ReplicaEvents events;
+  private final Set<ScopeId> refused = new HashSet<>();
   private final PeerLink.BlockSink receiver;
   private Optional<Function<ScopeMembership, Optional<Quota>>> quotas = Optional.empty();
 
@@ -50,7 +54,12 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
   private List<PurgeIndex.Entry> measuredRecords = List.of();
 
   public QuotaEnforcer(
-      LocalStore local, Scopes scopes, TransactionGate gate, PeerLink.BlockSink receiver) {
+      LocalStore local,
+      Scopes scopes,
+      TransactionGate gate,
+      ReplicaEvents events,
+      PeerLink.BlockSink receiver) {
+    this.events = events;
     this.local = local;
     this.scopes = scopes;
     this.gate = gate;
@@ -59,6 +68,11 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
 
   public void set(Function<ScopeMembership, Optional<Quota>> quotaByScope) {
     quotas = Optional.of(quotaByScope);
+  }
+
+  /** Returns true if a quota has refused the most recent blocks of a scope. */
+  public boolean hasRefused(ScopeId scope) {
+    return refused.contains(scope);
   }
 
   private Optional<Quota> quotaOf(ScopeId scope) {
@@ -75,7 +89,10 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
     for (Delivery delivery : deliveries) {
       if (quotaOf(delivery.scope()).filter(quota -> !admits(quota, delivery)).isEmpty()) {
         admitted.add(delivery);
+        refused.remove(delivery.scope());
       } else {
+        refused.add(delivery.scope());
+        events.notifyListeners(listener -> listener.quotaExceeded(from, delivery.scope()));
         results.add(DeliveryResult.refused(delivery.number()));
       }
     }

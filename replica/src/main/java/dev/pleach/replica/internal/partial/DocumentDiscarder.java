@@ -6,13 +6,16 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
+import dev.pleach.replica.internal.scope.Acceptance;
+import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -20,12 +23,11 @@ import java.util.function.Predicate;
  * be used only on the engine thread.
  */
 public final class DocumentDiscarder {
-  /** The commit sequence number of an event that has not happened. */
-  static final long NEVER = -1;
 
   private final LocalStore local;
   private final StoredReplica stored;
   private final Committer committer;
+  private final Acceptance.Requester requester;
   private final BooleanSupplier isInDoubt;
   private final Predicate<DocumentId> isInUse;
   private final Predicate<DocumentName> mayBeOnlyCopy;
@@ -45,6 +47,7 @@ public final class DocumentDiscarder {
       LocalStore local,
       StoredReplica stored,
       Committer committer,
+      Acceptance.Requester requester,
       BooleanSupplier isInDoubt,
       Predicate<DocumentId> isInUse,
       Predicate<DocumentName> mayBeOnlyCopy,
@@ -52,36 +55,40 @@ public final class DocumentDiscarder {
     this.local = local;
     this.stored = stored;
     this.committer = committer;
+    this.requester = requester;
     this.isInDoubt = isInDoubt;
     this.isInUse = isInUse;
     this.mayBeOnlyCopy = mayBeOnlyCopy;
     this.retainAttachments = retainAttachments;
   }
 
-  boolean mayDiscardAny(ScopeId scope, long pulledUpTo) {
-    return !isInDoubt.getAsBoolean()
-        && (pulledUpTo != NEVER || stored.lastAgreement(scope).isPresent());
+  Acceptance.Request requestAcceptance(
+      ScopeId scope, Function<Acceptance, CompletionStage<?>> listener) {
+    return requester.request(scope, listener);
   }
 
-  /**
-   * Returns true if a peer that stores the whole scope had the current state of a document.
-   *
-   * @param pulledUpTo the last commit at which this device had caught up with a peer from which it
-   *     only pulls
-   */
-  boolean isSafe(DocumentId document, long pulledUpTo) {
-    DocumentRows.Entry entry = local.rows().entry(document).orElse(null);
-    if (entry == null) {
-      return true;
-    }
-    boolean isOnPeer =
-        entry.lastChange() <= stored.lastAgreement(entry.name().scope()).orElse(NEVER)
-            || (entry.lastChange() <= pulledUpTo && !mayBeOnlyCopy.test(entry.name()));
-    return isOnPeer && !isInUse.test(document) && !local.corruption().isCorrupt(document);
+  /** Returns false for a document that must stay whatever a peer accepts. */
+  boolean isRemovable(DocumentId document) {
+    return !isInDoubt.getAsBoolean()
+        && !isInUse.test(document)
+        && !local.corruption().isCorrupt(document);
+  }
+
+  /** Returns true if a peer has accepted the current state of a document. */
+  boolean isCovered(DocumentId document, Acceptance acceptance) {
+    return local
+        .rows()
+        .entry(document)
+        .map(
+            entry ->
+                entry.lastChange() <= acceptance.upTo()
+                    && (acceptance.coversOnlyCopies() || !mayBeOnlyCopy.test(entry.name())))
+        .orElse(true);
   }
 
   void discard(ScopeId scope, List<DocumentId> documents) {
     if (!documents.isEmpty()) {
+      stored.completeness().set(scope, ScopeCompleteness.State.INCOMPLETE);
       retainAttachments.accept(documents);
       DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
       try {

@@ -7,7 +7,7 @@ import dev.pleach.dag.sync.DocumentState;
 import dev.pleach.port.Ticker;
 import dev.pleach.replica.FilterEvaluator;
 import dev.pleach.replica.internal.scheduling.JobRunner;
-import dev.pleach.replica.internal.store.CommitSequence;
+import dev.pleach.replica.internal.scope.Acceptance;
 import dev.pleach.replica.internal.store.LocalStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Removes the documents of one partial scope that this device no longer wants, once a peer that
- * stores the whole scope has them. Must be used only on the engine thread.
+ * stores the whole scope has accepted them. Must be used only on the engine thread.
  */
 final class DocumentEvictor {
   /**
@@ -65,7 +65,14 @@ final class DocumentEvictor {
   /** The key at which the check of all documents continues. */
   private Optional<byte[]> scanFrom = Optional.empty();
 
-  private long pulledUpTo = DocumentDiscarder.NEVER;
+  /** The documents that would be evicted if a peer accepted them. */
+  private final Set<DocumentId> unaccepted = new LinkedHashSet<>();
+
+  private Optional<Acceptance.Request> request = Optional.empty();
+
+  /** The acceptance for the running eviction. A later eviction needs a new acceptance. */
+  private Optional<Acceptance> acceptance = Optional.empty();
+
   private Optional<FilterEvaluator> evaluator = Optional.empty();
   private final Map<Value.ByteString, FilterEvaluator.CompiledFilter> compiled = new HashMap<>();
   private CompletableFuture<Void> opening = CompletableFuture.completedFuture(null);
@@ -112,12 +119,37 @@ final class DocumentEvictor {
     ensureEvaluator();
     return opening
         .thenCompose(opened -> jobs.runNow(JobRunner.Policy.CONTINUOUS, this::step))
+        .thenCompose(
+            checked ->
+                request
+                    .map(Acceptance.Request::answered)
+                    .orElse(CompletableFuture.completedFuture(null)))
         .exceptionally(failure -> null);
   }
 
-  void onPulled() {
-    pulledUpTo = CommitSequence.read(local.store().indexes()).current();
-    checkPostponed();
+  private CompletionStage<Void> onAccepted(Acceptance received) {
+    unchecked.addAll(unaccepted);
+    unaccepted.clear();
+    acceptance = Optional.of(received);
+    return jobs.runNow(JobRunner.Policy.CONTINUOUS, this::step)
+        .whenComplete(
+            (done, failure) -> {
+              acceptance = Optional.empty();
+              check(List.of());
+            });
+  }
+
+  /** Asks the peers while documents need an acceptance. Further documents need a new question. */
+  private void updateRequest() {
+    boolean isNeeded = !unaccepted.isEmpty() && !isClosed;
+    if (!isNeeded || acceptance.isEmpty()) {
+      Optional<Acceptance.Request> former = request;
+      request =
+          isNeeded
+              ? former.or(() -> Optional.of(discarder.requestAcceptance(id, this::onAccepted)))
+              : Optional.empty();
+      former.ifPresent(isNeeded ? Acceptance.Request::repeat : Acceptance.Request::close);
+    }
   }
 
   private boolean hasWork() {
@@ -125,7 +157,7 @@ final class DocumentEvictor {
   }
 
   private boolean step() {
-    if (isClosed || !discarder.mayDiscardAny(id, pulledUpTo) || !compileFilters()) {
+    if (isClosed || !compileFilters()) {
       return false;
     }
     if (unchecked.isEmpty()) {
@@ -140,20 +172,29 @@ final class DocumentEvictor {
     List<DocumentId> page = unchecked.stream().limit(DOCUMENTS_PER_STEP).toList();
     List<DocumentId> evicted = new ArrayList<>();
     for (DocumentId document : page) {
+      unaccepted.remove(document);
       if (local.name(document).isPresent() && !isKept(document)) {
         List<DocumentId> group = new ArrayList<>(matcher.purgeRecords(id, document));
         group.add(document);
-        if (!isRequested(document)
-            && group.stream().allMatch(one -> discarder.isSafe(one, pulledUpTo))
-            && tryCountEviction(document)) {
+        if (isRequested(document)
+            || !group.stream().allMatch(discarder::isRemovable)
+            || isEvictedTooOften(document)) {
+          postponed.add(document);
+        } else if (acceptance
+            .filter(given -> group.stream().allMatch(one -> discarder.isCovered(one, given)))
+            .isPresent()) {
+          countEviction(document);
           evicted.addAll(group);
         } else {
-          postponed.add(document);
+          unaccepted.add(document);
         }
       }
     }
     discarder.discard(id, evicted);
     page.forEach(unchecked::remove);
+    if (!hasWork()) {
+      updateRequest();
+    }
     return hasWork();
   }
 
@@ -178,12 +219,16 @@ final class DocumentEvictor {
     return matcher.matches(scope.wanted(), compiled, document);
   }
 
-  private boolean tryCountEviction(DocumentId document) {
+  private boolean isEvictedTooOften(DocumentId document) {
+    return evictionCounts.getOrDefault(DocumentState.of(document, local.heads(document)), 0)
+        >= REPEATED_EVICTIONS_MAX;
+  }
+
+  private void countEviction(DocumentId document) {
     if (evictionCounts.size() >= REMEMBERED_EVICTIONS_MAX) {
       evictionCounts.remove(evictionCounts.keySet().iterator().next());
     }
-    return evictionCounts.merge(DocumentState.of(document, local.heads(document)), 1, Integer::sum)
-        <= REPEATED_EVICTIONS_MAX;
+    evictionCounts.merge(DocumentState.of(document, local.heads(document)), 1, Integer::sum);
   }
 
   /** Returns false if a filter cannot be evaluated now. Nothing is evicted then. */
@@ -224,6 +269,7 @@ final class DocumentEvictor {
 
   void close() {
     isClosed = true;
+    updateRequest();
     evaluator.ifPresent(FilterEvaluator::close);
   }
 }

@@ -16,6 +16,7 @@ import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeEvent;
@@ -152,9 +153,9 @@ public final class PartialSyncService implements ReplicaEvents.Listener {
         .find(scope)
         .ifPresent(old -> next.stored().ifPresent(old::withRequests)); // Checks the size.
     List<StateRecord> records = new ArrayList<>(limits.records(scope, next));
-    if (next.stored().isPresent() && !isPartial(scope)) {
-      // A peer that had all documents earlier may have evicted them since, relying on this device.
-      records.addAll(stored.forgetAgreements(scope));
+    if (next.stored().isPresent() && !isPartial(scope) && scopes.find(scope).isPresent()) {
+      // A partial scope without a record counts as incomplete at the next start.
+      records.add(stored.completeness().initialize(scope, ScopeCompleteness.State.COMPLETE));
     }
     local.store().commit(Batch.ofStates(records));
     limits.apply(scope, next);
@@ -223,7 +224,7 @@ public final class PartialSyncService implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void peerAcknowledged(PeerId peer, ScopeId scope) {
+  public void peerInSync(PeerId peer, ScopeId scope) {
     evictor(scope).ifPresent(DocumentEvictor::checkPostponed);
   }
 
@@ -262,8 +263,18 @@ public final class PartialSyncService implements ReplicaEvents.Listener {
     }
 
     @Override
-    public void onPulled(ScopeId scope) {
-      evictor(scope).ifPresent(DocumentEvictor::onPulled);
+    public void onServed(ScopeId scope) {
+      if (isPartial(scope) && stored.completeness().isComplete(scope)) {
+        var unused =
+            jobs.run(
+                JobRunner.Policy.RETRYING,
+                () -> {
+                  if (isPartial(scope)) {
+                    stored.completeness().set(scope, ScopeCompleteness.State.INCOMPLETE);
+                  }
+                  return false;
+                });
+      }
     }
   }
 }

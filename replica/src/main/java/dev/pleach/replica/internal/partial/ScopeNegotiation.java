@@ -40,8 +40,11 @@ final class ScopeNegotiation {
     /** Called when the coverage may have changed. Must pass no input to a session. */
     void onProgress();
 
-    /** Called when this device has caught up with a complete peer from which it only pulls. */
-    void onPulled(ScopeId scope);
+    /**
+     * Called when a complete peer has sent only the subscribed documents, so this device may lack
+     * others.
+     */
+    void onServed(ScopeId scope);
   }
 
   private final ScopeId scope;
@@ -149,8 +152,8 @@ final class ScopeNegotiation {
     if (flowLimit() == Flow.BOTH) {
       syncedVersion = appliedByPeer;
       host.onProgress();
-      if (channel.flow(scope) == Flow.IN && theirs.isAll()) {
-        host.onPulled(scope);
+      if (!own.isAll() && theirs.isAll() && peerStatus == Coverage.COMPLETE) {
+        host.onServed(scope);
       }
     }
     boolean isApplied =

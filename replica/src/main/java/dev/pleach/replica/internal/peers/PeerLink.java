@@ -285,6 +285,8 @@ public final class PeerLink {
       session.frame(frame, now());
     } else if (chunks.receive(frame)) {
       sliceResult.recordDelivery(1, 1); // requested chunk bytes count like blocks
+    } else if (ChunkExchange.isRequest(frame)) {
+      replica.events().notifyListeners(any -> any.chunkRequested(peer()));
     }
   }
 
@@ -458,6 +460,40 @@ public final class PeerLink {
         && flow(scope).takes()
         && !subscriptions.isSubscriber(scope)
         && !subscriptions.isPeerPartial(scope);
+  }
+
+  /** Returns the state of a scope, or empty unless both sides sync the scope. */
+  Optional<SharedScopeState> stateOf(ScopeId scope) {
+    return visibleReplica
+        .scope(scope)
+        .filter(any -> open && !isFailing && shares(scope))
+        .map(
+            view ->
+                new SharedScopeState(
+                    view.digest(),
+                    flow(scope),
+                    isInSync(scope),
+                    !subscriptions.hasSubset(scope),
+                    !subscriptions.isSubscriber(scope),
+                    !subscriptions.isPeerPartial(scope)));
+  }
+
+  boolean sendsReports() {
+    return session.isPeerSendingReports() && readsNotices() && session.isPeerServingChunks();
+  }
+
+  /**
+   * Returns true if all shared scopes belong to private databases in which one of the two sides is
+   * no member.
+   */
+  boolean isExcluded() {
+    return isSharing()
+        && session.sharedScopesView().stream()
+            .noneMatch(scope -> replica.areBothMembers(scope, peer().key()));
+  }
+
+  boolean isInHandshake() {
+    return !isHandshakeDone && now() - connectedNanos < HANDSHAKE_TIMEOUT_NANOS;
   }
 
   /** Returns true if the peer reads {@link PeerNotices}, which came with the support for stubs. */
@@ -713,7 +749,7 @@ public final class PeerLink {
    * handshake.
    */
   PoolPeer.State poolState() {
-    if (!isHandshakeDone && now() - connectedNanos < HANDSHAKE_TIMEOUT_NANOS) {
+    if (isInHandshake()) {
       return PoolPeer.State.CONNECTED;
     }
     if (!isSharing()) {
@@ -750,7 +786,7 @@ public final class PeerLink {
         connection.isDialler(),
         shared,
         session.openExchanges(),
-        isInSync(),
+        isInSync() && !isExcluded(),
         bytesIn,
         bytesOut,
         blocksIn,

@@ -16,11 +16,9 @@ import dev.pleach.replica.Offender;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.PoolPeer;
 import dev.pleach.replica.Problem;
-import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.Thresholds;
-import dev.pleach.replica.UnknownScopeException;
 import dev.pleach.replica.internal.chunk.ChunkFetcher;
 import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
@@ -41,7 +39,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -82,8 +79,6 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   /** Supplies the scopes in which documents wait for the rest of a transaction. */
   private final Supplier<Set<ScopeId>> waitingScopes;
 
-  private final SyncWaits awaitSync = new SyncWaits();
-  private final ScopeWaits awaitScopes = new ScopeWaits();
   private boolean isRecheckQueued;
   private boolean closed;
 
@@ -148,6 +143,42 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   public boolean shares(PeerId peer, ScopeId scope) {
     PeerLink link = links.get(peer);
     return link != null && link.shares(scope);
+  }
+
+  private Optional<PeerLink> find(PeerId peer) {
+    return Optional.ofNullable(links.get(peer));
+  }
+
+  /** Returns the state of a scope, or empty unless the peer is connected and syncs the scope. */
+  public Optional<SharedScopeState> stateOf(PeerId peer, ScopeId scope) {
+    return find(peer).flatMap(link -> link.stateOf(scope));
+  }
+
+  /** Returns true if this replica would sync a scope with a connected peer. */
+  public boolean offers(PeerId peer, ScopeId scope) {
+    return find(peer).flatMap(link -> link.visibleReplica().scope(scope)).isPresent();
+  }
+
+  public boolean sendsReports(PeerId peer) {
+    return find(peer).filter(PeerLink::sendsReports).isPresent();
+  }
+
+  /** Returns true if a connected peer exchanges only member logs, because one side is no member. */
+  public boolean isExcluded(PeerId peer) {
+    return find(peer).filter(PeerLink::isExcluded).isPresent();
+  }
+
+  /** Returns true while the scopes that a peer has requested are being looked up. */
+  public boolean isSearchingScopesFor(PeerId peer) {
+    return find(peer).filter(advertiser::isSearching).isPresent();
+  }
+
+  public boolean hasHandshakes() {
+    return links.values().stream().anyMatch(PeerLink::isInHandshake);
+  }
+
+  public long bytesFrom(PeerId peer) {
+    return find(peer).map(link -> link.status().bytesIn()).orElse(0L);
   }
 
   /** Returns the connected peers that store a whole scope, and send this replica a subset. */
@@ -230,12 +261,11 @@ public final class PeerLinks implements ReplicaEvents.Listener {
 
   /** Updates the links after a scope was joined or left. */
   public void scopeChanged(ScopeId scope) {
-    if (replica.scope(scope).isEmpty()) {
-      awaitScopes.fail(scope, new UnknownScopeException(scope));
-    }
+
     advertiser.joined(scope);
     advertiser.linksFor(List.of(scope)).forEach(link -> link.scopeChanged(scope));
     advertiser.keepWithinBudget();
+    notifyStateChanged();
   }
 
   /** Starts a comparison with each peer that may have one of these scopes. */
@@ -285,85 +315,51 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     requests.close();
     all().forEach(link -> link.close("the replica closes"));
     links.clear();
-    awaitSync.fail(new ReplicaClosedException());
-    awaitScopes.fail(new ReplicaClosedException());
   }
 
   /**
-   * Returns a future that completes when the replica is in sync, as defined for a pool, with all
-   * connected peers and the peers of all replicators.
+   * Returns true if a connected peer without subscriptions has sent all of its documents of a
+   * scope.
    */
-  public CompletableFuture<Void> inSync() {
-    CompletableFuture<Void> result = awaitSync.add(ports.ticker().nanos());
-    checkSync();
-    return result;
+  public boolean hasAnyDelivered(ScopeId scope) {
+    return linksSharing(scope).stream().anyMatch(link -> link.hasDelivered(scope));
   }
 
-  /**
-   * Returns a future that completes once a peer or a remote storage has delivered all of a scope,
-   * and no peer has more.
-   */
-  public CompletableFuture<Void> inSync(ScopeId scope) {
-    if (replica.scope(scope).isEmpty()) {
-      throw new UnknownScopeException(scope);
-    }
-    CompletableFuture<Void> result = awaitScopes.add(scope, ports.ticker().nanos());
-    scopeInSync(scope);
-    checkSync();
-    return result;
-  }
-
-  @Override
-  public void scopeInSync(ScopeId scope) {
-    if (awaitScopes.isAwaited(scope)
-        && linksSharing(scope).stream().anyMatch(link -> link.hasDelivered(scope))) {
-      awaitScopes.markDelivered(scope);
-    }
-  }
-
-  /**
-   * Records that everything that other devices have written of a scope to a remote storage has been
-   * received.
-   */
-  public void readFromStorage(ScopeId scope) {
-    awaitScopes.markDelivered(scope);
-    checkSync();
-  }
-
-  private boolean isMoreComing(ScopeId scope, long sinceNanos) {
-    return waitingScopes.get().contains(scope)
-        || linksSharing(scope).stream()
-            .anyMatch(
-                link ->
-                    link.flow(scope).takes()
-                        && !link.isInSync(scope)
-                        && link.isWorthAwaiting(sinceNanos));
+  /** Returns true if a peer has more documents of a scope, and has made progress since a time. */
+  public boolean isAnySending(ScopeId scope, long sinceNanos) {
+    return linksSharing(scope).stream()
+        .anyMatch(
+            link ->
+                link.flow(scope).takes()
+                    && !link.isInSync(scope)
+                    && link.isWorthAwaiting(sinceNanos));
   }
 
   @Override
   public void replicatorDialEnded() {
     reconnectIfSelectionChanged();
     pools.onReplicatorDialled();
-    checkSync();
+    notifyStateChanged();
   }
 
-  private void checkSync() {
-    awaitSync.check(this::isInSync);
-    awaitScopes.check(this::isMoreComing);
+  private void notifyStateChanged() {
+    replica.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged);
   }
 
-  private boolean isInSync(long sinceNanos) {
+  /**
+   * Returns true if some peer is in sync, and no other peer has made progress since a time without
+   * being in sync.
+   */
+  public boolean areAllInSync(long sinceNanos) {
     boolean isAny = false;
     for (PeerLink link : links.values()) {
       PoolPeer.State state = link.poolState();
       if (state == PoolPeer.State.CONNECTED && link.isWorthAwaiting(sinceNanos)) {
         return false;
       }
-      isAny |= state == PoolPeer.State.IN_SYNC;
+      isAny = isAny || (state == PoolPeer.State.IN_SYNC && !link.isExcluded());
     }
-    return isAny
-        && !replicators.isFirstDial()
-        && waitingScopes.get().stream().allMatch(scope -> replica.scope(scope).isEmpty());
+    return isAny && !replicators.isFirstDial();
   }
 
   public List<PeerStatus> status() {
@@ -402,7 +398,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     isRecheckQueued = false;
     if (!closed) {
       List.copyOf(links.keySet()).forEach(pools::onLinkStateChanged);
-      checkSync();
+      notifyStateChanged();
     }
   }
 
@@ -567,6 +563,9 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     public void closed(PeerLink link) {
       advertiser.remove(link);
       inbox.discard();
+      if (!closed) {
+        replica.events().notifyListeners(any -> any.peerDisconnected(link.peer()));
+      }
     }
   }
 
@@ -618,7 +617,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
 
   private void onLinkStateChanged(PeerId peer) {
     pools.onLinkStateChanged(peer);
-    checkSync();
+    notifyStateChanged();
   }
 
   private void onLinkEnded(PeerLink link, String reason) {
@@ -635,7 +634,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     onPeerRemoved.accept(link.peer());
     replicators.disconnected(link.peer(), reason);
     pools.disconnected(link.peer(), reason);
-    checkSync();
+    notifyStateChanged();
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.peers;
 
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sync.FrameCodec;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +32,7 @@ public final class PeerNotices {
   public static final int QUEUED_MAX = 128;
 
   private static final int HEADER_BYTES = 2;
+  private static final int SCOPE_ID_BYTES = 32;
 
   /** The lower types belong to chunks and to the requests of applications. */
   private static final int FIRST_TYPE = 5;
@@ -43,7 +46,11 @@ public final class PeerNotices {
     /** Documents wait for a transaction on the sender. */
     WAITING,
     /** Documents are visible on the sender. */
-    VISIBLE
+    VISIBLE,
+    /** The sender reports its state of a scope, and requests the receiver's report. */
+    QUESTION,
+    /** The sender answers a question. */
+    ANSWER
   }
 
   private final Scheduler scheduler;
@@ -59,6 +66,21 @@ public final class PeerNotices {
   /** Sets the handler that receives the untrusted payloads of one kind, each in its own task. */
   public void setHandler(Kind kind, BiConsumer<PeerId, byte[]> handler) {
     handlers.put(kind, handler);
+  }
+
+  /**
+   * Sets the handler of a kind whose payload is a scope id. Ignores the scopes that the sender does
+   * not share.
+   */
+  public void setScopeHandler(Kind kind, BiConsumer<PeerId, ScopeId> handler) {
+    setHandler(
+        kind,
+        (peer, payload) ->
+            Optional.of(payload)
+                .filter(bytes -> bytes.length == SCOPE_ID_BYTES)
+                .map(ScopeId::of)
+                .filter(Objects.requireNonNull(links.get(peer))::shares)
+                .ifPresent(scope -> handler.accept(peer, scope)));
   }
 
   /** Returns true if a peer is connected, and runs a release that ignores notices. */
@@ -93,13 +115,14 @@ public final class PeerNotices {
     Kind kind = Kind.values()[ordinal];
     byte[] payload = Arrays.copyOfRange(frame, HEADER_BYTES, frame.length);
     queued.merge(peer, 1, Integer::sum);
-    scheduler.run(() -> handle(peer, kind, payload));
+    PeerLink link = links.get(peer);
+    scheduler.run(() -> handle(peer, link, kind, payload));
   }
 
-  private void handle(PeerId peer, Kind kind, byte[] payload) {
+  private void handle(PeerId peer, @Nullable PeerLink link, Kind kind, byte[] payload) {
     queued.computeIfPresent(peer, (key, count) -> count == 1 ? null : count - 1);
     try {
-      if (links.containsKey(peer)) {
+      if (link != null && links.get(peer) == link) {
         Objects.requireNonNull(handlers.get(kind)).accept(peer, payload);
       }
     } catch (StoreException e) {

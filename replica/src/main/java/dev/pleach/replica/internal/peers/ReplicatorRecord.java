@@ -13,6 +13,7 @@ import dev.pleach.replica.Direction;
 import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -20,30 +21,45 @@ import java.util.Set;
  * The persistent settings of a replicator. The state record is named {@code replicator/} and the
  * address. It contains a DAG-CBOR list of: whether the replicator is paused (bool), whether
  * everything is replicated (bool), otherwise the ids of the scopes (a list, 32 bytes each), and the
- * key of the peer that answered last (32 bytes, or null). For one-way replication, 1 for pull or 2
- * for push follows. Earlier releases wrote the single byte 01, which means everything.
+ * key of the peer that answered last (32 bytes, or null). Then follow, if needed: the direction (0
+ * both, 1 pull, 2 push), whether the address is a hint (bool), and the owners (a list of scope
+ * ids). Earlier releases wrote the single byte 01, which means everything.
  *
  * @param peer the peer that answered last; stored so that the selection applies from the first
  *     message, regardless of which side dials
+ * @param owners the catalogues of the databases whose invites or hosts have added the replicator;
+ *     empty if the application has added the replicator
+ * @param isHint true if only invites have named the address
  */
-record ReplicatorRecord(Selection selection, boolean isPaused, Optional<PeerId> peer) {
+record ReplicatorRecord(
+    Selection selection,
+    boolean isPaused,
+    Optional<PeerId> peer,
+    Set<ScopeId> owners,
+    boolean isHint) {
   static final String PREFIX = StoreSchema.Records.REPLICATORS;
   private static final int ID_BYTES = 32;
+  private static final List<Direction> DIRECTIONS =
+      List.of(Direction.BOTH, Direction.PULL, Direction.PUSH);
 
   /** The settings that replicate everything with any peer that answers. */
   static final ReplicatorRecord DEFAULT =
-      new ReplicatorRecord(Selection.ALL, false, Optional.empty());
+      new ReplicatorRecord(Selection.ALL, false, Optional.empty(), Set.of(), false);
 
   ReplicatorRecord withSelection(Selection other) {
-    return new ReplicatorRecord(other, isPaused, peer);
+    return new ReplicatorRecord(other, isPaused, peer, owners, isHint);
   }
 
   ReplicatorRecord withPaused(boolean other) {
-    return new ReplicatorRecord(selection, other, peer);
+    return new ReplicatorRecord(selection, other, peer, owners, isHint);
   }
 
   ReplicatorRecord withPeer(PeerId other) {
-    return new ReplicatorRecord(selection, isPaused, Optional.of(other));
+    return new ReplicatorRecord(selection, isPaused, Optional.of(other), owners, isHint);
+  }
+
+  ReplicatorRecord withOwners(Set<ScopeId> others, boolean hint) {
+    return new ReplicatorRecord(selection, isPaused, peer, Set.copyOf(others), hint);
   }
 
   /** Returns the scopes that are currently exchanged with the peer. */
@@ -58,19 +74,24 @@ record ReplicatorRecord(Selection selection, boolean isPaused, Optional<PeerId> 
   StateRecord toStateRecord(PeerAddress address) {
     byte[] value =
         CborWriter.write(
-            64 + selection.scopes().size() * (ID_BYTES + 2),
+            64 + (selection.scopes().size() + owners.size()) * (ID_BYTES + 2),
             writer -> {
               Direction direction = selection.direction();
               writer
-                  .startList(direction == Direction.BOTH ? 4 : 5)
+                  .startList(!owners.isEmpty() ? 7 : direction == Direction.BOTH ? 4 : 5)
                   .bool(isPaused)
                   .bool(selection.isAll());
               writer.startList(selection.scopes().size());
               selection.scopes().stream().sorted().forEach(scope -> writer.bytes(scope.bytes()));
               writer.endList();
               peer.ifPresentOrElse(id -> writer.bytes(id.key().bytes()), writer::nil);
-              if (direction != Direction.BOTH) {
-                writer.int64(direction == Direction.PULL ? 1 : 2);
+              if (direction != Direction.BOTH || !owners.isEmpty()) {
+                writer.int64(DIRECTIONS.indexOf(direction));
+              }
+              if (!owners.isEmpty()) {
+                writer.bool(isHint).startList(owners.size());
+                owners.stream().sorted().forEach(scope -> writer.bytes(scope.bytes()));
+                writer.endList();
               }
               writer.endList();
             });
@@ -90,12 +111,7 @@ record ReplicatorRecord(Selection selection, boolean isPaused, Optional<PeerId> 
     reader.startList();
     boolean isPaused = reader.bool();
     boolean isAll = reader.bool();
-    Set<ScopeId> scopes = new HashSet<>();
-    reader.startList();
-    while (!reader.atEnd()) {
-      scopes.add(ScopeId.of(reader.bytesOf("scope id", ID_BYTES)));
-    }
-    reader.endList();
+    Set<ScopeId> scopes = readScopes(reader);
     Optional<PeerId> peer = Optional.empty();
     if (reader.atNull()) {
       reader.nil();
@@ -104,9 +120,22 @@ record ReplicatorRecord(Selection selection, boolean isPaused, Optional<PeerId> 
     }
     Direction direction = Direction.BOTH;
     if (!reader.atEnd()) {
-      direction = reader.int64("direction", 1, 2) == 1 ? Direction.PULL : Direction.PUSH;
+      direction = DIRECTIONS.get((int) reader.int64("direction", 0, 2));
+    }
+    boolean isHint = !reader.atEnd() && reader.bool();
+    Set<ScopeId> owners = reader.atEnd() ? Set.of() : readScopes(reader);
+    reader.endList();
+    return new ReplicatorRecord(
+        new Selection(isAll, scopes, direction), isPaused, peer, owners, isHint);
+  }
+
+  private static Set<ScopeId> readScopes(CborReader reader) {
+    Set<ScopeId> scopes = new HashSet<>();
+    reader.startList();
+    while (!reader.atEnd()) {
+      scopes.add(ScopeId.of(reader.bytesOf("scope id", ID_BYTES)));
     }
     reader.endList();
-    return new ReplicatorRecord(new Selection(isAll, scopes, direction), isPaused, peer);
+    return scopes;
   }
 }

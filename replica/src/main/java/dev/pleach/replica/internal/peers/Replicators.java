@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.peers;
 
+import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -15,11 +16,13 @@ import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import java.util.function.ToLongBiFunction;
@@ -140,6 +143,8 @@ public final class Replicators {
         known.stop();
       }
       addAndDial(task);
+    } else if (!known.settings.owners().isEmpty()) {
+      known.updateSettings(known.settings.withSelection(selection).withOwners(Set.of(), false));
     } else if (known.settings.selection().isAll() && !selection.isAll()) {
       throw new IllegalArgumentException(
           "everything is replicated with '" + address + "': remove that replicator first");
@@ -155,6 +160,60 @@ public final class Replicators {
       known.updateSettings(
           known.settings.withSelection(selection.union(known.settings.selection())));
     }
+  }
+
+  /**
+   * Adds a persistent replicator on behalf of a database, unless the application has one for the
+   * address.
+   */
+  public void addForDatabase(PeerAddress address, ScopeId owner, boolean isHint) {
+    ReplicatorTask known = tasks.get(address);
+    if (known == null || !known.isPersistent) {
+      ReplicatorRecord settings =
+          (known == null ? ReplicatorRecord.DEFAULT : known.settings)
+              .withOwners(Set.of(owner), isHint);
+      write(settings.toStateRecord(address));
+      Optional.ofNullable(known).ifPresent(ReplicatorTask::stop);
+      addAndDial(new ReplicatorTask(address, settings, true));
+    } else if (!known.settings.owners().isEmpty()) {
+      Set<ScopeId> owners = new HashSet<>(known.settings.owners());
+      owners.add(owner);
+      known.updateSettings(known.settings.withOwners(owners, isHint && known.settings.isHint()));
+    }
+  }
+
+  /**
+   * Removes the scopes of a deleted database from all replicators, and removes the replicators that
+   * have no other purpose.
+   */
+  public void removeScopes(Set<ScopeId> deleted) {
+    for (ReplicatorTask task : List.copyOf(tasks.values())) {
+      Selection selection = task.settings.selection();
+      Set<ScopeId> remaining =
+          new HashSet<>(selection.isAll() ? task.settings.owners() : selection.scopes());
+      if (!remaining.removeAll(deleted)) {
+        continue;
+      }
+      if (remaining.isEmpty()) {
+        var unused = remove(task.address);
+      } else {
+        task.updateSettings(
+            selection.isAll()
+                ? task.settings.withOwners(remaining, task.settings.isHint())
+                : task.settings.withSelection(Selection.of(remaining).with(selection.direction())));
+      }
+    }
+  }
+
+  /**
+   * Returns true if only invites have named an address, and the catalogues of all their databases
+   * match.
+   */
+  public boolean isHintFor(PeerAddress address, Predicate<ScopeId> catalogues) {
+    ReplicatorTask task = tasks.get(address);
+    return task != null
+        && task.settings.isHint()
+        && task.settings.owners().stream().allMatch(catalogues);
   }
 
   /** Pauses or resumes a replicator. Returns false if the address has no replicator. */
@@ -192,14 +251,17 @@ public final class Replicators {
   /**
    * Returns the scopes that are exchanged with a peer: the union of the selections of its
    * replicators, or everything if it has none. A one-way replicator takes precedence over two-way
-   * replicators, because an invite may add a two-way replicator. One-way pools limit the result.
+   * replicators, because an invite may add a two-way replicator. The replicators of invites and
+   * hosts never widen those of the application. One-way pools limit the result.
    */
-  Selection selectionFor(PeerId peer) {
+  public Selection selectionFor(PeerId peer) {
+    List<ReplicatorTask> applying =
+        tasks.values().stream().filter(task -> task.appliesTo(peer)).toList();
+    List<ReplicatorTask> explicit =
+        applying.stream().filter(task -> task.settings.owners().isEmpty()).toList();
     List<Selection> all =
-        tasks.values().stream()
-            .filter(task -> task.appliesTo(peer))
-            .map(task -> task.settings.effectiveSelection())
-            .toList();
+        (explicit.isEmpty() ? applying : explicit)
+            .stream().map(task -> task.settings.effectiveSelection()).toList();
     List<Direction> directions =
         all.stream()
             .map(Selection::direction)

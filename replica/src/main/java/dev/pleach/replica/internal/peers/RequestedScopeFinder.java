@@ -58,6 +58,10 @@ final class RequestedScopeFinder {
     older.remove(requested);
   }
 
+  boolean isRunning(RequestedScopes requested) {
+    return fresh.containsKey(requested) || older.containsKey(requested);
+  }
+
   private void runSlice() {
     long began = ticker.nanos();
     try {

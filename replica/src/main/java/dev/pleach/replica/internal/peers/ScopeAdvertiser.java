@@ -155,4 +155,8 @@ final class ScopeAdvertiser {
       link.scopesChanged();
     }
   }
+
+  boolean isSearching(PeerLink link) {
+    return Optional.ofNullable(onRequest.get(link)).filter(searches::isRunning).isPresent();
+  }
 }

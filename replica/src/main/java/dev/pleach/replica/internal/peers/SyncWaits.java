@@ -9,12 +9,12 @@ import java.util.function.LongPredicate;
  * Tracks the callers that wait until peers are in sync, and when each wait began. Must be used only
  * on the engine thread.
  */
-final class SyncWaits {
+public final class SyncWaits {
   private record Wait(CompletableFuture<Void> result, long sinceNanos) {}
 
   private final List<Wait> waits = new ArrayList<>();
 
-  CompletableFuture<Void> add(long nowNanos) {
+  public CompletableFuture<Void> add(long nowNanos) {
     CompletableFuture<Void> result = new CompletableFuture<>();
     waits.add(new Wait(result, nowNanos));
     return result;
@@ -25,7 +25,7 @@ final class SyncWaits {
   }
 
   /** Completes each wait whose start time satisfies the predicate. */
-  void check(LongPredicate isInSync) {
+  public void check(LongPredicate isInSync) {
     if (!waits.isEmpty()) {
       List<Wait> finished = waits.stream().filter(one -> isInSync.test(one.sinceNanos())).toList();
       waits.removeAll(finished);
@@ -33,7 +33,7 @@ final class SyncWaits {
     }
   }
 
-  void fail(RuntimeException reason) {
+  public void fail(RuntimeException reason) {
     List<Wait> all = List.copyOf(waits);
     waits.clear();
     all.forEach(wait -> wait.result().completeExceptionally(reason));

@@ -120,7 +120,7 @@ final class RetentionScheduler implements ReplicaEvents.Listener {
 
   /** Stores the retention of a scope. Returns false if the scope already has this retention. */
   boolean set(ScopeId scope, Optional<Retention> retention) {
-    scopes.require(scope);
+    retention.ifPresent(any -> scopes.require(scope));
     if (get(scope).equals(retention)) {
       return false;
     }

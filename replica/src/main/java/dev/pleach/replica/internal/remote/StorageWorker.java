@@ -22,11 +22,12 @@ import dev.pleach.replica.StorageStatus;
 import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.erasure.ErasureApplier;
 import dev.pleach.replica.internal.ingest.BlockReceiver;
-import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.purge.PurgeApplier;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.Workers;
+import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -48,6 +49,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,7 +92,12 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   private final ErasureApplier erasures;
   private final PurgeApplier purges;
   private final BlockReceiver receiver;
-  private final PeerLinks links;
+  private final StoredReplica stored;
+
+  /** Returns, on the engine thread, the action that follows an upload of all chunks. */
+  private final Supplier<Runnable> beforeChunkUpload;
+
+  private final Map<ScopeId, IncompleteLogs> marks = new HashMap<>();
 
   /** Called on the engine thread when another device has read this device's log of a scope. */
   private final Consumer<ScopeId> onLogRead;
@@ -160,7 +167,8 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       ErasureApplier erasures,
       PurgeApplier purges,
       BlockReceiver receiver,
-      PeerLinks links,
+      StoredReplica stored,
+      Supplier<Runnable> beforeChunkUpload,
       Consumer<ScopeId> onLogRead) {
     this.storage = storage;
     this.isPublic = isPublic;
@@ -172,7 +180,8 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     this.erasures = erasures;
     this.purges = purges;
     this.receiver = receiver;
-    this.links = links;
+    this.stored = stored;
+    this.beforeChunkUpload = beforeChunkUpload;
     this.onLogRead = onLogRead;
     this.engineThread = new BlockingEngineCalls(engineThread, local.store(), local.rows());
     this.thread = Workers.newWorker(ports.scheduler());
@@ -287,6 +296,11 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   }
 
   @Override
+  public void completenessChanged(ScopeId scope) {
+    thread.run(() -> scheduleFullSync(PEER_WRITE_DELAY));
+  }
+
+  @Override
   public void scopeLeaving(ScopeId scope) {
     thread.run(() -> scheduleFullSync(JOIN_DELAY));
   }
@@ -364,7 +378,9 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       for (ScopeMembership membership : engineThread.call(this::memberships)) {
         sync(membership, isFull, localWrites.getOrDefault(membership.scopeId(), Set.of()));
       }
+      Runnable onUploaded = engineThread.call(beforeChunkUpload::get);
       hadActivity |= chunks.upload() > 0;
+      engineThread.run(onUploaded);
       if (isFull) {
         repairLogs();
         cleanUpRemovedScopes();
@@ -462,6 +478,11 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   private void sync(ScopeMembership membership, boolean isFull, Set<DocumentId> localWrites) {
     ScopeSync scopeSync =
         scopeSyncs.computeIfAbsent(membership.scopeId(), any -> createScopeSync(membership));
+    ScopeId scope = membership.scopeId();
+    ScopeCompleteness completeness = stored.completeness();
+    IncompleteLogs incomplete =
+        marks.computeIfAbsent(scope, id -> new IncompleteLogs(storage.names(), membership));
+    long discards = local.tombstones().removals(scope).discards();
     long in = 0;
     long out = 0;
     if (isFull || !scopeSync.log().isFound() || scopeSync.sweep().isDue()) {
@@ -472,24 +493,37 @@ public final class StorageWorker implements ReplicaEvents.Listener {
         chunks.resetProgress();
       }
       scopeSync.sweep().begin(names, scopeSync::startNewLog);
+      Set<String> sources =
+          completeness.isComplete(scope) ? names.keySet() : incomplete.unmarked(names.keySet());
       in = read(scopeSync, names);
       engineThread.await(erasures::whenIdle); // so that erased data is not written again
       engineThread.await(purges::whenIdle);
       boolean hasOtherLogs =
-          names.keySet().stream().anyMatch(one -> !one.equals(scopeSync.log().recordName()));
-      if (hasOtherLogs && scopeSync.reader().findings().isEmpty()) {
-        engineThread.run(() -> links.readFromStorage(membership.scopeId()));
+          sources.stream().anyMatch(one -> !one.equals(scopeSync.log().recordName()));
+      if ((hasOtherLogs || completeness.acceptsAnySource(scope))
+          && scopeSync.reader().findings().isEmpty()) {
+        engineThread.run(() -> onDownloaded(scope, discards));
+      }
+      boolean isComplete = completeness.isComplete(scope);
+      // The first complete log is marked until its last part is written, and exists even for an
+      // empty scope.
+      boolean isFirstSource =
+          isComplete && !scopeSync.log().isFound() && !incomplete.hasSource(names.keySet());
+      if (!isComplete || isFirstSource) {
+        incomplete.mark(scopeSync.log().recordName());
       }
       Set<Digest> missing = new HashSet<>(scopeSync.reader().missingObjects());
       missing.addAll(chunks.missingChunks());
       long sequence =
           engineThread.call(() -> CommitSequence.read(local.store().indexes()).current());
       out = scopeSync.log().writeAll(scopeSync.reader().logs(), missing);
-      ports
-          .scheduler()
-          .run(
-              () ->
-                  events.notifyListeners(any -> any.scopeUploaded(membership.scopeId(), sequence)));
+      if (isFirstSource && !scopeSync.log().isFound()) {
+        scopeSync.log().acknowledge(scopeSync.reader().logs());
+      }
+      if (isComplete) {
+        incomplete.unmark(scopeSync.log().recordName());
+      }
+      ports.scheduler().run(() -> stored.recordUpload(scope, sequence));
       scopeSync.reader().discardProgress(scopeSync.sweep().finish(scopeSync.reader().logs()));
       if (membership.isMemberLog()) {
         acknowledgeMemberLog(scopeSync, membership.scopeId(), in > 0 && out == 0);
@@ -501,6 +535,17 @@ public final class StorageWorker implements ReplicaEvents.Listener {
               .write(scopeSync.reader().logs(), engineThread.call(this::authors), localWrites);
     }
     hadActivity |= in > 0 || out > 0;
+  }
+
+  /**
+   * Runs on the engine thread. Documents that were evicted during the download are missing again.
+   */
+  private void onDownloaded(ScopeId scope, long discardsBefore) {
+    if (scopes.find(scope).isPresent()
+        && local.tombstones().removals(scope).discards() == discardsBefore) {
+      stored.completeness().set(scope, ScopeCompleteness.State.COMPLETE);
+      events.notifyListeners(any -> any.scopeDownloaded(scope));
+    }
   }
 
   /**

@@ -8,7 +8,9 @@ import dev.pleach.port.Store;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -23,8 +25,9 @@ import java.util.Set;
  * CommitSequence} value, so one number identifies the state of every document at that moment.
  *
  * <p>Each state record is named {@code agreed/}, the peer's key and the scope id in hexadecimal,
- * and contains the number (8 bytes). The records are written together with other batches. Losing a
- * record only causes a longer message. Must be used only on the engine thread.
+ * and contains the fields of an {@link Entry} (8 bytes each). Remote storages have the name {@code
+ * storage} in place of a key. The records are written together with other batches. Losing a record
+ * only causes a longer message. Must be used only on the engine thread.
  */
 public final class LastAgreements {
   static final String RECORD = StoreSchema.Records.AGREEMENTS;
@@ -32,12 +35,29 @@ public final class LastAgreements {
   /** The maximum number of remembered pairs of peer and scope. Each needs about 400 bytes. */
   public static final int REMEMBERED_MAX = 65_536;
 
-  private final Map<String, Long> times = new LinkedHashMap<>(16, 0.75f, true);
+  private static final String STORAGE = RECORD + "storage/";
+  private static final long NEVER = -1;
+
+  /**
+   * The last sync with one peer.
+   *
+   * @param agreed the last commit of which the peer had all data
+   * @param synced the last commit after which nothing was left to transfer, within the filters and
+   *     the direction
+   * @param millis the time of the last sync, or 0 if an earlier release has written the record
+   */
+  record Entry(long agreed, long synced, long millis) {
+    Optional<Instant> time() {
+      return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
+    }
+  }
+
+  private final Map<String, Entry> times = new LinkedHashMap<>(16, 0.75f, true);
   private final Set<String> unwritten = new HashSet<>();
   private final Set<String> evicted = new HashSet<>();
 
   /** The entries of {@link #times}, grouped by scope id in hexadecimal. */
-  private final Map<String, Map<String, Long>> byScope = new HashMap<>();
+  private final Map<String, Map<String, Entry>> byScope = new HashMap<>();
 
   /** Loads the stored agreements. */
   void resume(Store store) {
@@ -46,18 +66,51 @@ public final class LastAgreements {
         .forEach(
             RECORD,
             (name, value) -> {
+              ByteBuffer in = ByteBuffer.wrap(value);
               if (value.length == Long.BYTES) {
-                put(name, ByteBuffer.wrap(value).getLong());
+                put(name, new Entry(in.getLong(0), in.getLong(0), 0));
+              } else if (value.length == 3 * Long.BYTES) {
+                put(name, new Entry(in.getLong(), in.getLong(), in.getLong()));
               }
             });
   }
 
   /** Records that this replica and a peer have the same data in a scope now. */
   public void recordAgreement(PublicKey peer, ScopeId scope, long now) {
-    String name = name(peer, scope);
-    Long before = times.get(name);
-    put(name, now);
-    if (before == null || before != now) {
+    recordSync(peer, scope, now, true, 0);
+  }
+
+  /**
+   * Records that nothing was left to transfer after a commit, and whether the peer then had all
+   * local data.
+   */
+  void recordSync(PublicKey peer, ScopeId scope, long sequence, boolean hasAll, long millis) {
+    update(name(peer, scope), new Entry(hasAll ? sequence : NEVER, sequence, millis));
+  }
+
+  /** Records that a peer may no longer have the data of a scope. */
+  void withdraw(PublicKey peer, ScopeId scope) {
+    lastSync(peer, scope)
+        .ifPresent(
+            entry -> {
+              put(name(peer, scope), new Entry(NEVER, NEVER, entry.millis));
+              unwritten.add(name(peer, scope));
+            });
+  }
+
+  void recordUpload(ScopeId scope, long sequence, long millis) {
+    update(STORAGE + scope.hex(), new Entry(NEVER, sequence, millis));
+  }
+
+  private void update(String name, Entry next) {
+    Entry before = times.getOrDefault(name, new Entry(NEVER, NEVER, 0));
+    Entry after =
+        new Entry(
+            Math.max(before.agreed, next.agreed),
+            Math.max(before.synced, next.synced),
+            next.millis);
+    put(name, after);
+    if (!after.equals(before)) {
       unwritten.add(name);
     }
     while (times.size() > REMEMBERED_MAX) {
@@ -73,7 +126,7 @@ public final class LastAgreements {
   /** Forgets all agreements on a scope, and returns the deletions of their stored records. */
   List<StateRecord> forget(Store store, ScopeId scope) {
     for (String name :
-        Objects.requireNonNullElse(byScope.remove(scope.hex()), Map.<String, Long>of()).keySet()) {
+        Objects.requireNonNullElse(byScope.remove(scope.hex()), Map.<String, Entry>of()).keySet()) {
       times.remove(name);
       unwritten.remove(name);
     }
@@ -90,7 +143,7 @@ public final class LastAgreements {
     return deletions;
   }
 
-  private void put(String name, long time) {
+  private void put(String name, Entry time) {
     times.put(name, time);
     byScope.computeIfAbsent(scopeOf(name), any -> new HashMap<>(2)).put(name, time);
   }
@@ -102,7 +155,7 @@ public final class LastAgreements {
   /** Returns the peers that had the same data in a scope at the given time or later. */
   List<PublicKey> peersAgreedSince(ScopeId scope, long time) {
     return byScope.getOrDefault(scope.hex(), Map.of()).entrySet().stream()
-        .filter(one -> one.getValue() >= time)
+        .filter(one -> one.getValue().agreed >= time && !one.getKey().startsWith(STORAGE))
         .map(one -> one.getKey().substring(RECORD.length(), one.getKey().lastIndexOf('/')))
         .map(hex -> PublicKey.of(Hex.parse(hex)))
         .toList();
@@ -110,11 +163,30 @@ public final class LastAgreements {
 
   /** Returns the time of the latest agreement on a scope with any peer. */
   Optional<Long> latest(ScopeId scope) {
-    return byScope.getOrDefault(scope.hex(), Map.of()).values().stream().max(Long::compare);
+    return byScope.getOrDefault(scope.hex(), Map.of()).values().stream()
+        .map(Entry::agreed)
+        .filter(one -> one != NEVER)
+        .max(Long::compare);
+  }
+
+  Optional<Long> lastUpload(ScopeId scope) {
+    return Optional.ofNullable(times.get(STORAGE + scope.hex())).map(Entry::synced);
+  }
+
+  Optional<Instant> lastSyncTime(ScopeId scope) {
+    return byScope.getOrDefault(scope.hex(), Map.of()).values().stream()
+        .max(Comparator.comparingLong(Entry::millis))
+        .flatMap(Entry::time);
+  }
+
+  Optional<Entry> lastSync(PublicKey peer, ScopeId scope) {
+    return Optional.ofNullable(byScope.getOrDefault(scope.hex(), Map.of()).get(name(peer, scope)));
   }
 
   public Optional<Long> find(PublicKey peer, ScopeId scope) {
-    return Optional.ofNullable(times.get(name(peer, scope)));
+    return Optional.ofNullable(times.get(name(peer, scope)))
+        .map(Entry::agreed)
+        .filter(one -> one != NEVER);
   }
 
   /** Returns and clears the records that have not been written yet. */
@@ -132,8 +204,14 @@ public final class LastAgreements {
   }
 
   private StateRecord record(String name) {
-    long time = times.getOrDefault(name, 0L);
-    return StateRecord.put(name, ByteBuffer.allocate(Long.BYTES).putLong(time).array());
+    Entry entry = Objects.requireNonNull(times.get(name));
+    return StateRecord.put(
+        name,
+        ByteBuffer.allocate(3 * Long.BYTES)
+            .putLong(entry.agreed)
+            .putLong(entry.synced)
+            .putLong(entry.millis)
+            .array());
   }
 
   private static String name(PublicKey peer, ScopeId scope) {

@@ -143,4 +143,9 @@ public final class SelectedReplica implements ReplicaView {
   public boolean erases() {
     return true;
   }
+
+  @Override
+  public boolean sendsReports() {
+    return true;
+  }
 }

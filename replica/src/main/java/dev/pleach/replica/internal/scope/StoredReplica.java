@@ -6,9 +6,11 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.sync.ReplicaView;
 import dev.pleach.dag.sync.ScopeView;
+import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.port.WallClock;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.Position;
@@ -23,6 +25,7 @@ import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 import dev.pleach.replica.internal.store.Tombstones;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -32,6 +35,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Presents the replica to sync sessions, using the store and one summary per joined scope. Must be
@@ -54,6 +58,8 @@ public final class StoredReplica implements ReplicaView {
   private final ReplicaEvents events;
   private final Set<ScopeId> memberLogs = new HashSet<>();
   private final BooleanSupplier isInDoubt;
+  private final WallClock clock;
+  private final ScopeCompleteness completeness;
 
   /**
    * Creates the view of a replica that has joined no scope yet.
@@ -62,7 +68,13 @@ public final class StoredReplica implements ReplicaView {
    * @param isInDoubt true while the store may contain a commit that the scope summaries lack
    */
   public StoredReplica(
-      LocalStore local, Scopes memberships, ReplicaEvents events, BooleanSupplier isInDoubt) {
+      LocalStore local,
+      Scopes memberships,
+      ReplicaEvents events,
+      WallClock clock,
+      BooleanSupplier isInDoubt) {
+    this.clock = clock;
+    this.completeness = new ScopeCompleteness(local.store(), events);
     this.store = local.store();
     this.rows = local.rows();
     this.changeLog = new ChangeLog(store.indexes());
@@ -113,6 +125,7 @@ public final class StoredReplica implements ReplicaView {
   /** Loads the stored agreements with peers, the corrupt documents and the scope summaries. */
   public void resume() {
     agreements.resume(store);
+    completeness.resume();
     corruption.resume();
     summaries.resume(store, commitSequence());
   }
@@ -164,7 +177,7 @@ public final class StoredReplica implements ReplicaView {
    * Returns true if a scope is a member log, whose blocks are needed to validate the blocks of
    * other scopes.
    */
-  boolean isMemberLog(ScopeId scope) {
+  public boolean isMemberLog(ScopeId scope) {
     return memberLogs.contains(scope);
   }
 
@@ -174,11 +187,92 @@ public final class StoredReplica implements ReplicaView {
    * @param isSent false if the reason is that this scope is not sent to the peer
    */
   public void recordAgreement(PeerId peer, ScopeId scope, boolean isSent) {
-    if (isSent && !isInDoubt.getAsBoolean()) {
-      agreements.recordAgreement(peer.key(), scope, commitSequence());
-      events.notifyListeners(any -> any.peerAcknowledged(peer, scope));
+    if (!isInDoubt()) {
+      recordSync(peer, scope, commitSequence(), isSent);
     }
     events.notifyListeners(any -> any.scopeInSync(scope));
+    events.notifyListeners(any -> any.peerInSync(peer, scope));
+  }
+
+  /**
+   * Records that nothing was left to transfer after a commit, and whether the peer then had all
+   * local data.
+   */
+  public void recordSync(PeerId peer, ScopeId scope, long sequence, boolean hasAll) {
+    agreements.recordSync(peer.key(), scope, sequence, hasAll, clock.millis());
+    if (hasAll && sequence == commitSequence()) {
+      events.notifyListeners(any -> any.peerAcknowledged(peer, scope));
+    }
+  }
+
+  /** Durably withdraws the confirmations of a peer that is about to delete its copy of a scope. */
+  public void withdrawAgreement(PeerId peer, ScopeId scope) {
+    agreements.withdraw(peer.key(), scope);
+    events.notifyListeners(any -> any.agreementWithdrawn(scope));
+    events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+    store.commit(Batch.ofStates(drainUnwritten()));
+  }
+
+  /** Records that a remote storage has all that this replica had of a scope after a commit. */
+  public void recordUpload(ScopeId scope, long sequence) {
+    if (joined.containsKey(scope)) {
+      agreements.recordUpload(scope, sequence, clock.millis());
+      events.notifyListeners(any -> any.scopeUploaded(scope, sequence));
+      events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+    }
+  }
+
+  /** Returns the last commit of which a peer or a remote storage had all data of a scope. */
+  public Optional<Long> sentUpTo(ScopeId scope) {
+    return Stream.concat(lastAgreement(scope).stream(), agreements.lastUpload(scope).stream())
+        .max(Long::compare);
+  }
+
+  public Optional<Instant> lastSyncTime(ScopeId scope) {
+    return agreements.lastSyncTime(scope);
+  }
+
+  public Optional<Instant> lastSyncTime(PeerId peer, ScopeId scope) {
+    return agreements.lastSync(peer.key(), scope).flatMap(LastAgreements.Entry::time);
+  }
+
+  /**
+   * Counts the documents that have changed since the last sync with a peer, up to {@link
+   * Replicator#BEHIND_MAX}.
+   */
+  public long changedSinceSynced(PeerId peer, Set<ScopeId> scopes) {
+    int count = 0;
+    for (ScopeId scope : scopes) {
+      if (count < Replicator.BEHIND_MAX) {
+        Position synced =
+            agreements
+                .lastSync(peer.key(), scope)
+                .filter(one -> one.synced() >= 0)
+                .map(one -> ChangeLog.positionAfter(one.synced()))
+                .orElse(Position.START);
+        count += changeLog.changes(scope, synced, Replicator.BEHIND_MAX - count).documents().size();
+      }
+    }
+    return count;
+  }
+
+  public ScopeCompleteness completeness() {
+    return completeness;
+  }
+
+  /** Returns true while the store may contain a commit that the digests lack. */
+  public boolean isInDoubt() {
+    return isInDoubt.getAsBoolean();
+  }
+
+  /** Returns false for a scope of a private database in which this device or a peer has no role. */
+  public boolean areBothMembers(ScopeId scope, PublicKey peer) {
+    return memberships
+        .find(scope)
+        .flatMap(ScopeMembership::closedDatabase)
+        .map(memberships.logs()::log)
+        .map(log -> log.role().isPresent() && log.state().role(peer).isPresent())
+        .orElse(true);
   }
 
   /**

@@ -39,6 +39,39 @@ public final class ReplicaEvents {
     /** Called when a peer is found to be in sync with this replica in a scope. */
     default void scopeInSync(ScopeId scope) {}
 
+    /** Called during a step of a session that has found nothing to transfer in a scope. */
+    default void peerInSync(PeerId peer, ScopeId scope) {}
+
+    /** Called when a connection has ended or was replaced. */
+    default void peerDisconnected(PeerId peer) {}
+
+    /** Called when a peer requests a chunk of an attachment. */
+    default void chunkRequested(PeerId peer) {}
+
+    /** Called when a quota has refused blocks from a peer. */
+    default void quotaExceeded(PeerId peer, ScopeId scope) {}
+
+    /** Called when a scope has become complete or incomplete. */
+    default void completenessChanged(ScopeId scope) {}
+
+    /**
+     * Called when everything that other devices have written of a scope to a remote storage has
+     * been received.
+     */
+    default void scopeDownloaded(ScopeId scope) {}
+
+    /** Called very often, whenever a connection, a scope or a confirmation may have changed. */
+    default void syncStateChanged() {}
+
+    /** Called when the application starts a one-time sync. */
+    default void syncRequested() {}
+
+    /** Called when a peer's confirmations in a scope no longer count. */
+    default void agreementWithdrawn(ScopeId scope) {}
+
+    /** Called when this replica has left a scope. */
+    default void scopeLeft(ScopeId scope) {}
+
     /** Called when this replica has joined a scope. */
     default void scopeJoined(ScopeId scope) {}
 

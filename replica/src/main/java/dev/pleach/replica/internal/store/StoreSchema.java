@@ -190,6 +190,15 @@ public final class StoreSchema {
      */
     public static final String HANDED_OVER_SCOPES = "handed-over/";
 
+    /** Whether each scope is complete on this device. */
+    public static final String COMPLETENESS = "complete/";
+
+    /** The attachments that are kept for evicted documents. */
+    public static final String RETAINED_ATTACHMENTS = "retained/";
+
+    /** The peers that may accept data before a deletion. */
+    public static final String STORAGE_PEERS = "storage-peers";
+
     /** Documents that a reverted erasure has hidden, and whose local edits are not rebased yet. */
     public static final String PENDING_REBASES = "rebase-due/";
 

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.peers;
+package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.ScopeId;
 import java.util.HashMap;

@@ -1,0 +1,40 @@
+package dev.pleach.docdb;
+
+import dev.pleach.replica.SyncReason;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The sync state of a database on this device. See docs/how-to/monitor-sync.md.
+ *
+ * @param unsentDocuments the documents with local edits that no peer with the whole collection and
+ *     no remote storage has confirmed, up to 10,000 per collection; includes the documents with
+ *     revoked edits
+ * @param unsentAttachments the attachments in documents that no other device is known to have
+ * @param missingAttachments the attachments that a device with {@code keepsAttachments} has not
+ *     downloaded yet
+ * @param incompleteCollections the local collections that no complete source has delivered, and the
+ *     partial collections whose subscriptions no connected peer has served completely
+ * @param isSaved whether no document, attachment, collection name or decision about members is
+ *     unsent
+ * @param isComplete whether this device knows all collections, and has no incomplete collection and
+ *     no missing attachment
+ * @param lastSync the time at which the least recently synced collection was last in sync with a
+ *     peer or remote storage
+ * @param reason why the database does not sync now
+ */
+public record SyncState(
+    long unsentDocuments,
+    long unsentAttachments,
+    long missingAttachments,
+    List<String> incompleteCollections,
+    boolean isSaved,
+    boolean isComplete,
+    Optional<Instant> lastSync,
+    Optional<SyncReason> reason) {
+  /** Copies the list. */
+  public SyncState {
+    incompleteCollections = List.copyOf(incompleteCollections);
+  }
+}

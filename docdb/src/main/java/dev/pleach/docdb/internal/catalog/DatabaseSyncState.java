@@ -1,0 +1,174 @@
+package dev.pleach.docdb.internal.catalog;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.docdb.SyncState;
+import dev.pleach.docdb.Watch;
+import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.PeerSyncState;
+import dev.pleach.replica.Replica;
+import dev.pleach.replica.Subscription;
+import dev.pleach.replica.SyncStates;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Translates the replica's sync state into the terms of one database. Thread-safe. */
+public final class DatabaseSyncState {
+  private static final Logger LOG = LoggerFactory.getLogger(DatabaseSyncState.class);
+
+  /** Combines the events of a burst into one notification. */
+  private static final Duration WATCH_DELAY = Duration.ofMillis(100);
+
+  private final Replica replica;
+  private final JoinedDatabase database;
+  private final Optional<AttachmentPrefetcher> prefetcher;
+  private final ScopeId catalogue;
+  private final Set<ScopeId> metadata;
+
+  DatabaseSyncState(
+      Replica replica, JoinedDatabase database, Optional<AttachmentPrefetcher> prefetcher) {
+    this.replica = replica;
+    this.database = database;
+    this.prefetcher = prefetcher;
+    this.catalogue = Catalogue.scopeOf(database.id());
+    this.metadata = Set.copyOf(List.of(catalogue, database.commonScope()));
+  }
+
+  private Map<ScopeId, String> collections() {
+    Map<ScopeId, String> names = new HashMap<>();
+    database
+        .catalogueIfReadable()
+        .ifPresent(
+            list ->
+                list.localNames()
+                    .forEach(name -> names.put(list.secrets().membership(name).scopeId(), name)));
+    return names;
+  }
+
+  public CompletionStage<SyncState> read() {
+    return new PendingRemovals(replica)
+        .scopesOf(database.id())
+        .thenCompose(
+            leaving -> {
+              Map<ScopeId, String> names = collections();
+              Set<ScopeId> scopes = new HashSet<>(metadata);
+              scopes.addAll(names.keySet());
+              scopes.addAll(leaving);
+              return replica
+                  .syncStates()
+                  .summarize(database.id(), scopes)
+                  .thenApply(summary -> toState(summary, names, leaving));
+            });
+  }
+
+  private SyncState toState(
+      SyncStates.Summary summary, Map<ScopeId, String> names, List<ScopeId> leaving) {
+    Map<ScopeId, Long> unsent = summary.unsentDocuments();
+    long missing = prefetcher.map(one -> one.countMissing(names::containsKey)).orElse(0L);
+    List<String> incomplete =
+        names.entrySet().stream()
+            .filter(
+                one ->
+                    summary.incomplete().contains(one.getKey())
+                        || !unsent.containsKey(one.getKey()))
+            .map(Map.Entry::getValue)
+            .sorted()
+            .toList();
+    return new SyncState(
+        unsent.entrySet().stream()
+            .filter(one -> !metadata.contains(one.getKey()))
+            .mapToLong(Map.Entry::getValue)
+            .sum(),
+        summary.unsentAttachments(),
+        missing,
+        incomplete,
+        summary.unsentAttachments() == 0 && unsent.values().stream().allMatch(count -> count == 0),
+        unsent.containsKey(catalogue)
+            && leaving.containsAll(summary.incomplete())
+            && incomplete.isEmpty()
+            && missing == 0,
+        summary.lastSync(),
+        summary.reason());
+  }
+
+  /** Describes the given devices, or all known peers if the set is empty. */
+  public CompletionStage<List<PeerSyncState>> peers(Set<PeerId> devices) {
+    Set<ScopeId> scopes = new HashSet<>(metadata);
+    scopes.addAll(collections().keySet());
+    return replica.syncStates().peers(database.id(), scopes, metadata, devices);
+  }
+
+  /** Reports the current state and each change, until the result is closed. */
+  public Watch watch(Executor listenerExecutor, Consumer<SyncState> listener, Runnable onClose) {
+    Watcher watcher = new Watcher(listenerExecutor, listener);
+    Subscription subscription = replica.syncStates().watch(() -> watcher.refreshAfter(WATCH_DELAY));
+    replica.scheduler().run(() -> watcher.refreshAfter(Duration.ZERO));
+    return () -> {
+      if (watcher.isClosed.compareAndSet(false, true)) {
+        subscription.close();
+        onClose.run();
+      }
+    };
+  }
+
+  /** Runs on the engine thread. */
+  private final class Watcher {
+    private final Executor listenerExecutor;
+    private final Consumer<SyncState> listener;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private Optional<SyncState> last = Optional.empty();
+    private boolean isBusy;
+    private boolean isOutdated;
+
+    Watcher(Executor listenerExecutor, Consumer<SyncState> listener) {
+      this.listenerExecutor = listenerExecutor;
+      this.listener = listener;
+    }
+
+    void refreshAfter(Duration delay) {
+      isOutdated = true;
+      if (!isBusy && !isClosed.get()) {
+        isBusy = true;
+        replica.scheduler().runAfter(delay, this::refresh);
+      }
+    }
+
+    private void refresh() {
+      isOutdated = false;
+      read()
+          .thenAccept(this::publish)
+          .whenComplete(
+              (done, failure) -> {
+                isBusy = false;
+                if (failure != null) {
+                  LOG.debug("the sync state is read again after the next change", failure);
+                } else if (isOutdated) {
+                  refreshAfter(WATCH_DELAY);
+                }
+              });
+    }
+
+    private void publish(SyncState state) {
+      if (!last.equals(Optional.of(state))) {
+        last = Optional.of(state);
+        listenerExecutor.execute(
+            () -> {
+              if (!isClosed.get()) {
+                listener.accept(state);
+              }
+            });
+      }
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package dev.pleach.replica;
+
+/** The reason why a database does not sync. Later releases may add constants. */
+public enum SyncReason {
+  /** This device or its member was removed from the private database. */
+  REMOVED(
+      "This device was removed from the database. Export its unsent work, and ask an admin for a new invite."),
+  /**
+   * The invite has expired according to this device's clock, and no member has accepted the device.
+   */
+  INVITE_EXPIRED("The invite has expired. Ask for a new invite."),
+  /** Another device has used the invite, or the invite was revoked. */
+  INVITE_USED("The invite was already used or revoked. Ask for a new invite."),
+  /** No member has accepted this device yet. */
+  NOT_A_MEMBER(
+      "No member has accepted this device yet. Join with an invite, and connect to a member."),
+  /** This device has writes that a change of its role has revoked. */
+  WRITES_REVOKED(
+      "Some writes of this device have no effect. Export the writes, or ask an admin for write access."),
+  /** The application has called {@code setOnline(false)}. */
+  OFFLINE("This device is set to offline. Set the device online to sync."),
+  /** No connected peer and no working remote storage has the database. */
+  NO_ROUTE(
+      "No device with this database is reachable. Check the network, start another device, or add a relay."),
+  /** A host refuses the unsent documents. */
+  QUOTA("The host's quota is used up. Erase or purge data, or ask the operator for more space."),
+  /** The connected peers run a release that cannot serve or confirm some data. */
+  OLDER_PEER("The connected peers run an older release. Upgrade the peers."),
+  /** No connected peer accepts and keeps a collection that has unsent documents. */
+  NOT_ACCEPTED(
+      "No connected peer accepts some changes. Connect to a device with the whole collection, and check the replicators and filters.");
+
+  private final String remedy;
+
+  SyncReason(String remedy) {
+    this.remedy = remedy;
+  }
+
+  /** Returns an explanation and a remedy in English. */
+  public String remedy() {
+    return remedy;
+  }
+}

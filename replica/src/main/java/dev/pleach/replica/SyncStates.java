@@ -1,0 +1,267 @@
+package dev.pleach.replica;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.StateRecord;
+import dev.pleach.replica.internal.engine.Engine;
+import dev.pleach.replica.internal.remote.StorageWorker;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.scope.ScopeCompleteness;
+import dev.pleach.replica.internal.scope.ScopeCompleteness.State;
+import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Gives the document database access to the sync state. Thread-safe unless a method states
+ * otherwise. Results complete on the engine thread.
+ *
+ * @hidden
+ */
+@InternalApi
+public final class SyncStates {
+  private final EngineExecutor executor;
+  private final Engine engine;
+  private final List<StorageWorker> storages;
+
+  /**
+   * The state of the scopes of one database.
+   *
+   * @param unsentDocuments for each joined scope, the documents whose local edits are unconfirmed
+   *     or revoked
+   * @param unsentAttachments the attachments that no other device is known to have
+   * @param incomplete the joined scopes that lack documents which this device has requested
+   * @param lastSync the oldest of the last syncs of the scopes
+   * @param reason why the database does not sync
+   */
+  public record Summary(
+      Map<ScopeId, Long> unsentDocuments,
+      long unsentAttachments,
+      Set<ScopeId> incomplete,
+      Optional<Instant> lastSync,
+      Optional<SyncReason> reason) {}
+
+  SyncStates(EngineExecutor executor, Engine engine, List<StorageWorker> storages) {
+    this.executor = executor;
+    this.engine = engine;
+    this.storages = storages;
+  }
+
+  private ScopeCompleteness completeness() {
+    return engine.syncState().completeness();
+  }
+
+  /**
+   * Returns true if this device has created a scope, or has received the scope from a complete
+   * source.
+   */
+  public boolean isComplete(ScopeId scope) {
+    return completeness().isComplete(scope);
+  }
+
+  /**
+   * Returns true if this device has created a scope that another device may have created earlier.
+   */
+  public boolean isTentative(ScopeId scope) {
+    return completeness().stateOf(scope) == State.TENTATIVE;
+  }
+
+  /**
+   * Declares a scope as incomplete, unless this device has had the scope before. The next join
+   * stores the state. Must be called on the engine thread.
+   */
+  public void expectData(ScopeId scope, boolean isTentative) {
+    StateRecord unused =
+        completeness().initialize(scope, isTentative ? State.TENTATIVE : State.INCOMPLETE);
+  }
+
+  /** Durably declares a scope as incomplete, unless this device has or has had the scope. */
+  public CompletionStage<Void> expectData(ScopeId scope) {
+    return initialize(scope, State.INCOMPLETE);
+  }
+
+  /** Like {@link #expectData(ScopeId)}, for a scope that may not exist on any other device. */
+  public CompletionStage<Void> expectAnySource(ScopeId scope) {
+    return initialize(scope, State.AWAITING_ANY_SOURCE);
+  }
+
+  private CompletionStage<Void> initialize(ScopeId scope, State state) {
+    return run(
+        () -> {
+          if (engine.scopes().find(scope).isEmpty() && !completeness().hasRecord(scope)) {
+            completeness().set(scope, state);
+          }
+        });
+  }
+
+  /** Sets the completeness of a scope durably. */
+  public CompletionStage<Void> setComplete(ScopeId scope, boolean isComplete) {
+    return run(() -> completeness().set(scope, isComplete ? State.COMPLETE : State.INCOMPLETE));
+  }
+
+  /** Makes the syncs of this device and of its peers wait for work that may join scopes. */
+  public <T> CompletionStage<T> trackJoin(CompletionStage<T> work) {
+    engine.syncState().work().addJoin(work);
+    return work;
+  }
+
+  /**
+   * Makes the syncs of this device and of its peers wait for an attempt to download attachments.
+   */
+  public void trackDownload(ScopeId scope, CompletionStage<?> work) {
+    engine.syncState().work().addDownload(scope, work);
+    work.whenComplete(
+        (done, failure) ->
+            run(() -> engine.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged)));
+  }
+
+  /** Sets the function that returns the catalogue of a scope's database. */
+  public void setCatalogues(Function<ScopeMembership, Optional<ScopeId>> finder) {
+    engine.syncState().diagnosis().setCatalogues(finder);
+  }
+
+  /** Describes a database. The joined scopes of a private database are always included. */
+  public CompletionStage<Summary> summarize(DatabaseId database, Set<ScopeId> scopes) {
+    boolean hasStorage =
+        storages.stream().anyMatch(storage -> storage.status().trouble().isEmpty());
+    return executor.composeWait(
+        () -> {
+          CompletionStage<Map<ScopeId, List<DocumentId>>> revoked =
+              database.isPrivate()
+                  ? engine.revokedLocalWrites(database)
+                  : CompletableFuture.completedFuture(Map.of());
+          return revoked.thenCompose(
+              writes ->
+                  engine
+                      .syncState()
+                      .diagnosis()
+                      .summarize(withJoined(database, scopes), writes, hasStorage));
+        });
+  }
+
+  private Set<ScopeId> withJoined(DatabaseId database, Set<ScopeId> scopes) {
+    Set<ScopeId> all = new TreeSet<>(scopes);
+    all.addAll(engine.scopes().scopesOf(database));
+    return all;
+  }
+
+  /** Describes the other devices of the members, or the known peers of a public database. */
+  public CompletionStage<List<PeerSyncState>> peers(
+      DatabaseId database, Set<ScopeId> scopes, Set<ScopeId> metadata, Set<PeerId> devices) {
+    return executor.call(
+        () -> {
+          Set<ScopeId> all = withJoined(database, scopes);
+          return engine
+              .syncState()
+              .diagnosis()
+              .peers(
+                  all,
+                  all.stream()
+                      .filter(scope -> !metadata.contains(scope))
+                      .collect(Collectors.toSet()),
+                  devices);
+        });
+  }
+
+  /**
+   * Calls a listener on the engine thread whenever a summary may have changed. The listener must
+   * return at once.
+   */
+  public Subscription watch(Runnable listener) {
+    return listen(
+        new ReplicaEvents.Listener() {
+          @Override
+          public void syncStateChanged() {
+            listener.run();
+          }
+
+          @Override
+          public void changed(ChangeEvent change) {
+            listener.run();
+          }
+
+          @Override
+          public void problem(Problem problem) {
+            listener.run();
+          }
+        });
+  }
+
+  /**
+   * Calls a listener on the engine thread when the matching scopes may have a new source of
+   * attachments.
+   */
+  public Subscription watchSources(Consumer<Predicate<ScopeId>> listener) {
+    return listen(
+        new ReplicaEvents.Listener() {
+          @Override
+          public void peerLinked(PeerId peer) {
+            listener.accept(scope -> engine.links().shares(peer, scope));
+          }
+
+          @Override
+          public void syncRequested() {
+            listener.accept(any -> true);
+          }
+        });
+  }
+
+  private Subscription listen(ReplicaEvents.Listener listener) {
+    engine.events().addListener(listener);
+    return () -> engine.events().removeListener(listener);
+  }
+
+  /**
+   * Returns the only peers that may accept data for a deletion, or an empty set for the default.
+   */
+  public CompletionStage<Set<PeerId>> storagePeers() {
+    return executor.call(engine.syncState().policy()::storagePeers);
+  }
+
+  /** Replaces the {@link #storagePeers} durably. */
+  public CompletionStage<Void> setStoragePeers(Set<PeerId> peers) {
+    Set<PeerId> copy = Set.copyOf(peers);
+    return run(() -> engine.syncState().setStoragePeers(copy));
+  }
+
+  /**
+   * Adds a replicator on behalf of a database. Does not change a replicator of the application.
+   *
+   * @param catalogue identifies the database
+   * @param isHint true if a sync does not need this peer when another peer has the database
+   */
+  public CompletionStage<Void> addReplicator(
+      PeerAddress address, ScopeId catalogue, boolean isHint) {
+    return run(() -> engine.replicators().addForDatabase(address, catalogue, isHint));
+  }
+
+  /** Removes the replicators that exist only for the scopes of a deleted database. */
+  public CompletionStage<Void> removeReplicators(Set<ScopeId> scopes) {
+    return run(() -> engine.replicators().removeScopes(scopes));
+  }
+
+  private CompletionStage<Void> run(Runnable action) {
+    return executor
+        .call(
+            () -> {
+              action.run();
+              return true;
+            })
+        .thenAccept(done -> {});
+  }
+}

@@ -1,0 +1,41 @@
+package dev.pleach.replica.internal.scope;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * A peer's promise to keep the data of a scope, given in answer to one request for a deletion.
+ *
+ * @param upTo the last local commit that the promise covers
+ * @param coversOnlyCopies false if the promise excludes the documents that may exist only on this
+ *     device
+ */
+public record Acceptance(PeerId peer, long upTo, boolean coversOnlyCopies) {
+  /**
+   * Asks current and future peers for acceptances, until the request is closed. Must be used only
+   * on the engine thread.
+   */
+  public interface Request {
+    /**
+     * Completes when each connected peer has answered, when the request is closed, or after a few
+     * seconds.
+     */
+    CompletionStage<Void> answered();
+
+    /** Asks the connected peers again now. */
+    void repeat();
+
+    void close();
+  }
+
+  /** Starts requests. */
+  public interface Requester {
+    /**
+     * Starts a request. The listener's stage completes when the listener has acted on an
+     * acceptance.
+     */
+    Request request(ScopeId scope, Function<Acceptance, CompletionStage<?>> listener);
+  }
+}

@@ -1,0 +1,29 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * A peer's answer about a scope, compared with the local state.
+ *
+ * @param syncedUpTo a local commit, not older than the question, after which nothing was left to
+ *     transfer
+ * @param hasAllLocalData true if the peer has all documents of that commit, although a filter or a
+ *     direction may apply
+ */
+record Answer(PeerId peer, Set<Flag> flags, OptionalLong syncedUpTo, boolean hasAllLocalData) {
+  /** Returns the answer of a peer that has disconnected or does not share the scope. */
+  static Answer none(PeerId peer) {
+    return new Answer(peer, Set.of(), OptionalLong.empty(), false);
+  }
+
+  boolean has(Flag flag) {
+    return flags.contains(flag);
+  }
+
+  boolean isInSync() {
+    return syncedUpTo.isPresent();
+  }
+}

@@ -1,0 +1,252 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.internal.attachment.AttachmentGc;
+import dev.pleach.replica.internal.attachment.LocalAttachment;
+import dev.pleach.replica.internal.attachment.LocalAttachments;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.peers.SharedScopeState;
+import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks peers whether they have this device's attachments, and will keep them. Must be used only on
+ * the engine thread.
+ */
+public final class AttachmentDelivery implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(AttachmentDelivery.class);
+
+  /** Combines the questions after a burst of events. */
+  private static final Duration DELAY = Duration.ofSeconds(1);
+
+  private static final int QUESTIONS_AT_ONCE = 16;
+
+  /**
+   * The number of absent attachments after which a round ends, because the peer downloads only on
+   * demand.
+   */
+  private static final int ABSENT_MAX = 128;
+
+  private final Scheduler scheduler;
+  private final ReplicaEvents events;
+  private final PeerLinks links;
+  private final Questions questions;
+  private final DeletionPolicy policy;
+  private final Supplier<Optional<AttachmentGc>> collector;
+
+  /** The peers with a scheduled or running round, each with true if another round must follow. */
+  private final Map<PeerId, Boolean> rounds = new HashMap<>();
+
+  /**
+   * The attachments that a peer is being asked to keep. This device does not accept them meanwhile.
+   */
+  private final List<Digest> offered = new ArrayList<>();
+
+  AttachmentDelivery(
+      Scheduler scheduler,
+      ReplicaEvents events,
+      PeerLinks links,
+      Questions questions,
+      DeletionPolicy policy,
+      Supplier<Optional<AttachmentGc>> collector) {
+    this.scheduler = scheduler;
+    this.events = events;
+    this.links = links;
+    this.questions = questions;
+    this.policy = policy;
+    this.collector = collector;
+  }
+
+  private boolean hasAny() {
+    return collector.get().filter(AttachmentGc::hasLocalAttachments).isPresent();
+  }
+
+  private LocalAttachments local() {
+    return collector.get().orElseThrow().localAttachments();
+  }
+
+  List<LocalAttachment> unsent(ScopeId scope) {
+    return hasAny() ? local().unsent(scope) : List.of();
+  }
+
+  /**
+   * Returns the action that records the currently unsent attachments as delivered, after an upload
+   * of all chunks.
+   */
+  public Runnable prepareUpload() {
+    List<LocalAttachment> unsent =
+        hasAny()
+            ? local().scopes().stream().flatMap(scope -> unsent(scope).stream()).toList()
+            : List.of();
+    return () -> {
+      if (!unsent.isEmpty()) {
+        local().markDelivered(unsent);
+        events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+      }
+    };
+  }
+
+  /**
+   * Returns true if this device has a peer's attachment, and has promised to keep the attachment if
+   * requested.
+   */
+  boolean confirm(ScopeId scope, LocalAttachment attachment, boolean mustKeep) {
+    if (collector.get().isEmpty()
+        || !local().isStored(attachment)
+        || (mustKeep && offered.contains(attachment.id()))) {
+      return false;
+    }
+    if (mustKeep) {
+      local().accept(scope, attachment.id());
+    }
+    return true;
+  }
+
+  @Override
+  public void peerLinked(PeerId peer) {
+    scheduleRound(peer);
+  }
+
+  @Override
+  public void chunkRequested(PeerId peer) {
+    scheduleRound(peer);
+  }
+
+  @Override
+  public void changed(ChangeEvent change) {
+    if (change.cause() == ChangeCause.DISCARDED) {
+      links.peersSharing(change.scope()).forEach(this::scheduleRound);
+    }
+  }
+
+  private void scheduleRound(PeerId peer) {
+    if (rounds.containsKey(peer)) {
+      rounds.put(peer, true);
+    } else if (hasAny()) {
+      rounds.put(peer, false);
+      scheduler.runAfter(
+          DELAY,
+          () -> {
+            rounds.put(peer, false);
+            var unused =
+                askAboutUnsent(peer)
+                    .thenRun(
+                        () -> {
+                          if (Boolean.TRUE.equals(rounds.remove(peer))) {
+                            scheduleRound(peer);
+                          }
+                        });
+          });
+    }
+  }
+
+  /**
+   * Completes when a peer has ended its downloads, and has reported which attachments it has. Never
+   * fails.
+   */
+  CompletableFuture<Void> askAboutUnsent(PeerId peer) {
+    return guarded(
+        () -> {
+          CompletableFuture<Void> all = done();
+          for (ScopeId scope :
+              links.isLinked(peer) && hasAny() ? local().scopes() : List.<ScopeId>of()) {
+            if (links.stateOf(peer, scope).filter(SharedScopeState::peerRequestsAll).isPresent()) {
+              all =
+                  all.thenCompose(
+                      previous -> ask(peer, scope, local().unsentOrRetained(scope), false, 0));
+            }
+          }
+          return all;
+        });
+  }
+
+  /**
+   * Asks a peer to keep all local attachments of a scope that is about to be deleted. Never fails.
+   */
+  public CompletableFuture<Void> handOver(PeerId peer, ScopeId scope) {
+    return guarded(() -> hasAny() ? ask(peer, scope, local().all(scope), true, 0) : done());
+  }
+
+  private CompletableFuture<Void> ask(
+      PeerId peer,
+      ScopeId scope,
+      List<LocalAttachment> attachments,
+      boolean isLeaving,
+      int absent) {
+    if (attachments.isEmpty() || absent >= ABSENT_MAX) {
+      return done();
+    }
+    int count = Math.min(QUESTIONS_AT_ONCE, attachments.size());
+    CompletableFuture<Integer> total = CompletableFuture.completedFuture(absent);
+    for (LocalAttachment attachment : attachments.subList(0, count)) {
+      boolean mustKeep =
+          (isLeaving || local().isRetained(attachment.id()))
+              && policy.countsForOnlyCopy(peer, scope);
+      total =
+          total.thenCombine(
+              ask(peer, scope, attachment, mustKeep), (sum, has) -> has ? sum : sum + 1);
+    }
+    return total.thenCompose(
+        sum -> ask(peer, scope, attachments.subList(count, attachments.size()), isLeaving, sum));
+  }
+
+  private CompletableFuture<Boolean> ask(
+      PeerId peer, ScopeId scope, LocalAttachment attachment, boolean mustKeep) {
+    if (mustKeep) {
+      offered.add(attachment.id());
+    }
+    return questions
+        .ask(
+            peer,
+            scope,
+            mustKeep ? Set.of(Flag.WAIT, Flag.KEEP) : Set.of(Flag.WAIT),
+            Optional.of(attachment))
+        .thenApply(
+            answer -> {
+              if (mustKeep) {
+                offered.remove(attachment.id());
+              }
+              if (!answer.has(Flag.HAS_ATTACHMENT)) {
+                local().postpone(scope, attachment.id());
+                return false;
+              }
+              if (mustKeep && answer.has(Flag.KEEP)) {
+                local().release(attachment.id());
+              } else {
+                local().markDelivered(List.of(attachment));
+              }
+              events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+              return true;
+            });
+  }
+
+  private static CompletableFuture<Void> guarded(Supplier<CompletableFuture<Void>> work) {
+    return done()
+        .thenCompose(start -> work.get())
+        .exceptionally(
+            failure -> {
+              LOG.debug("the attachments stay on this device until the next sync", failure);
+              return null;
+            });
+  }
+
+  private static CompletableFuture<Void> done() {
+    return CompletableFuture.completedFuture(null);
+  }
+}

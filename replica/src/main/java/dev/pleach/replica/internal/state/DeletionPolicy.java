@@ -1,0 +1,140 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.member.Role;
+import dev.pleach.port.Batch;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.StateRecord;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.commit.LocalAuthor;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PartialScopeRecord;
+import dev.pleach.replica.internal.store.StoreSchema;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Decides which peers may take over this device's data, and whether this device takes over a peer's
+ * data. A device that is deleting a scope accepts nothing in that scope, so two devices never
+ * release each other.
+ *
+ * <p>The state record {@code handed-over/<scope>} exists after this device has accepted data. The
+ * record {@code storage-peers} contains the keys of the named peers (32 bytes each). Must be used
+ * only on the engine thread.
+ */
+public final class DeletionPolicy {
+  /** The maximum number of named peers. */
+  public static final int PEERS_MAX = 1_024;
+
+  private static final String HANDED_OVER = StoreSchema.Records.HANDED_OVER_SCOPES;
+  private static final int KEY_BYTES = 32;
+
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final LocalAuthor author;
+
+  DeletionPolicy(LocalStore local, Scopes scopes, LocalAuthor author) {
+    this.local = local;
+    this.scopes = scopes;
+    this.author = author;
+  }
+
+  public Set<PeerId> storagePeers() {
+    byte[] keys = local.store().states().get(StoreSchema.Records.STORAGE_PEERS).orElse(new byte[0]);
+    Set<PeerId> peers = new TreeSet<>();
+    for (int at = 0; at + KEY_BYTES <= keys.length; at += KEY_BYTES) {
+      peers.add(new PeerId(PublicKey.of(Arrays.copyOfRange(keys, at, at + KEY_BYTES))));
+    }
+    return Collections.unmodifiableSet(peers);
+  }
+
+  void setStoragePeers(Set<PeerId> peers) {
+    if (peers.size() > PEERS_MAX) {
+      throw new IllegalArgumentException(
+          "a device has at most " + PEERS_MAX + " storage peers, got " + peers.size());
+    }
+    ByteBuffer keys = ByteBuffer.allocate(peers.size() * KEY_BYTES);
+    peers.stream().sorted().forEach(peer -> keys.put(peer.key().bytes()));
+    write(StateRecord.put(StoreSchema.Records.STORAGE_PEERS, keys.array()));
+  }
+
+  /** Returns true if a peer may accept data that has come from other devices. */
+  boolean counts(PeerId peer) {
+    Set<PeerId> named = storagePeers();
+    return named.isEmpty() || named.contains(peer);
+  }
+
+  /**
+   * Returns true if a peer may accept data that may exist only on this device. One ordinary member
+   * does not rely on another, because an admin may be removing the other member without knowing of
+   * the data.
+   */
+  boolean countsForOnlyCopy(PeerId peer, ScopeId scope) {
+    Optional<LocalMemberLog> log =
+        scopes.find(scope).flatMap(ScopeMembership::closedDatabase).map(scopes.logs()::log);
+    if (log.isEmpty() || !storagePeers().isEmpty()) {
+      return counts(peer);
+    }
+    boolean isAdmin = log.get().role().filter(Role::mayInvite).isPresent();
+    return log.get()
+        .state()
+        .role(peer.key())
+        .filter(role -> isAdmin || role.mayInvite() || role == Role.RELAY)
+        .isPresent();
+  }
+
+  /**
+   * Returns true if this device will keep the whole scope, and then records durably that a peer
+   * relies on this device.
+   */
+  boolean accept(ScopeId scope) {
+    if (isLeaving(scope) || PartialScopeRecord.exists(local.store(), scope)) {
+      return false;
+    }
+    recordHandOver(scope);
+    return true;
+  }
+
+  boolean isLeaving(ScopeId scope) {
+    return local.store().states().get(StoreSchema.Records.LEAVING_SCOPES + scope.hex()).isPresent();
+  }
+
+  /** Records that a peer relies on this device to keep the changes in a scope. */
+  public void recordHandOver(ScopeId scope) {
+    if (!isHandedOver(scope)) {
+      write(StateRecord.put(HANDED_OVER + scope.hex(), new byte[] {1}));
+    }
+  }
+
+  private boolean isHandedOver(ScopeId scope) {
+    return local.store().states().get(HANDED_OVER + scope.hex()).isPresent();
+  }
+
+  /**
+   * Returns true if this device has edited a document, or if a peer relies on this device for its
+   * scope.
+   */
+  public boolean mayBeOnlyCopy(ScopeId scope, DocumentId document) {
+    return isHandedOver(scope) || hasLocalEdits(document);
+  }
+
+  boolean hasLocalEdits(DocumentId document) {
+    return local.rows().tips(document).stream()
+        .map(Tip::author)
+        .anyMatch(one -> one.equals(author.id()) || author.formerAuthors().contains(one));
+  }
+
+  private void write(StateRecord record) {
+    local.store().commit(Batch.ofStates(List.of(record)));
+  }
+}

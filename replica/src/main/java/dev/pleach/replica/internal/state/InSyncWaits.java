@@ -1,0 +1,169 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.replica.PeerStatus;
+import dev.pleach.replica.ReplicaClosedException;
+import dev.pleach.replica.ReplicaPorts;
+import dev.pleach.replica.UnknownScopeException;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.peers.SyncWaits;
+import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Completes the waits of {@code awaitInSync}. Must be used only on the engine thread. */
+public final class InSyncWaits implements ReplicaEvents.Listener {
+  /** The time after which a peer's missing answer no longer delays a wait. */
+  private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
+
+  private final ReplicaPorts ports;
+  private final StoredReplica stored;
+  private final PeerLinks links;
+  private final Questions questions;
+  private final PendingWork work;
+  private final Supplier<Set<ScopeId>> waitingScopes;
+  private final SyncWaits all = new SyncWaits();
+  private final ScopeWaits byScope = new ScopeWaits();
+
+  /** Counts the events after which two peers may share further scopes. */
+  private long membershipChanges;
+
+  InSyncWaits(
+      ReplicaPorts ports,
+      StoredReplica stored,
+      PeerLinks links,
+      Questions questions,
+      PendingWork work,
+      Supplier<Set<ScopeId>> waitingScopes) {
+    this.ports = ports;
+    this.stored = stored;
+    this.links = links;
+    this.questions = questions;
+    this.work = work;
+    this.waitingScopes = waitingScopes;
+  }
+
+  /**
+   * Completes when all sessions are in sync, and still are after both sides have finished their
+   * pending joins.
+   */
+  public CompletableFuture<Void> inSync() {
+    CompletableFuture<Void> result = new CompletableFuture<>();
+    await(result, ports.ticker().nanos());
+    return result;
+  }
+
+  private void await(CompletableFuture<Void> result, long sinceNanos) {
+    var unused =
+        sessionsInSync(sinceNanos)
+            .thenCompose(synced -> work.afterJoins())
+            .thenCompose(
+                joined -> {
+                  long changes = membershipChanges;
+                  return askAll()
+                      .thenCompose(answered -> sessionsInSync(sinceNanos))
+                      .thenCompose(synced -> work.afterJoins())
+                      .thenApply(synced -> changes == membershipChanges);
+                })
+            .whenComplete(
+                (isStable, failure) -> {
+                  if (failure != null) {
+                    result.completeExceptionally(failure);
+                  } else if (isStable) {
+                    result.complete(null);
+                  } else {
+                    await(result, sinceNanos);
+                  }
+                });
+  }
+
+  private CompletableFuture<Void> sessionsInSync(long sinceNanos) {
+    CompletableFuture<Void> result = all.add(sinceNanos);
+    syncStateChanged();
+    return result;
+  }
+
+  private CompletableFuture<Void> askAll() {
+    CompletableFuture<Void> answered = CompletableFuture.completedFuture(null);
+    for (PeerStatus peer : links.status()) {
+      if (peer.isInSync() && !peer.shared().isEmpty() && links.sendsReports(peer.peer())) {
+        CompletableFuture<Answer> answer =
+            questions.ask(peer.peer(), Collections.min(peer.shared()), Set.of(Flag.WAIT));
+        Scheduler.Cancellation timer =
+            ports
+                .scheduler()
+                .runAfter(ANSWER_TIMEOUT, () -> answer.complete(Answer.none(peer.peer())));
+        answered = answered.thenCompose(previous -> answer.thenRun(timer::cancel));
+      }
+    }
+    return answered;
+  }
+
+  /**
+   * Completes when a scope is complete, a peer or a remote storage has delivered all of its data,
+   * and no peer has more.
+   */
+  public CompletableFuture<Void> inSync(ScopeId scope) {
+    if (stored.scope(scope).isEmpty()) {
+      throw new UnknownScopeException(scope);
+    }
+    CompletableFuture<Void> result = byScope.add(scope, ports.ticker().nanos());
+    scopeInSync(scope);
+    syncStateChanged();
+    return result;
+  }
+
+  @Override
+  public void scopeInSync(ScopeId scope) {
+    if (byScope.isAwaited(scope) && links.hasAnyDelivered(scope)) {
+      byScope.markDelivered(scope);
+    }
+  }
+
+  @Override
+  public void scopeDownloaded(ScopeId scope) {
+    byScope.markDelivered(scope);
+    syncStateChanged();
+  }
+
+  @Override
+  public void completenessChanged(ScopeId scope) {
+    if (stored.completeness().isComplete(scope)) {
+      scopeDownloaded(scope);
+    }
+  }
+
+  @Override
+  public void scopeJoined(ScopeId scope) {
+    membershipChanges++;
+  }
+
+  @Override
+  public void scopeLeft(ScopeId scope) {
+    byScope.fail(scope, new UnknownScopeException(scope));
+  }
+
+  @Override
+  public void syncStateChanged() {
+    all.check(
+        since ->
+            links.areAllInSync(since)
+                && waitingScopes.get().stream().allMatch(scope -> stored.scope(scope).isEmpty()));
+    byScope.check(
+        (scope, since) ->
+            !stored.completeness().isComplete(scope)
+                || waitingScopes.get().contains(scope)
+                || links.isAnySending(scope, since));
+  }
+
+  void close() {
+    all.fail(new ReplicaClosedException());
+    byScope.fail(new ReplicaClosedException());
+  }
+}

@@ -1,0 +1,132 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Runs inquiries. An inquiry asks the peers about one scope, and asks a peer again whenever its
+ * answer may have changed. Must be used only on the engine thread.
+ */
+final class Inquiries implements ReplicaEvents.Listener {
+  private static final Duration FIRST_DELAY = Duration.ofMillis(250);
+
+  private final Scheduler scheduler;
+  private final PeerLinks links;
+  private final Questions questions;
+  private final Map<ScopeId, Set<Inquiry>> open = new HashMap<>();
+
+  Inquiries(Scheduler scheduler, PeerLinks links, Questions questions) {
+    this.scheduler = scheduler;
+    this.links = links;
+    this.questions = questions;
+  }
+
+  /**
+   * Starts an inquiry, which runs until it is closed.
+   *
+   * @param peers selects the peers that are asked
+   * @param listener receives each answer in a task of its own
+   */
+  Inquiry start(
+      ScopeId scope, Set<Flag> flags, Predicate<PeerId> peers, Consumer<Answer> listener) {
+    Inquiry inquiry = new Inquiry(scope, flags, peers, listener);
+    open.computeIfAbsent(scope, any -> new LinkedHashSet<>()).add(inquiry);
+    return inquiry;
+  }
+
+  @Override
+  public void peerInSync(PeerId peer, ScopeId scope) {
+    open.getOrDefault(scope, Set.of()).forEach(inquiry -> inquiry.ask(peer, FIRST_DELAY));
+  }
+
+  /** Repeats all inquiries, because other peers may be selected now. */
+  void repeatAll() {
+    new TreeMap<>(open).values().forEach(all -> all.forEach(Inquiry::askAll));
+  }
+
+  final class Inquiry {
+    private final ScopeId scope;
+    private final Set<Flag> flags;
+    private final Predicate<PeerId> peers;
+    private final Consumer<Answer> listener;
+
+    /**
+     * The peers that have not answered yet, each with true if the question must then be repeated.
+     */
+    private final Map<PeerId, Boolean> asked = new HashMap<>();
+
+    private final Map<PeerId, Scheduler.Cancellation> retries = new HashMap<>();
+    private boolean isClosed;
+
+    private Inquiry(
+        ScopeId scope, Set<Flag> flags, Predicate<PeerId> peers, Consumer<Answer> listener) {
+      this.scope = scope;
+      this.flags = flags;
+      this.peers = peers;
+      this.listener = listener;
+    }
+
+    /** Asks the connected peers now, instead of after their next comparison. */
+    void askAll() {
+      links.peersSharing(scope).forEach(this::ask);
+    }
+
+    void ask(PeerId peer) {
+      ask(peer, FIRST_DELAY);
+    }
+
+    private void ask(PeerId peer, Duration delay) {
+      if (!isClosed && peers.test(peer) && asked.put(peer, asked.containsKey(peer)) == null) {
+        Optional.ofNullable(retries.remove(peer)).ifPresent(Scheduler.Cancellation::cancel);
+        scheduler.run(() -> send(peer, delay));
+      }
+    }
+
+    private void send(PeerId peer, Duration delay) {
+      if (!isClosed) {
+        asked.put(peer, false);
+        var unused =
+            questions
+                .ask(peer, scope, flags)
+                .thenAccept(answer -> scheduler.run(() -> onAnswer(answer, delay)));
+      }
+    }
+
+    private void onAnswer(Answer answer, Duration delay) {
+      PeerId peer = answer.peer();
+      boolean isOutdated = Boolean.TRUE.equals(asked.remove(peer));
+      if (isClosed) {
+        return;
+      }
+      listener.accept(answer);
+      if (isOutdated) {
+        ask(peer, delay);
+      } else if (!isClosed
+          && !answer.isInSync()
+          && !answer.has(Flag.DECLINES)
+          && links.shares(peer, scope)) {
+        // The session reports no further comparison if it already believes to be in sync.
+        retries.put(peer, scheduler.runAfter(delay, () -> ask(peer, Questions.nextDelay(delay))));
+      }
+    }
+
+    void close() {
+      isClosed = true;
+      retries.values().forEach(Scheduler.Cancellation::cancel);
+      open.computeIfPresent(scope, (id, all) -> all.remove(this) && all.isEmpty() ? null : all);
+    }
+  }
+}

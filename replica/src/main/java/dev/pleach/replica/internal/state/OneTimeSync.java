@@ -1,0 +1,273 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.replica.MissingData;
+import dev.pleach.replica.PeerStatus;
+import dev.pleach.replica.Replicator;
+import dev.pleach.replica.StorageStatus;
+import dev.pleach.replica.SyncResult;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.peers.Replicators;
+import dev.pleach.replica.internal.remote.StorageWorker;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+
+/**
+ * Waits until each peer and each remote storage has synced once, or until a time limit expires.
+ * Must be used only on the engine thread.
+ */
+final class OneTimeSync implements ReplicaEvents.Listener {
+  /** Combines the events of a burst, because a check visits all shared scopes. */
+  private static final Duration CHECK_DELAY = Duration.ofMillis(20);
+
+  private final EngineExecutor executor;
+  private final StoredReplica stored;
+  private final PeerLinks links;
+  private final Replicators replicators;
+  private final PendingWork work;
+  private final SyncDiagnosis diagnosis;
+  private final BiFunction<PeerId, Runnable, PeerSync> newPeerSync;
+  private final IntFunction<List<MissingData>> missing;
+  private final List<StorageWorker> storages;
+  private final CompletableFuture<SyncResult> result;
+  private final Map<PeerId, PeerSync> peers = new TreeMap<>();
+  private final Map<StorageWorker, CompletableFuture<StorageStatus>> storageRuns =
+      new LinkedHashMap<>();
+  private boolean areStoragesDue = true;
+  private boolean isCheckScheduled;
+  private boolean isAwaitingWork;
+  private boolean hasEnded;
+
+  OneTimeSync(
+      EngineExecutor executor,
+      StoredReplica stored,
+      PeerLinks links,
+      Replicators replicators,
+      PendingWork work,
+      SyncDiagnosis diagnosis,
+      BiFunction<PeerId, Runnable, PeerSync> newPeerSync,
+      IntFunction<List<MissingData>> missing,
+      List<StorageWorker> storages,
+      CompletableFuture<SyncResult> result) {
+    this.executor = executor;
+    this.stored = stored;
+    this.links = links;
+    this.replicators = replicators;
+    this.work = work;
+    this.diagnosis = diagnosis;
+    this.newPeerSync = newPeerSync;
+    this.missing = missing;
+    this.storages = List.copyOf(storages);
+    this.result = result;
+  }
+
+  void start(Duration timeout) {
+    stored.events().addListener(this);
+    Scheduler.Cancellation timer = executor.runAfter(timeout, () -> end(isFinished()));
+    var unused =
+        result.whenComplete(
+            (done, failure) ->
+                executor.run(
+                    () -> {
+                      timer.cancel();
+                      stored.events().removeListener(this);
+                      peers.values().forEach(PeerSync::close);
+                    }));
+    links.pools().redialAll();
+    links.compareAll();
+    stored.events().notifyListeners(ReplicaEvents.Listener::syncRequested);
+    check();
+  }
+
+  @Override
+  public void syncStateChanged() {
+    if (!isCheckScheduled) {
+      isCheckScheduled = true;
+      var unused = executor.runAfter(CHECK_DELAY, this::check);
+    }
+  }
+
+  @Override
+  public void scopeJoined(ScopeId scope) {
+    areStoragesDue = true;
+    peers.values().forEach(PeerSync::repeatLastQuestion);
+    syncStateChanged();
+  }
+
+  @Override
+  public void scopeLeft(ScopeId scope) {
+    syncStateChanged();
+  }
+
+  /** An entry in a member log may let two devices share further scopes. */
+  @Override
+  public void changed(ChangeEvent change) {
+    if (stored.isMemberLog(change.scope())) {
+      areStoragesDue = true;
+      peers.values().forEach(peer -> peer.repeat(change.scope()));
+    }
+    syncStateChanged();
+  }
+
+  private void check() {
+    isCheckScheduled = false;
+    if (hasEnded || result.isDone()) {
+      return;
+    }
+    try {
+      updatePeers();
+      updateStorages();
+      if (!work.isIdle() && !isAwaitingWork) {
+        isAwaitingWork = true;
+        var unused =
+            work.afterDownloads(any -> true)
+                .thenRun(
+                    () -> {
+                      isAwaitingWork = false;
+                      syncStateChanged();
+                    });
+      }
+      boolean isDialling =
+          links.hasHandshakes() || unsyncedReplicators().anyMatch(one -> one.lastError().isEmpty());
+      if (isFinished() && hasReachedAny() && !isDialling) {
+        end(true);
+      }
+    } catch (RuntimeException e) {
+      result.completeExceptionally(e);
+    }
+  }
+
+  private void updatePeers() {
+    for (PeerStatus status : links.status()) {
+      if (!status.shared().isEmpty()
+          || (peers.containsKey(status.peer()) && !links.hasHandshakes())) {
+        peers
+            .computeIfAbsent(status.peer(), id -> newPeerSync.apply(id, this::syncStateChanged))
+            .update(status);
+      }
+    }
+  }
+
+  private void updateStorages() {
+    if (areStoragesDue && storageRuns.values().stream().allMatch(CompletableFuture::isDone)) {
+      areStoragesDue = false;
+      for (StorageWorker storage : storages) {
+        CompletableFuture<StorageStatus> run = storage.sync();
+        storageRuns.put(storage, run);
+        var unused = run.whenComplete((status, failure) -> executor.run(this::syncStateChanged));
+      }
+    }
+  }
+
+  private boolean isFinished() {
+    return peers.entrySet().stream()
+            .allMatch(
+                one ->
+                    one.getValue().isFinished()
+                        || (!one.getValue().hasAnswered() && !links.isLinked(one.getKey())))
+        && !areStoragesDue
+        && storageRuns.values().stream().allMatch(CompletableFuture::isDone)
+        && work.isIdle()
+        && missing.apply(1).isEmpty();
+  }
+
+  private List<PeerId> reachedPeers() {
+    return peers.entrySet().stream()
+        .filter(one -> one.getValue().hasAnswered())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private boolean hasReachedStorage() {
+    return storageRuns.values().stream().anyMatch(run -> !run.isCompletedExceptionally());
+  }
+
+  private boolean hasReachedAny() {
+    return hasReachedStorage() || !reachedPeers().isEmpty();
+  }
+
+  private boolean hasSynced(ScopeId scope) {
+    return hasReachedStorage()
+        || peers.values().stream().anyMatch(peer -> peer.hasConfirmed(scope));
+  }
+
+  /** An invite adds one replicator for each address of a peer, and one working address suffices. */
+  private Stream<Replicator> unsyncedReplicators() {
+    List<PeerId> reached = reachedPeers();
+    return replicators.list((peer, selection) -> 0).stream()
+        .filter(one -> !one.isPaused() && one.peer().filter(reached::contains).isEmpty())
+        .filter(
+            one ->
+                reached.stream().noneMatch(peer -> one.address().text().endsWith("/p2p/" + peer)));
+  }
+
+  private void end(boolean isFinished) {
+    if (!hasEnded) {
+      hasEnded = true;
+      var unused =
+          executor
+              .call(() -> diagnosis.findGaps(reachedPeers(), hasReachedStorage(), this::hasSynced))
+              .thenCompose(gaps -> gaps)
+              .thenApply(gaps -> result.complete(toResult(isFinished, gaps)))
+              .exceptionally(result::completeExceptionally);
+    }
+  }
+
+  private SyncResult toResult(boolean isFinished, Map<ScopeId, String> gaps) {
+    Map<String, String> unreachable = new HashMap<>();
+    gaps.forEach((scope, reason) -> unreachable.put("scope " + scope.hex(), reason));
+    unsyncedReplicators()
+        .filter(one -> !replicators.isHintFor(one.address(), this::hasSynced))
+        .forEach(
+            one -> unreachable.put(one.address().text(), one.lastError().orElse("no answer yet")));
+    storageRuns.forEach(
+        (storage, run) -> {
+          if (!run.isDone() || run.isCompletedExceptionally()) {
+            StorageStatus status = storage.status();
+            unreachable.put(status.address(), status.trouble().orElse("the sync has not finished"));
+          }
+        });
+    List<PeerId> synced = new ArrayList<>();
+    List<SyncResult.UnfinishedPeer> unfinished = new ArrayList<>();
+    peers.forEach(
+        (id, peer) -> {
+          if (!peer.hasAnswered()) {
+            if (links.isLinked(id) && !peer.isFinished()) {
+              unreachable.put("/p2p/" + id, "connected, but no answer yet");
+            }
+          } else if (!peer.isFinished()) {
+            unfinished.add(peer.toUnfinished());
+          } else if (!links.isExcluded(id)) {
+            synced.add(id);
+          }
+        });
+    SyncResult.Outcome outcome;
+    if (!hasReachedAny()) {
+      outcome = SyncResult.Outcome.NO_PEER;
+    } else if (!isFinished) {
+      outcome = SyncResult.Outcome.TIMED_OUT;
+    } else {
+      outcome =
+          unreachable.isEmpty() && (!synced.isEmpty() || hasReachedStorage())
+              ? SyncResult.Outcome.COMPLETE
+              : SyncResult.Outcome.PARTIAL;
+    }
+    return new SyncResult(
+        outcome, synced, unfinished, unreachable, missing.apply(SyncResult.WAITING_MAX));
+  }
+}

@@ -1,0 +1,151 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.PeerStatus;
+import dev.pleach.replica.SyncResult;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The part of a one-time sync that concerns one peer. The peer first confirms each shared scope. A
+ * last question then shows that the peer has no further scope to join and no attachment to
+ * download. Must be used only on the engine thread.
+ */
+final class PeerSync {
+  private final PeerId peer;
+  private final PeerLinks links;
+  private final Questions questions;
+  private final Inquiries inquiries;
+  private final AttachmentDelivery attachments;
+  private final Runnable onProgress;
+  private final Map<ScopeId, Inquiries.Inquiry> unconfirmed = new TreeMap<>();
+  private final Set<ScopeId> confirmed = new HashSet<>();
+
+  /** The scopes that the session lists as shared, although the peer has left them. */
+  private final Set<ScopeId> declined = new HashSet<>();
+
+  private Optional<CompletableFuture<?>> lastQuestion = Optional.empty();
+  private boolean hasAnswered;
+  private boolean isFinished;
+  private long behind;
+
+  PeerSync(
+      PeerId peer,
+      PeerLinks links,
+      Questions questions,
+      Inquiries inquiries,
+      AttachmentDelivery attachments,
+      Runnable onProgress) {
+    this.peer = peer;
+    this.links = links;
+    this.questions = questions;
+    this.inquiries = inquiries;
+    this.attachments = attachments;
+    this.onProgress = onProgress;
+  }
+
+  void update(PeerStatus status) {
+    behind = status.behind();
+    List.copyOf(unconfirmed.keySet()).stream()
+        .filter(scope -> !status.shared().contains(scope))
+        .forEach(this::stopAsking);
+    status.shared().stream()
+        .filter(
+            scope ->
+                !confirmed.contains(scope)
+                    && !declined.contains(scope)
+                    && !unconfirmed.containsKey(scope))
+        .sorted()
+        .forEach(this::ask);
+    if (status.shared().isEmpty()) {
+      isFinished = true;
+    } else if (unconfirmed.isEmpty() && lastQuestion.isEmpty()) {
+      askLastQuestion(Collections.min(status.shared()));
+    }
+  }
+
+  private void ask(ScopeId scope) {
+    repeatLastQuestion();
+    Inquiries.Inquiry inquiry =
+        inquiries.start(scope, Set.of(), peer::equals, answer -> onAnswer(scope, answer));
+    unconfirmed.put(scope, inquiry);
+    inquiry.ask(peer);
+  }
+
+  private void onAnswer(ScopeId scope, Answer answer) {
+    hasAnswered |= answer.has(Flag.SHARES) && links.sendsReports(peer);
+    if (answer.isInSync() || answer.has(Flag.DECLINES)) {
+      (answer.isInSync() ? confirmed : declined).add(scope);
+      stopAsking(scope);
+    }
+    onProgress.run();
+  }
+
+  private void askLastQuestion(ScopeId scope) {
+    CompletableFuture<Answer> answer =
+        attachments
+            .askAboutUnsent(peer)
+            .thenCompose(done -> questions.ask(peer, scope, Set.of(Flag.WAIT)));
+    lastQuestion = Optional.of(answer);
+    var unused =
+        answer.thenAccept(
+            received -> {
+              if (lastQuestion.equals(Optional.of(answer))) {
+                isFinished = !received.flags().isEmpty();
+                hasAnswered |= isFinished;
+                lastQuestion = lastQuestion.filter(any -> isFinished);
+                onProgress.run();
+              }
+            });
+  }
+
+  /** Must be called when either side may join further scopes. */
+  void repeatLastQuestion() {
+    if (links.isLinked(peer)) {
+      lastQuestion = Optional.empty();
+      isFinished = false;
+      declined.clear();
+    }
+  }
+
+  /** Requires a new confirmation of a scope. */
+  void repeat(ScopeId scope) {
+    if (links.isLinked(peer)) {
+      confirmed.remove(scope);
+      stopAsking(scope);
+    }
+  }
+
+  private void stopAsking(ScopeId scope) {
+    Optional.ofNullable(unconfirmed.remove(scope)).ifPresent(Inquiries.Inquiry::close);
+  }
+
+  boolean hasAnswered() {
+    return hasAnswered;
+  }
+
+  boolean isFinished() {
+    return isFinished;
+  }
+
+  boolean hasConfirmed(ScopeId scope) {
+    return confirmed.contains(scope);
+  }
+
+  SyncResult.UnfinishedPeer toUnfinished() {
+    return new SyncResult.UnfinishedPeer(peer, List.copyOf(unconfirmed.keySet()), behind);
+  }
+
+  void close() {
+    unconfirmed.values().forEach(Inquiries.Inquiry::close);
+  }
+}

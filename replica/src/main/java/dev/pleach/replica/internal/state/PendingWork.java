@@ -1,0 +1,95 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.Scheduler;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Tracks the joins and downloads that the application's layer has begun, so that a sync can wait
+ * for them. Thread-safe.
+ */
+public final class PendingWork {
+  /**
+   * One join causes further joins. The limit keeps a node that always has some join from never
+   * answering.
+   */
+  private static final int JOIN_ROUNDS_MAX = 8;
+
+  private final Scheduler scheduler;
+  private final Set<CompletableFuture<?>> joins = ConcurrentHashMap.newKeySet();
+  private final Map<CompletableFuture<?>, ScopeId> downloads = new ConcurrentHashMap<>();
+
+  PendingWork(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  public void addJoin(CompletionStage<?> work) {
+    CompletableFuture<?> ended = work.handle((result, failure) -> true).toCompletableFuture();
+    joins.add(ended);
+    var unused = ended.thenRun(() -> joins.remove(ended));
+  }
+
+  public void addDownload(ScopeId scope, CompletionStage<?> work) {
+    CompletableFuture<?> ended = work.handle((result, failure) -> true).toCompletableFuture();
+    downloads.put(ended, scope);
+    var unused = ended.thenRun(() -> downloads.remove(ended));
+  }
+
+  boolean isIdle() {
+    return joins.isEmpty() && downloads.isEmpty();
+  }
+
+  /** Completes on the engine thread. */
+  CompletableFuture<Void> afterJoins() {
+    return afterJoins(JOIN_ROUNDS_MAX);
+  }
+
+  private CompletableFuture<Void> afterJoins(int rounds) {
+    return after(joins.stream())
+        .thenCompose(
+            done ->
+                joins.isEmpty() || rounds == 1
+                    ? CompletableFuture.completedFuture(null)
+                    : afterJoins(rounds - 1));
+  }
+
+  /**
+   * Completes on the engine thread. Waits twice, because the first work may be a search for missing
+   * attachments.
+   */
+  CompletableFuture<Void> afterDownloads(Predicate<ScopeId> scopes) {
+    Function<Void, CompletableFuture<Void>> wait =
+        done ->
+            after(
+                downloads.entrySet().stream()
+                    .filter(one -> scopes.test(one.getValue()))
+                    .map(Map.Entry::getKey));
+    return afterJoins().thenCompose(wait).thenCompose(wait);
+  }
+
+  private CompletableFuture<Void> after(Stream<CompletableFuture<?>> work) {
+    CompletableFuture<Void> result = new CompletableFuture<>();
+    List<CompletableFuture<?>> all = work.toList();
+    AtomicInteger remaining = new AtomicInteger(all.size() + 1);
+    Runnable countDown =
+        () -> {
+          if (remaining.decrementAndGet() == 0) {
+            scheduler.run(() -> result.complete(null));
+          }
+        };
+    for (CompletableFuture<?> one : all) {
+      var unused = one.thenRun(countDown);
+    }
+    countDown.run();
+    return result;
+  }
+}

@@ -1,0 +1,168 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.replica.internal.attachment.LocalAttachment;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.peers.PeerNotices;
+import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Sends questions to peers, and repeats each question until its answer arrives or the connection
+ * ends. Must be used only on the engine thread.
+ */
+final class Questions implements ReplicaEvents.Listener {
+  /**
+   * The maximum number of unanswered questions to one peer. Questions and answers then fit the
+   * queue of notices.
+   */
+  static final int SENT_MAX = 48;
+
+  private static final Duration RETRY_DELAY_MIN = Duration.ofSeconds(2);
+  private static final Duration RETRY_DELAY_MAX = Duration.ofSeconds(30);
+
+  private record Question(
+      ScopeId scope,
+      Set<Flag> flags,
+      Optional<LocalAttachment> attachment,
+      CompletableFuture<Answer> result) {}
+
+  private record Sent(Question question, ScopeReport report, long sequence) {}
+
+  private static final class PeerQueue {
+    final Deque<Question> waiting = new ArrayDeque<>();
+    final Map<Long, Sent> sent = new LinkedHashMap<>();
+  }
+
+  private final Scheduler scheduler;
+  private final PeerLinks links;
+  private final ScopeReporter reporter;
+  private final EarlierPeers earlierPeers;
+  private final Map<PeerId, PeerQueue> queues = new HashMap<>();
+
+  /**
+   * An answer is valid only on the connection of its question, so the numbers need not survive a
+   * restart.
+   */
+  private long lastNumber;
+
+  Questions(
+      Scheduler scheduler, PeerLinks links, ScopeReporter reporter, EarlierPeers earlierPeers) {
+    this.scheduler = scheduler;
+    this.links = links;
+    this.reporter = reporter;
+    this.earlierPeers = earlierPeers;
+    links
+        .notices()
+        .setHandler(
+            PeerNotices.Kind.ANSWER,
+            (peer, payload) ->
+                ScopeReport.decode(payload).ifPresent(report -> onAnswer(peer, report)));
+  }
+
+  CompletableFuture<Answer> ask(PeerId peer, ScopeId scope, Set<Flag> flags) {
+    return ask(peer, scope, flags, Optional.empty());
+  }
+
+  /** The result never fails. The caller may cancel the result. */
+  CompletableFuture<Answer> ask(
+      PeerId peer, ScopeId scope, Set<Flag> flags, Optional<LocalAttachment> attachment) {
+    if (!links.shares(peer, scope) || (attachment.isPresent() && !links.sendsReports(peer))) {
+      return CompletableFuture.completedFuture(Answer.none(peer));
+    }
+    if (!links.sendsReports(peer)) {
+      return earlierPeers.ask(peer, scope, flags);
+    }
+    CompletableFuture<Answer> result = new CompletableFuture<>();
+    PeerQueue queue = queues.computeIfAbsent(peer, any -> new PeerQueue());
+    queue.waiting.add(new Question(scope, flags, attachment, result));
+    sendWaiting(peer, queue);
+    return result;
+  }
+
+  private void sendWaiting(PeerId peer, PeerQueue queue) {
+    while (queue.sent.size() < SENT_MAX && !queue.waiting.isEmpty()) {
+      Question question = queue.waiting.remove();
+      if (!question.result.isDone()) {
+        ScopeReport report =
+            reporter.create(
+                ++lastNumber, peer, question.scope, question.flags, question.attachment);
+        queue.sent.put(lastNumber, new Sent(question, report, reporter.commitSequence()));
+        var unused =
+            question.result.whenComplete(
+                (answer, cancelled) -> {
+                  queue.sent.remove(report.number());
+                  sendWaiting(peer, queue);
+                });
+        send(peer, report, question.result, RETRY_DELAY_MIN);
+      }
+    }
+  }
+
+  private void send(
+      PeerId peer, ScopeReport report, CompletableFuture<Answer> result, Duration delay) {
+    links.notices().send(peer, PeerNotices.Kind.QUESTION, report.encode());
+    Scheduler.Cancellation timer =
+        scheduler.runAfter(
+            delay,
+            () -> {
+              if (!result.isDone()) {
+                send(peer, report, result, nextDelay(delay));
+              }
+            });
+    var unused = result.whenComplete((answer, cancelled) -> timer.cancel());
+  }
+
+  static Duration nextDelay(Duration delay) {
+    return Collections.min(List.of(delay.multipliedBy(2), RETRY_DELAY_MAX));
+  }
+
+  private void onAnswer(PeerId peer, ScopeReport report) {
+    PeerQueue queue = queues.get(peer);
+    Sent sent = queue == null ? null : queue.sent.get(report.number());
+    if (sent != null && sent.report.scope().equals(report.scope())) {
+      Answer current = reporter.receive(peer, report);
+      sent.question.result.complete(
+          current.isInSync()
+              ? current
+              : reporter.receive(peer, report, sent.report, sent.sequence));
+    }
+  }
+
+  /** The state at the time of a question proves nothing once documents have been deleted. */
+  @Override
+  public void scopeLeft(ScopeId scope) {
+    new TreeMap<>(queues)
+        .forEach(
+            (peer, queue) ->
+                List.copyOf(queue.sent.values()).stream()
+                    .filter(sent -> sent.question.scope.equals(scope))
+                    .forEach(sent -> sent.question.result.complete(Answer.none(peer))));
+  }
+
+  @Override
+  public void peerDisconnected(PeerId peer) {
+    PeerQueue queue = queues.remove(peer);
+    if (queue != null) {
+      List<Question> all = new ArrayList<>(queue.waiting);
+      queue.waiting.clear();
+      queue.sent.values().forEach(sent -> all.add(sent.question));
+      all.forEach(question -> question.result.complete(Answer.none(peer)));
+    }
+  }
+}

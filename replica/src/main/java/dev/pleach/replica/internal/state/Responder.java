@@ -1,0 +1,105 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.peers.PeerNotices;
+import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Answers the questions of peers. Must be used only on the engine thread. */
+final class Responder implements ReplicaEvents.Listener {
+  private final PeerLinks links;
+  private final ScopeReporter reporter;
+  private final PendingWork work;
+  private final DeletionPolicy policy;
+  private final AttachmentDelivery attachments;
+
+  /** For each connection, the numbers of the questions that wait for pending work. */
+  private final Map<PeerId, Set<Long>> deferred = new HashMap<>();
+
+  Responder(
+      PeerLinks links,
+      ScopeReporter reporter,
+      PendingWork work,
+      DeletionPolicy policy,
+      AttachmentDelivery attachments) {
+    this.links = links;
+    this.reporter = reporter;
+    this.work = work;
+    this.policy = policy;
+    this.attachments = attachments;
+    links
+        .notices()
+        .setHandler(
+            PeerNotices.Kind.QUESTION,
+            (peer, payload) ->
+                ScopeReport.decode(payload).ifPresent(question -> onQuestion(peer, question)));
+    links.notices().setScopeHandler(PeerNotices.Kind.LEAVING, this::onLeaving);
+  }
+
+  private void onQuestion(PeerId peer, ScopeReport question) {
+    if (!question.has(Flag.WAIT)) {
+      answer(peer, question);
+      return;
+    }
+    Set<Long> numbers = deferred.computeIfAbsent(peer, any -> new HashSet<>());
+    if (numbers.size() < Questions.SENT_MAX && numbers.add(question.number())) {
+      CompletableFuture<Void> idle =
+          question.attachment().isPresent() && links.shares(peer, question.scope())
+              ? work.afterDownloads(question.scope()::equals)
+              : work.afterJoins();
+      // If the store fails, the peer repeats the question.
+      var unused =
+          idle.thenRun(
+              () -> {
+                if (numbers.remove(question.number()) && !links.isSearchingScopesFor(peer)) {
+                  answer(peer, question);
+                }
+              });
+    }
+  }
+
+  private void answer(PeerId peer, ScopeReport question) {
+    ScopeId scope = question.scope();
+    Set<Flag> flags = EnumSet.noneOf(Flag.class);
+    if (links.shares(peer, scope)) {
+      // The question comes first, because the peer may be about to delete the only complete copy.
+      Answer unused = reporter.receive(peer, question);
+      boolean keeps = question.has(Flag.KEEP) && policy.accept(scope);
+      if (keeps) {
+        flags.add(Flag.KEEP);
+        reporter.onReleased(peer, scope);
+      }
+      if (question.attachment().filter(one -> attachments.confirm(scope, one, keeps)).isPresent()) {
+        flags.add(Flag.HAS_ATTACHMENT);
+      }
+    }
+    links
+        .notices()
+        .send(
+            peer,
+            PeerNotices.Kind.ANSWER,
+            reporter.create(question.number(), peer, scope, flags, Optional.empty()).encode());
+  }
+
+  /** Answers a peer of an earlier release. */
+  private void onLeaving(PeerId peer, ScopeId scope) {
+    if (policy.accept(scope)) {
+      reporter.onReleased(peer, scope);
+      links.notices().send(peer, PeerNotices.Kind.STAYING, scope.bytes());
+    }
+  }
+
+  @Override
+  public void peerDisconnected(PeerId peer) {
+    Optional.ofNullable(deferred.remove(peer)).ifPresent(Set::clear);
+  }
+}

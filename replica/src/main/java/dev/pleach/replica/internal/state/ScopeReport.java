@@ -1,0 +1,92 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.sync.Sum128;
+import dev.pleach.replica.internal.attachment.LocalAttachment;
+import java.nio.ByteBuffer;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Describes the state of a scope on the sender. A question and its answer both carry a report
+ * (docs/spec/wire.md#reports).
+ *
+ * @param number identifies a question, and is repeated in its answer
+ * @param attachment the attachment that a question is about
+ */
+record ScopeReport(
+    long number,
+    ScopeId scope,
+    Set<Flag> flags,
+    Sum128 digest,
+    Optional<LocalAttachment> attachment) {
+  private static final int ID_BYTES = 32;
+  private static final int BYTES_MIN = Long.BYTES + ID_BYTES + Short.BYTES + Sum128.BYTES;
+  private static final int ATTACHMENT_BYTES = ID_BYTES + Long.BYTES;
+
+  /** The ordinal of a flag is the number of its bit. */
+  enum Flag {
+    /** The sender syncs the scope with the receiver. */
+    SHARES,
+    /** The sender's session has found nothing to transfer. */
+    IN_SYNC,
+    /** The sender has the whole scope, and lists all documents to the receiver. */
+    COMPLETE,
+    /**
+     * In a question, the sender wants to delete its copy. In an answer, the sender will keep its
+     * own copy.
+     */
+    KEEP,
+    /**
+     * The answer must wait for the receiver's pending joins, or for its downloads if the question
+     * names an attachment.
+     */
+    WAIT,
+    /** The sender stores the whole attachment. */
+    HAS_ATTACHMENT,
+    /** A quota has refused the most recent blocks of the scope. */
+    OVER_QUOTA,
+    /** The sender does not offer the scope to the receiver. */
+    DECLINES
+  }
+
+  boolean has(Flag flag) {
+    return flags.contains(flag);
+  }
+
+  byte[] encode() {
+    ByteBuffer out =
+        ByteBuffer.allocate(BYTES_MIN + (attachment.isPresent() ? ATTACHMENT_BYTES : 0));
+    int bits = flags.stream().mapToInt(flag -> 1 << flag.ordinal()).sum();
+    out.putLong(number).put(scope.bytes()).putShort((short) bits).put(digest.bytes());
+    attachment.ifPresent(one -> out.put(one.id().bytes()).putLong(one.bytes()));
+    return out.array();
+  }
+
+  /** Returns empty for a payload that is too short. Ignores unknown flags and further bytes. */
+  static Optional<ScopeReport> decode(byte[] payload) {
+    if (payload.length < BYTES_MIN) {
+      return Optional.empty();
+    }
+    ByteBuffer in = ByteBuffer.wrap(payload);
+    long number = in.getLong();
+    ScopeId scope = ScopeId.of(read(in, ID_BYTES));
+    int bits = in.getShort();
+    Set<Flag> flags = EnumSet.allOf(Flag.class);
+    flags.removeIf(flag -> (bits & (1 << flag.ordinal())) == 0);
+    Sum128 digest = Sum128.of(read(in, Sum128.BYTES));
+    Optional<LocalAttachment> attachment =
+        in.remaining() < ATTACHMENT_BYTES
+            ? Optional.empty()
+            : Optional.of(new LocalAttachment(Digest.of(read(in, ID_BYTES)), in.getLong()));
+    return Optional.of(new ScopeReport(number, scope, flags, digest, attachment));
+  }
+
+  private static byte[] read(ByteBuffer in, int length) {
+    byte[] bytes = new byte[length];
+    in.get(bytes);
+    return bytes;
+  }
+}

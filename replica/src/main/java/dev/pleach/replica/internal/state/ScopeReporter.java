@@ -1,0 +1,163 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.sync.Flow;
+import dev.pleach.dag.sync.Sum128;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.internal.attachment.LocalAttachment;
+import dev.pleach.replica.internal.ingest.QuotaEnforcer;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.peers.PeerNotices;
+import dev.pleach.replica.internal.peers.SharedScopeState;
+import dev.pleach.replica.internal.scope.ScopeCompleteness;
+import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import dev.pleach.replica.internal.store.CommitSequence;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * Creates the reports of this device, and records what a peer's report proves. Must be used only on
+ * the engine thread.
+ */
+final class ScopeReporter implements ReplicaEvents.Listener {
+  private final LocalStore local;
+  private final StoredReplica stored;
+  private final PeerLinks links;
+  private final QuotaEnforcer quotas;
+
+  /** For each connected peer, the scopes in which its quota has refused blocks. */
+  private final Map<PeerId, Set<ScopeId>> overQuota = new HashMap<>();
+
+  ScopeReporter(LocalStore local, StoredReplica stored, PeerLinks links, QuotaEnforcer quotas) {
+    this.local = local;
+    this.stored = stored;
+    this.links = links;
+    this.quotas = quotas;
+  }
+
+  long commitSequence() {
+    return CommitSequence.read(local.store().indexes()).current();
+  }
+
+  /** Reveals no state of a scope that the peer does not share. */
+  ScopeReport create(
+      long number,
+      PeerId peer,
+      ScopeId scope,
+      Set<Flag> further,
+      Optional<LocalAttachment> attachment) {
+    Optional<SharedScopeState> state = links.stateOf(peer, scope);
+    Set<Flag> flags = EnumSet.noneOf(Flag.class);
+    flags.addAll(further);
+    if (!links.offers(peer, scope)) {
+      flags.add(Flag.DECLINES);
+    }
+    state.ifPresent(
+        shared -> {
+          flags.add(Flag.SHARES);
+          if (shared.isInSync()) {
+            flags.add(Flag.IN_SYNC);
+          }
+          if (shared.listsAll()
+              && shared.flow().sends()
+              && stored.completeness().isComplete(scope)) {
+            flags.add(Flag.COMPLETE);
+          }
+          if (quotas.hasRefused(scope)) {
+            flags.add(Flag.OVER_QUOTA);
+          }
+        });
+    return new ScopeReport(
+        number, scope, flags, state.map(SharedScopeState::digest).orElse(Sum128.ZERO), attachment);
+  }
+
+  /** Compares a peer's report with the current state. */
+  Answer receive(PeerId peer, ScopeReport theirs) {
+    ScopeReport ours = create(0, peer, theirs.scope(), Set.of(), Optional.empty());
+    return receive(peer, theirs, ours, commitSequence());
+  }
+
+  /**
+   * Compares a peer's report with the report that this device has created after the given commit.
+   */
+  Answer receive(PeerId peer, ScopeReport theirs, ScopeReport ours, long sequence) {
+    ScopeId scope = theirs.scope();
+    SharedScopeState state = links.stateOf(peer, scope).orElse(null);
+    if (state == null || !theirs.has(Flag.SHARES)) {
+      return new Answer(
+          peer,
+          theirs.has(Flag.DECLINES) ? Set.of(Flag.DECLINES) : Set.of(),
+          OptionalLong.empty(),
+          false);
+    }
+    recordQuota(peer, scope, theirs.has(Flag.OVER_QUOTA));
+    boolean isEqual =
+        state.flow() != Flow.NONE && ours.has(Flag.SHARES) && ours.digest().equals(theirs.digest());
+    // A filter may be about to change, and one-way peers may differ, so the sessions decide in
+    // these cases.
+    boolean isFiltered = !state.requestsAll() || !state.peerRequestsAll();
+    boolean isInSync =
+        (isEqual && (!isFiltered || ours.has(Flag.IN_SYNC)))
+            || (state.flow() != Flow.BOTH && ours.has(Flag.IN_SYNC) && theirs.has(Flag.IN_SYNC));
+    if (!isInSync || stored.isInDoubt()) {
+      return new Answer(peer, theirs.flags(), OptionalLong.empty(), false);
+    }
+    boolean isSource = theirs.has(Flag.COMPLETE) || stored.completeness().acceptsAnySource(scope);
+    if (isSource && state.requestsAll() && state.flow().takes()) {
+      stored.completeness().set(scope, ScopeCompleteness.State.COMPLETE);
+    }
+    boolean hasAll = state.listsAll() && (isEqual || state.flow().sends());
+    stored.recordSync(peer, scope, sequence, hasAll && state.flow().sends());
+    return new Answer(peer, theirs.flags(), OptionalLong.of(sequence), hasAll);
+  }
+
+  /** Records that a peer may now delete its copy. A subscriber's copy has never counted. */
+  void onReleased(PeerId peer, ScopeId scope) {
+    if (links.stateOf(peer, scope).filter(SharedScopeState::peerRequestsAll).isPresent()) {
+      stored.withdrawAgreement(peer, scope);
+    }
+  }
+
+  private void recordQuota(PeerId peer, ScopeId scope, boolean isOver) {
+    if (isOver != isOverQuota(peer, scope)) {
+      Set<ScopeId> scopes = overQuota.computeIfAbsent(peer, any -> new HashSet<>());
+      boolean unused = isOver ? scopes.add(scope) : scopes.remove(scope);
+      stored.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+    }
+  }
+
+  boolean isOverQuota(PeerId peer, ScopeId scope) {
+    return overQuota.getOrDefault(peer, Set.of()).contains(scope);
+  }
+
+  /** Tells the peer why its blocks were refused. The number 0 belongs to no pending question. */
+  @Override
+  public void quotaExceeded(PeerId peer, ScopeId scope) {
+    if (links.sendsReports(peer)) {
+      links
+          .notices()
+          .send(
+              peer,
+              PeerNotices.Kind.QUESTION,
+              create(0, peer, scope, Set.of(), Optional.empty()).encode());
+    }
+  }
+
+  @Override
+  public void peerAcknowledged(PeerId peer, ScopeId scope) {
+    Optional.ofNullable(overQuota.get(peer)).ifPresent(scopes -> scopes.remove(scope));
+  }
+
+  @Override
+  public void peerDisconnected(PeerId peer) {
+    overQuota.remove(peer);
+  }
+}

@@ -1,0 +1,262 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.Coverage;
+import dev.pleach.replica.Direction;
+import dev.pleach.replica.PeerSyncState;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.SyncReason;
+import dev.pleach.replica.SyncStates;
+import dev.pleach.replica.internal.partial.PartialSyncService;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.peers.Replicators;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.scope.Selection;
+import dev.pleach.replica.internal.scope.StoredReplica;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Describes what has not synced, and why. Must be used only on the engine thread. */
+public final class SyncDiagnosis {
+  private final Scopes scopes;
+  private final StoredReplica stored;
+  private final PeerLinks links;
+  private final Replicators replicators;
+  private final PartialSyncService partial;
+  private final ScopeReporter reporter;
+  private final DeletionPolicy policy;
+  private final UnsentDocuments unsent;
+  private final AttachmentDelivery attachments;
+
+  private volatile Function<ScopeMembership, Optional<ScopeId>> catalogues =
+      any -> Optional.empty();
+
+  SyncDiagnosis(
+      Scopes scopes,
+      StoredReplica stored,
+      PeerLinks links,
+      Replicators replicators,
+      PartialSyncService partial,
+      ScopeReporter reporter,
+      DeletionPolicy policy,
+      UnsentDocuments unsent,
+      AttachmentDelivery attachments) {
+    this.scopes = scopes;
+    this.stored = stored;
+    this.links = links;
+    this.replicators = replicators;
+    this.partial = partial;
+    this.reporter = reporter;
+    this.policy = policy;
+    this.unsent = unsent;
+    this.attachments = attachments;
+  }
+
+  /**
+   * Sets the function that returns the catalogue of a scope's database. May be called from any
+   * thread.
+   */
+  public void setCatalogues(Function<ScopeMembership, Optional<ScopeId>> finder) {
+    catalogues = finder;
+  }
+
+  /** Describes the scopes of one database. */
+  public CompletableFuture<SyncStates.Summary> summarize(
+      Set<ScopeId> all, Map<ScopeId, List<DocumentId>> revoked, boolean hasStorage) {
+    List<ScopeId> joined =
+        all.stream().filter(scope -> scopes.find(scope).isPresent()).sorted().toList();
+    return unsent
+        .load(joined)
+        .thenApply(
+            loaded -> {
+              Map<ScopeId, Long> documents = new TreeMap<>();
+              joined.forEach(
+                  scope ->
+                      documents.put(
+                          scope,
+                          Stream.concat(
+                                  unsent.in(scope).stream(),
+                                  revoked.getOrDefault(scope, List.of()).stream())
+                              .distinct()
+                              .count()));
+              long unsentAttachments =
+                  all.stream()
+                      .flatMap(scope -> attachments.unsent(scope).stream())
+                      .distinct()
+                      .count();
+              Optional<SyncReason> reason =
+                  joined.stream()
+                      .flatMap(scope -> membershipReason(scope).stream())
+                      .findFirst()
+                      .or(
+                          () ->
+                              Optional.of(SyncReason.WRITES_REVOKED)
+                                  .filter(
+                                      any -> !revoked.values().stream().allMatch(List::isEmpty)))
+                      .or(() -> networkReason(joined, hasStorage));
+              Optional<Instant> lastSync =
+                  joined.stream()
+                      .filter(scope -> !stored.isMemberLog(scope))
+                      .flatMap(scope -> stored.lastSyncTime(scope).stream())
+                      .min(Comparator.naturalOrder());
+              Set<ScopeId> incomplete =
+                  joined.stream()
+                      .filter(scope -> !hasEverything(scope))
+                      .collect(Collectors.toSet());
+              return new SyncStates.Summary(
+                  documents, unsentAttachments, incomplete, lastSync, reason);
+            });
+  }
+
+  private boolean hasEverything(ScopeId scope) {
+    return partial.isPartial(scope)
+        ? partial.requests().coverage(scope).isComplete()
+        : stored.completeness().isComplete(scope);
+  }
+
+  private Optional<SyncReason> membershipReason(ScopeId scope) {
+    return scopes
+        .find(scope)
+        .filter(ScopeMembership::isMemberLog)
+        .flatMap(ScopeMembership::closedDatabase)
+        .flatMap(database -> scopes.logs().log(database).exclusion());
+  }
+
+  private Optional<SyncReason> networkReason(List<ScopeId> all, boolean hasStorage) {
+    if (!hasStorage
+        && all.stream()
+            .allMatch(scope -> links.peersSharing(scope).stream().allMatch(links::isExcluded))) {
+      return Optional.of(links.pools().isOnline() ? SyncReason.NO_ROUTE : SyncReason.OFFLINE);
+    }
+    return all.stream()
+        .filter(scope -> !hasStorage || partial.isPartial(scope))
+        .flatMap(scope -> scopeReason(scope).stream())
+        .min(Comparator.naturalOrder());
+  }
+
+  private Optional<SyncReason> scopeReason(ScopeId scope) {
+    List<PeerId> receivers =
+        links.peersSharing(scope).stream()
+            .filter(
+                peer ->
+                    links
+                        .stateOf(peer, scope)
+                        .filter(state -> state.flow().sends() && state.listsAll())
+                        .isPresent())
+            .toList();
+    if ((partial.isPartial(scope) && partial.requests().coverage(scope) == Coverage.PEER_TOO_OLD)
+        || (!receivers.isEmpty()
+            && receivers.stream().noneMatch(links::sendsReports)
+            && !attachments.unsent(scope).isEmpty())) {
+      return Optional.of(SyncReason.OLDER_PEER);
+    }
+    if (unsent.in(scope).isEmpty()
+        || !receivers.stream().allMatch(peer -> reporter.isOverQuota(peer, scope))) {
+      return Optional.empty();
+    }
+    return Optional.of(receivers.isEmpty() ? SyncReason.NOT_ACCEPTED : SyncReason.QUOTA);
+  }
+
+  /**
+   * Returns the scopes that a one-time sync has left without data or without a receiver, each with
+   * the reason.
+   */
+  CompletableFuture<Map<ScopeId, String>> findGaps(
+      List<PeerId> reached, boolean hasStorage, Predicate<ScopeId> hasSynced) {
+    List<Selection> selections =
+        new ArrayList<>(reached.stream().map(replicators::selectionFor).toList());
+    if (hasStorage) {
+      selections.add(Selection.ALL);
+    }
+    List<ScopeId> unsynced =
+        scopes.all().keySet().stream()
+            .filter(
+                scope ->
+                    !hasSynced.test(scope)
+                        && isSelected(selections, scope, Direction.PULL)
+                        && wasEverShared(scope))
+            .toList();
+    return unsent
+        .load(unsynced)
+        .thenApply(
+            loaded -> {
+              Map<ScopeId, String> gaps = new TreeMap<>();
+              for (ScopeId scope : scopes.all().keySet()) {
+                if (!stored.completeness().isComplete(scope)
+                    && !partial.isPartial(scope)
+                    && !policy.isLeaving(scope)
+                    && isSelected(selections, scope, Direction.PUSH)) {
+                  gaps.put(scope, "no source with the whole collection has been reached");
+                }
+                if (hasSynced.test(scope)) {
+                  membershipReason(scope).ifPresent(reason -> gaps.put(scope, reason.remedy()));
+                }
+              }
+              partial
+                  .incompleteScopes()
+                  .forEach(
+                      (scope, coverage) ->
+                          gaps.put(scope, "the coverage of the subscriptions is " + coverage));
+              unsynced.stream()
+                  .filter(scope -> !unsent.in(scope).isEmpty())
+                  .forEach(
+                      scope ->
+                          gaps.put(
+                              scope,
+                              "no peer has accepted the changes of "
+                                  + unsent.in(scope).size()
+                                  + " document(s)"));
+              return gaps;
+            });
+  }
+
+  /** Data that the application withholds with a replicator is no gap. */
+  private static boolean isSelected(List<Selection> selections, ScopeId scope, Direction opposite) {
+    return selections.stream().anyMatch(one -> one.covers(scope) && one.direction() != opposite);
+  }
+
+  /** A database that only this device has ever had is no gap either. */
+  private boolean wasEverShared(ScopeId scope) {
+    ScopeId catalogue = scopes.find(scope).flatMap(catalogues).orElse(scope);
+    return !stored.completeness().isComplete(catalogue) || stored.sentUpTo(catalogue).isPresent();
+  }
+
+  /** Describes the given peers, and all peers that have synced one of the scopes of a database. */
+  public List<PeerSyncState> peers(
+      Set<ScopeId> all, Set<ScopeId> collections, Set<PeerId> expected) {
+    Set<PeerId> connected =
+        all.stream()
+            .flatMap(scope -> links.peersSharing(scope).stream())
+            .collect(Collectors.toSet());
+    Set<PeerId> peers = new TreeSet<>(expected);
+    if (expected.isEmpty()) {
+      peers.addAll(connected);
+      all.forEach(scope -> peers.addAll(stored.agreedSince(scope, Long.MIN_VALUE)));
+    }
+    return peers.stream()
+        .map(
+            peer ->
+                new PeerSyncState(
+                    peer,
+                    connected.contains(peer),
+                    all.stream()
+                        .flatMap(scope -> stored.lastSyncTime(peer, scope).stream())
+                        .max(Comparator.naturalOrder()),
+                    stored.changedSinceSynced(peer, collections)))
+        .toList();
+  }
+}

@@ -1,0 +1,159 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.MissingData;
+import dev.pleach.replica.ReplicaPorts;
+import dev.pleach.replica.SyncResult;
+import dev.pleach.replica.internal.attachment.AttachmentGc;
+import dev.pleach.replica.internal.commit.LocalAuthor;
+import dev.pleach.replica.internal.ingest.QuotaEnforcer;
+import dev.pleach.replica.internal.partial.PartialSyncService;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.peers.Replicators;
+import dev.pleach.replica.internal.remote.StorageWorker;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.Acceptance;
+import dev.pleach.replica.internal.scope.ScopeCompleteness;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.LocalStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+/**
+ * Connects the components of the sync state. Must be used only on the engine thread, except for the
+ * accessors.
+ */
+public final class SyncStateService implements Acceptance.Requester {
+  private final EngineExecutor executor;
+  private final StoredReplica stored;
+  private final PeerLinks links;
+  private final Replicators replicators;
+  private final PendingWork work;
+  private final DeletionPolicy policy;
+  private final Questions questions;
+  private final Inquiries inquiries;
+  private final AttachmentDelivery attachments;
+  private final InSyncWaits waits;
+  private final SyncDiagnosis diagnosis;
+
+  /**
+   * Creates the components, and registers their listeners.
+   *
+   * @param waitingScopes supplies the scopes in which documents wait for the rest of a transaction
+   */
+  public SyncStateService(
+      ReplicaPorts ports,
+      EngineExecutor executor,
+      JobRunner jobs,
+      LocalStore local,
+      Scopes scopes,
+      StoredReplica stored,
+      LocalAuthor author,
+      PeerLinks links,
+      Replicators replicators,
+      PartialSyncService partial,
+      QuotaEnforcer quotas,
+      Supplier<Optional<AttachmentGc>> collector,
+      Supplier<Set<ScopeId>> waitingScopes) {
+    this.executor = executor;
+    this.stored = stored;
+    this.links = links;
+    this.replicators = replicators;
+    work = new PendingWork(executor);
+    policy = new DeletionPolicy(local, scopes, author);
+    var reporter = new ScopeReporter(local, stored, links, quotas);
+    var earlierPeers = new EarlierPeers(executor, links, local.rows(), reporter);
+    questions = new Questions(executor, links, reporter, earlierPeers);
+    inquiries = new Inquiries(executor, links, questions);
+    attachments =
+        new AttachmentDelivery(executor, stored.events(), links, questions, policy, collector);
+    waits = new InSyncWaits(ports, stored, links, questions, work, waitingScopes);
+    var unsent = new UnsentDocuments(jobs, local, stored, policy);
+    diagnosis =
+        new SyncDiagnosis(
+            scopes, stored, links, replicators, partial, reporter, policy, unsent, attachments);
+    var responder = new Responder(links, reporter, work, policy, attachments);
+    var completeness = new CompletenessChecker(executor, stored, links, questions, inquiries);
+    List.of(
+            reporter,
+            earlierPeers,
+            questions,
+            inquiries,
+            attachments,
+            waits,
+            unsent,
+            responder,
+            completeness)
+        .forEach(stored.events()::addListener);
+  }
+
+  public ScopeCompleteness completeness() {
+    return stored.completeness();
+  }
+
+  public PendingWork work() {
+    return work;
+  }
+
+  public DeletionPolicy policy() {
+    return policy;
+  }
+
+  public AttachmentDelivery attachments() {
+    return attachments;
+  }
+
+  public InSyncWaits waits() {
+    return waits;
+  }
+
+  public SyncDiagnosis diagnosis() {
+    return diagnosis;
+  }
+
+  public void setStoragePeers(Set<PeerId> peers) {
+    policy.setStoragePeers(peers);
+    inquiries.repeatAll();
+  }
+
+  @Override
+  public Acceptance.Request request(
+      ScopeId scope, Function<Acceptance, CompletionStage<?>> listener) {
+    return new DeletionRequest(scope, executor, links, inquiries, policy, listener);
+  }
+
+  /** Dials the absent peers, and completes the result when the sync ends. */
+  public void syncOnce(
+      List<StorageWorker> storages,
+      IntFunction<List<MissingData>> missing,
+      Duration timeout,
+      CompletableFuture<SyncResult> result) {
+    new OneTimeSync(
+            executor,
+            stored,
+            links,
+            replicators,
+            work,
+            diagnosis,
+            (peer, onProgress) ->
+                new PeerSync(peer, links, questions, inquiries, attachments, onProgress),
+            missing,
+            storages,
+            result)
+        .start(timeout);
+  }
+
+  public void close() {
+    waits.close();
+  }
+}
