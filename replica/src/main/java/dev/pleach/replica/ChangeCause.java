@@ -15,8 +15,8 @@ public enum ChangeCause {
   REPAIRED,
 
   /**
-   * The document was merged again from its stored blocks. Access rights or keys have changed, a
-   * purge has changed the state, or a commit that had reported a failure was found in the store.
+   * The document was merged again from its stored blocks. Access rights or keys have changed, or a
+   * purge has changed the state.
    */
   REEVALUATED,
 

@@ -441,6 +441,20 @@ public final class Replica implements AutoCloseable {
     return engine.history(document);
   }
 
+  /**
+   * Publishes the commits that were stored although their write failed, unless the store accepts no
+   * writes yet. A listener calls this method between two commits, before the listener reads its
+   * initial state. Otherwise the listener could later receive a change that the state contains.
+   *
+   * @throws IllegalStateException if not called on the engine thread
+   * @hidden
+   */
+  @InternalApi
+  public void tryRecoverInDoubtCommits() {
+    executor.assertOnEngineThread();
+    engine.commits().tryRecoverInDoubtCommits();
+  }
+
   /** Returns the documents of a scope that have stored blocks, sorted by id. */
   public CompletionStage<List<DocumentId>> documents(ScopeId scope) {
     return executor.call(() -> engine.localStore().documentsOf(scope));
@@ -463,7 +477,11 @@ public final class Replica implements AutoCloseable {
    */
   public CompletionStage<Subscription> subscribe(
       ScopeId scope, DocumentVisitor visitor, DocumentListener listener) {
-    return executor.call(() -> engine.subscribe(scope, visitor::visit, listener));
+    return executor.call(
+        () -> {
+          tryRecoverInDoubtCommits();
+          return engine.subscribe(scope, visitor::visit, listener);
+        });
   }
 
   /** Subscribes to all later changes to the documents of a scope. */

@@ -111,14 +111,14 @@ class ChangeCauseTest {
   }
 
   @Test
-  void subscriber_failedEditReachedTheStore_receivesReevaluated() {
+  void subscriber_failedEditReachedTheStore_receivesCommitted() {
     device.failAfterWriting(batch -> StoredMarks.changedDocuments(batch) > 0);
     assertThat(device.setTitle("a", "one")).isCompletedExceptionally();
     assertThat(device.changes).isEmpty();
 
     device.scheduler.advance(SubscribedReplica.RECOVERY_DELAY);
 
-    assertThat(device.causesOf("a")).containsExactly(ChangeCause.REEVALUATED);
+    assertThat(device.causesOf("a")).containsExactly(ChangeCause.COMMITTED);
     assertThat(device.changesOf("a").get(0).after().exists()).isTrue();
   }
 }

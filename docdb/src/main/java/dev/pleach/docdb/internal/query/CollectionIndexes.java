@@ -158,9 +158,22 @@ public final class CollectionIndexes {
               + entry.index()
               + "; drop that index first");
     }
-    return storeDefinitions(index.isText())
-        .thenCompose(done -> entry.view())
-        .thenAccept(ready -> {});
+    return finishCreation(entry);
+  }
+
+  /** Retries after a store failure, because the rows of an unfinished index would become stale. */
+  private CompletionStage<Void> finishCreation(OpenIndex entry) {
+    Index index = entry.index();
+    CompletionStage<Void> created =
+        storeDefinitions(index.isText()).thenCompose(done -> entry.view()).thenAccept(ready -> {});
+    scope.retryOnStoreFailure(
+        created,
+        () -> {
+          if (entry.equals(byName.get(name(index)))) {
+            var unused = finishCreation(openIndex(index));
+          }
+        });
+    return created;
   }
 
   /**
@@ -179,9 +192,23 @@ public final class CollectionIndexes {
             || (index.isText() && !entry.index().equals(index))
             || !byName.remove(name(index), entry)
         ? CompletableFuture.completedFuture(false)
-        : storeDefinitions(index.isText())
-            .thenCompose(done -> replica.dropView(scope.id(), viewName(index)))
-            .thenApply(done -> true);
+        : finishDrop(index).thenApply(done -> true);
+  }
+
+  /** Retries after a store failure, because the caller cannot drop an index that is not listed. */
+  private CompletionStage<Void> finishDrop(Index index) {
+    CompletionStage<Void> dropped =
+        storeDefinitions(index.isText())
+            .thenCompose(done -> replica.dropView(scope.id(), viewName(index)));
+    scope.retryOnStoreFailure(
+        dropped,
+        () -> {
+          OpenIndex current = byName.get(name(index));
+          if (current == null || !viewName(current.index()).equals(viewName(index))) {
+            var unused = finishDrop(index);
+          }
+        });
+    return dropped;
   }
 
   private CompletionStage<Void> storeDefinitions(boolean isText) {

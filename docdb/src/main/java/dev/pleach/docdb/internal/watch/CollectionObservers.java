@@ -119,6 +119,12 @@ public final class CollectionObservers implements DocumentListener {
     }
   }
 
+  /** Reports the changes that the view already contains, so that no observer gets them twice. */
+  private void reportPendingChanges() {
+    replica.tryRecoverInDoubtCommits();
+    reportFromView(false);
+  }
+
   /** Reports the differences between the remembered documents and the view. */
   private void reportFromView(boolean isLocal) {
     while (!lastReported.isEmpty() && !scope.isClosed()) {
@@ -142,7 +148,7 @@ public final class CollectionObservers implements DocumentListener {
 
   /** Registers an observer. Must be called on the engine thread, between two commits. */
   private Observation observe(Observation.Observer observer) {
-    reportFromView(false);
+    reportPendingChanges();
     Observation observation = new Observation(observer);
     observations.add(observation);
     return observation;
@@ -190,7 +196,7 @@ public final class CollectionObservers implements DocumentListener {
   private void reportNextPage(
       Observation observation, RowCursor cursor, CompletableFuture<Observation> done) {
     try {
-      reportFromView(false);
+      reportPendingChanges();
       List<Document> next = cursor.nextPage();
       observation.reportPage(next);
       if (cursor

@@ -64,13 +64,25 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   /** Records the state of a watched document before the store changes. */
   void beforeNewBlocks(DocumentId id, WriteBatch.DocumentWrite write) {
     DocumentName name = write.name();
-    if (subscriptions.hasActiveListener(name.scope(), id) && isWatchedAndReadable(name, id)) {
+    if (needsStates(name, id)) {
       write.stateBefore(
           write.isNew()
               ? documents.emptyState(name)
               : write.storedState().orElseGet(() -> documents.open(name).publishedState()));
       documents.trimBytes();
     }
+  }
+
+  /** Computes the earlier state of a document that became watched while its commit was in doubt. */
+  void beforeRecoveredBlocks(DocumentId id, WriteBatch.DocumentWrite write) {
+    DocumentName name = write.name();
+    if (write.stateBefore().isEmpty() && needsStates(name, id)) {
+      write.stateBefore(gate.mergeUpTo(name, write.headsBefore()).snapshot());
+    }
+  }
+
+  private boolean needsStates(DocumentName name, DocumentId id) {
+    return subscriptions.hasActiveListener(name.scope(), id) && isWatchedAndReadable(name, id);
   }
 
   void afterNewBlocks(DocumentId id, WriteBatch.DocumentWrite write, boolean isLocal) {

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.commit;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.port.Batch;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
@@ -11,11 +12,13 @@ import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Commits new blocks, both of local edits and from peers. The blocks and their index updates are
@@ -24,6 +27,8 @@ import java.util.Set;
  * only on the engine thread.
  */
 public final class Committer {
+  private static final Logger LOG = LoggerFactory.getLogger(Committer.class);
+
   private final LocalStore local;
   private final Scopes scopes;
   private final StoredReplica replica;
@@ -95,6 +100,15 @@ public final class Committer {
    */
   void recoverInDoubtCommits() {
     pipeline.recoverInDoubtCommits();
+  }
+
+  /** Resolves in-doubt commits, unless the store accepts no writes yet. */
+  void tryRecoverInDoubtCommits() {
+    try {
+      pipeline.recoverInDoubtCommits();
+    } catch (StoreException e) {
+      LOG.debug("a commit remains in doubt: {}", e.getMessage());
+    }
   }
 
   boolean isWaitingForTransaction(DocumentId document) {
@@ -175,7 +189,11 @@ public final class Committer {
     ScopeAccess access = scopes.access(write.name().scope());
     if (access != ScopeAccess.PUBLIC
         && write.blocks().stream().anyMatch(access::authorizesEarlierBlocks)) {
-      reevaluator.reevaluate(List.of(id));
+      try {
+        reevaluator.reevaluate(List.of(id));
+      } catch (StoreException e) { // The blocks are durable, so listeners must still be notified.
+        LOG.warn("the reevaluation of document {} has failed: {}", id, e.getMessage());
+      }
     }
     notifyListeners(id, write, from);
   }
@@ -218,8 +236,10 @@ public final class Committer {
     private final Optional<PeerId> from;
     private TransactionGate.Change gateChange = TransactionGate.Change.NONE;
 
-    /** The documents that an interrupted recovery has already published. */
-    private final Set<DocumentId> recovered = new HashSet<>();
+    /** The stored writes that recovery has not published yet. Recovery may be interrupted. */
+    private final Deque<WriteBatch.DocumentWrite> unpublished = new ArrayDeque<>();
+
+    private boolean isResolved;
 
     BlockCommit(List<WriteBatch> writeBatches, Optional<PeerId> from) {
       this.writeBatches = writeBatches;
@@ -256,21 +276,50 @@ public final class Committer {
 
     @Override
     public void recover() {
-      gate.onFailed();
-      for (WriteBatch writeBatch : writeBatches) {
-        writeBatch
-            .documentWrites()
-            .forEach(
-                (id, write) -> {
-                  if (local.heads(id).equals(write.heads()) && recovered.add(id)) {
-                    updateSummary(id, write);
-                    notifyListeners(id, write, Optional.empty());
-                    publisher.reload(id);
-                  }
-                });
+      if (!isResolved) {
+        resolve();
       }
+      replica.onBatchRecorded();
       releaser.recover(gateChange);
       gateChange = TransactionGate.Change.NONE;
+      while (!unpublished.isEmpty()) {
+        publishRecovered(unpublished.element());
+        unpublished.remove();
+      }
+    }
+
+    /** Finds out whether the batch was stored, and updates the state in memory accordingly. */
+    private void resolve() {
+      List<WriteBatch.DocumentWrite> writes =
+          writeBatches.stream().flatMap(batch -> batch.documentWrites().values().stream()).toList();
+      boolean isStored =
+          writes.stream()
+              .allMatch(write -> local.heads(write.name().documentId()).equals(write.heads()));
+      isResolved = true;
+      if (isStored) {
+        unpublished.addAll(writes);
+        for (WriteBatch writeBatch : writeBatches) {
+          writeBatch.documentWrites().keySet().forEach(documents::evict);
+          writeBatch.documentWrites().forEach(this::updateSummary);
+          forks.recordForks(writeBatch.forks());
+        }
+      }
+    }
+
+    /** Throws only if a retry may succeed, because all later commits wait for the recovery. */
+    private void publishRecovered(WriteBatch.DocumentWrite write) {
+      DocumentId id = write.name().documentId();
+      try {
+        publisher.beforeRecoveredBlocks(id, write);
+        Committer.this.publish(id, write, from);
+        documents.trimBytes();
+      } catch (RuntimeException e) {
+        documents.evict(id);
+        if (e instanceof StoreException && !(e instanceof CorruptDataException)) {
+          throw e;
+        }
+        LOG.error("the recovered commit of document {} cannot be published", id, e);
+      }
     }
 
     private void updateSummary(DocumentId id, WriteBatch.DocumentWrite write) {

@@ -137,6 +137,11 @@ public final class LocalCommitQueue {
     }
   }
 
+  /** Resolves in-doubt commits, unless the store accepts no writes yet. */
+  public void tryRecoverInDoubtCommits() {
+    committer.tryRecoverInDoubtCommits();
+  }
+
   private void drain() {
     draining = false;
     if (stopped.isPresent()) {

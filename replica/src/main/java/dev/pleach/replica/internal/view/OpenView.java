@@ -54,6 +54,12 @@ public final class OpenView {
   Optional<Position> pendingPosition = Optional.empty();
 
   /**
+   * True while a readable view may lack a reevaluation or a repair. Commits then keep the stored
+   * position, from which a retry or a restart continues.
+   */
+  boolean needsRefresh;
+
+  /**
    * Opens the rows of a view.
    *
    * @param rebuilds the number of times the view was rebuilt because of corruption
@@ -130,6 +136,13 @@ public final class OpenView {
     rows.clear();
     pendingPosition =
         Optional.of(Position.START); // overrides the position stored for the old prefix
+  }
+
+  /** Discards the rows and the position that wait to be written. */
+  void clearPending() {
+    pendingPosition = Optional.empty();
+    pendingDocuments.clear();
+    rows.clear();
   }
 
   StateRecord recordAt(Position position) {

@@ -85,6 +85,8 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
   /** The views that are being dropped and have corrupt rows, which cannot be deleted. */
   private final Set<String> withCorruptRows = new HashSet<>();
 
+  private final JobRunner.Handle refreshRetry;
+
   private boolean closed;
 
   /**
@@ -109,6 +111,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
 
     this.reader = reader;
     this.changeLog = new ChangeLog(store.indexes());
+    this.refreshRetry = jobs.register(JobRunner.Policy.RETRYING, this::retryRefreshes);
   }
 
   // ---- opening and dropping
@@ -181,6 +184,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
   /** Rebuilds a view because some of its rows are corrupt. Other work continues in the meantime. */
   private void rebuild(OpenView open) {
     LOG.warn("rows of {} were corrupt on disk; rebuilding the view from its documents", open.name);
+    open.needsRefresh = false;
     open.startRebuild();
     removeOnFailure(open);
     start(open, () -> catchUp(open));
@@ -454,9 +458,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
 
   private void flush(OpenView open) {
     open.pendingPosition.ifPresent(position -> write(open.rows, open.recordAt(position)));
-    open.pendingPosition = Optional.empty();
-    open.pendingDocuments.clear();
-    open.rows.clear();
+    open.clearPending();
   }
 
   private void write(List<IndexRow> rows, StateRecord record) {
@@ -492,7 +494,9 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
                 .forEach(
                     (open, derived) -> {
                       rows.addAll(derived);
-                      records.add(open.recordAt(position));
+                      if (!open.needsRefresh) {
+                        records.add(open.recordAt(position));
+                      }
                     }));
     return new Batch(List.of(), List.of(), rows, records);
   }
@@ -599,14 +603,39 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
     for (OpenView open : openViewsOf(change.scope())) {
       if (open.isCurrent()) {
         try {
-          while (step(open)) {}
-        } catch (CorruptDataException e) {
-          rebuild(open);
+          refresh(open);
         } catch (StoreException e) {
-          LOG.error("{} will have document {} after a restart", open.name, change.document(), e);
+          LOG.warn("{} will be updated when the store works again: {}", open.name, e.getMessage());
+          refreshRetry.start();
         }
       }
     }
+  }
+
+  /** Processes all changes after the stored position of a readable view. */
+  private void refresh(OpenView open) {
+    open.needsRefresh = false;
+    try {
+      while (step(open)) {}
+    } catch (CorruptDataException e) {
+      rebuild(open);
+    } catch (StoreException e) {
+      open.clearPending(); // Writing these rows later would overwrite the rows of later commits.
+      open.needsRefresh = true;
+      throw e;
+    }
+  }
+
+  private boolean retryRefreshes() {
+    // After one successful write, the failed batch is either in the store or never will be.
+    store.commit(Batch.ofStates(List.of()));
+    for (OpenView open : List.copyOf(views.values())) {
+      if (open.needsRefresh && open.isCurrent()) {
+        refresh(open);
+      }
+    }
+    cache.trim();
+    return false;
   }
 
   public void close() {
