@@ -28,9 +28,10 @@ import org.sqlite.SQLiteErrorCode;
 /**
  * Performs all writes to the database, one transaction at a time.
  *
- * <p>After a failed write, the state on disk is unknown, and the operating system may have dropped
- * the pages that it could not write. The store therefore stays read-only until it is reopened. A
- * full disk is the exception: SQLite then rolls the transaction back, and stays usable.
+ * <p>If the operating system refuses a write call, for example on a full disk, SQLite rolls the
+ * transaction back, and stays usable. After any other failure, such as a failed sync, the state on
+ * disk is unknown, and the operating system may have dropped the pages that it could not write. The
+ * store then stays read-only until it is reopened.
  */
 final class BatchWriter {
   private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
@@ -119,7 +120,7 @@ final class BatchWriter {
     }
   }
 
-  /** Thrown if a write had no effect because the disk is full. */
+  /** Thrown if a write had no effect because of a full disk, a quota or a file size limit. */
   static final class DiskFullException extends StoreException {
     private static final long serialVersionUID = 1L;
 
@@ -127,7 +128,9 @@ final class BatchWriter {
       super(
           "the disk of the store "
               + file
-              + " is full: writes succeed again after space is freed or documents are erased",
+              + " is full: writes succeed again after space is freed or documents are erased;"
+              + " if the disk has free space, check the disk quota, the file size limit and the"
+              + " health of the disk",
           cause);
     }
   }
@@ -262,7 +265,7 @@ final class BatchWriter {
               try {
                 session.run("PRAGMA temp_store = FILE; VACUUM");
               } catch (SQLException e) {
-                if (SqliteExceptions.hasCode(e, SQLiteErrorCode.SQLITE_FULL)
+                if (SqliteExceptions.isWriteRefused(e)
                     || SqliteExceptions.hasCode(e, SQLiteErrorCode.SQLITE_CANTOPEN)) {
                   return Optional.of(e);
                 }
@@ -286,7 +289,7 @@ final class BatchWriter {
       }
       return sessions.execute(work);
     } catch (SQLException e) {
-      if (SqliteExceptions.hasCode(e, SQLiteErrorCode.SQLITE_FULL)) {
+      if (SqliteExceptions.isWriteRefused(e)) {
         throw new DiskFullException(file, e);
       }
       StoreException failed = SqliteExceptions.of(file, "a write failed", e);

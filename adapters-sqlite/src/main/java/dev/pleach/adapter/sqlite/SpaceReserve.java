@@ -83,16 +83,13 @@ final class SpaceReserve {
   }
 
   /**
-   * Extends the reserve as far as possible. Returns false if the disk is too full for the reserve.
-   * A failure with another cause must not prevent writes.
+   * Extends the reserve as far as possible. Returns false if there is no space for the reserve. A
+   * failure with another cause must not prevent writes.
    */
   boolean fill() {
     long missing = bytesForDeleting() + bytesForCheckpoint() - file.toFile().length();
     try {
-      if (missing > 0) {
-        append(missing);
-      }
-      return true;
+      return missing <= 0 || append(missing);
     } catch (IOException e) {
       LOG.debug("{} cannot be extended: {}", file, e.toString());
       return store.toFile().getUsableSpace() >= missing;
@@ -113,8 +110,10 @@ final class SpaceReserve {
   /**
    * Writes random bytes, because a file system may compress zeros. Uses no channel, because an
    * interrupt would close the channel.
+   *
+   * @return false if a write is refused; under a quota, the disk still reports usable space
    */
-  private void append(long length) throws IOException {
+  private boolean append(long length) throws IOException {
     if (Files.notExists(file)) {
       Files.createFile(file, FileOperations.ownerOnly("rw-------"));
     }
@@ -122,9 +121,15 @@ final class SpaceReserve {
     try (OutputStream out = new FileOutputStream(file.toFile(), true)) {
       for (long left = length; left > 0; left -= bytes.length) {
         ThreadLocalRandom.current().nextBytes(bytes);
-        out.write(bytes, 0, (int) Math.min(left, bytes.length));
+        try {
+          out.write(bytes, 0, (int) Math.min(left, bytes.length));
+        } catch (IOException e) {
+          LOG.debug("there is no space for {}: {}", file, e.toString());
+          return false;
+        }
       }
     }
+    return true;
   }
 
   /** Gives the reserved space back to the disk. */

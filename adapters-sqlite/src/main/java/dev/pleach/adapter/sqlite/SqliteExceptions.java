@@ -6,6 +6,7 @@ import dev.pleach.port.StoreInUseException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 
 /** Translates SQLite errors into store exceptions with a remedy for the user. */
 final class SqliteExceptions {
@@ -29,6 +30,18 @@ final class SqliteExceptions {
 
   static boolean hasCode(SQLException e, SQLiteErrorCode code) {
     return (e.getErrorCode() & 0xFF) == code.code;
+  }
+
+  /**
+   * Returns true if the operating system has refused to write more bytes. SQLite reports only
+   * ENOSPC as {@code SQLITE_FULL}. A disk quota (EDQUOT) and a file size limit (EFBIG) give {@code
+   * SQLITE_IOERR_WRITE}, like any other failed write call, and the driver does not expose the
+   * errno.
+   */
+  static boolean isWriteRefused(SQLException e) {
+    return hasCode(e, SQLiteErrorCode.SQLITE_FULL)
+        || (e instanceof SQLiteException sqlite
+            && sqlite.getResultCode() == SQLiteErrorCode.SQLITE_IOERR_WRITE);
   }
 
   static StoreInUseException inUse(Path file) {

@@ -31,9 +31,10 @@ import org.slf4j.LoggerFactory;
  * process's locks on the file. {@code FILE-lock} is a {@link LockFile}. {@code FILE-reserve} keeps
  * the space that erasing needs on a full disk.
  *
- * <p>A commit that finds the disk full has no effect, and later commits may succeed. After any
- * other failed write, every commit throws until the store is reopened. The data is encrypted only
- * if the store is {@linkplain #open(Path, StoreKey) opened with a key}.
+ * <p>A commit that reaches the capacity of the disk, a disk quota or a file size limit has no
+ * effect, and later commits may succeed. After a failure to sync the file, every commit throws
+ * until the store is reopened. The data is encrypted only if the store is {@linkplain #open(Path,
+ * StoreKey) opened with a key}.
  */
 public final class SqliteStore implements Store {
   private static final Logger LOG = LoggerFactory.getLogger(SqliteStore.class);

@@ -1,6 +1,7 @@
 package dev.pleach.adapter.sqlite;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.port.Batch;
 import dev.pleach.port.Store;
@@ -14,13 +15,13 @@ import java.util.List;
 
 /**
  * A child program for tests that need a separate process. The commands are {@code open}, {@code
- * fill}, which commits until a write fails, and {@code forget}, which exits without closing the
- * store.
+ * fill}, which commits until a write fails, {@code lift}, which sets and lifts a file size limit,
+ * and {@code forget}, which exits without closing the store.
  */
 final class ChildProcess {
   private ChildProcess() {}
 
-  public static void main(String[] arguments) {
+  public static void main(String[] arguments) throws IOException {
     if (arguments[0].equals("forget")) {
       UpdateSequence.commitUpdates(
           SqliteStore.open(Path.of(arguments[1]), UpdateSequence.NO_BACKGROUND_WORK), 3);
@@ -29,11 +30,34 @@ final class ChildProcess {
     try (Store store = SqliteStore.open(Path.of(arguments[1]))) {
       if (arguments[0].equals("fill")) {
         fill(store);
+      } else if (arguments[0].equals("lift")) {
+        setAndLiftLimit(store, Path.of(arguments[1]));
       }
       System.out.println(UpdateSequence.verifiedCount(store));
     } catch (StoreInUseException e) {
       System.out.println("in use");
     }
+  }
+
+  private static void setAndLiftLimit(Store store, Path file) throws IOException {
+    UpdateSequence.commitUpdates(store, 3);
+    limitFileSize("4096");
+    assertThatThrownBy(() -> store.commit(Batch.ofStates(List.of())))
+        .isInstanceOf(StoreException.class);
+    assertThatThrownBy(() -> UpdateSequence.commitUpdates(store, 1))
+        .isInstanceOf(StoreException.class);
+    assertThatThrownBy(store::compact).isInstanceOf(StoreException.class);
+    boolean hasReserve = new SpaceReserve(file).fill();
+    limitFileSize("unlimited");
+    UpdateSequence.commitUpdates(store, 2);
+    assertThat(hasReserve).as("the reserve was reported as complete despite the limit").isFalse();
+  }
+
+  /** Sets the soft limit of this process, which any user may raise again. */
+  private static void limitFileSize(String bytes) throws IOException {
+    String pid = Long.toString(ProcessHandle.current().pid());
+    Process prlimit = new ProcessBuilder("prlimit", "--pid", pid, "--fsize=" + bytes + ":").start();
+    assertThat(prlimit.onExit().join().exitValue()).isZero();
   }
 
   private static void fill(Store store) {
@@ -46,7 +70,7 @@ final class ChildProcess {
       System.out.println(e.getMessage());
     }
     try {
-      store.commit(Batch.ofStates(List.of()));
+      UpdateSequence.commitUpdates(store, 1);
     } catch (StoreException e) {
       System.out.println(e.getMessage());
     }

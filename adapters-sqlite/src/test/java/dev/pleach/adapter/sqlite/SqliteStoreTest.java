@@ -158,17 +158,24 @@ class SqliteStoreTest {
 
   @Test
   @EnabledOnOs({OS.LINUX, OS.MAC})
-  void commit_diskFull_becomesReadOnlyAndKeepsAcknowledgedData() throws IOException {
+  void commit_fileSizeLimit_failsAndKeepsAcknowledgedData() throws IOException {
     List<String> lines =
         ChildProcess.run(
             "fill", file(), "/bin/bash", "-c", "ulimit -f 1500 && exec \"$@\"", "child");
     assertThat(lines).hasSize(4);
     assertThat(lines.subList(0, 2))
-        .allSatisfy(line -> assertThat(line).contains("pleach.db", "read-only", "free space"));
+        .allSatisfy(line -> assertThat(line).contains("pleach.db", "is full", "file size limit"));
     int acknowledged = Integer.parseInt(lines.get(2));
     assertThat(acknowledged).isPositive().hasToString(lines.get(3));
     assertThat(UpdateSequence.verifiedCount(UpdateSequence.writeUpdates(file(), 1)))
         .isEqualTo(acknowledged + 1);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void commit_fileSizeLimitIsLifted_succeedsWithoutReopening() throws IOException {
+    assertThat(ChildProcess.run("lift", file())).containsExactly("5");
+    assertThat(UpdateSequence.verifiedCount(file())).isEqualTo(5);
   }
 
   @Test
