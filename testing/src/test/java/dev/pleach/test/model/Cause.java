@@ -61,11 +61,7 @@ enum Cause {
    */
   BACKOFF_AFTER_FULL_DISK,
   /** A retention takes the age of a commit from a wrong clock. */
-  WRONG_CLOCK,
-  /**
-   * Watches, indexes and the list of collections miss a commit after which the store has thrown.
-   */
-  IN_DOUBT_COMMIT;
+  WRONG_CLOCK;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

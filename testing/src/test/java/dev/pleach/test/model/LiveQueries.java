@@ -103,7 +103,7 @@ final class LiveQueries {
 
   private void require(boolean holds, Invariant invariant, Supplier<String> message) {
     if (!holds) {
-      run.fail(invariant, Cause.IN_DOUBT_COMMIT.when(peer.hasInDoubtCommit), message.get());
+      run.fail(invariant, Optional.empty(), message.get());
     }
   }
 }

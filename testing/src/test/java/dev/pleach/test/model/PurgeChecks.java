@@ -200,10 +200,7 @@ final class PurgeChecks {
           secrets,
           secret -> text.contains(secret) || device.diskContains(secret),
           "the disk of " + device,
-          Cause.IN_DOUBT_COMMIT.when(
-              run.has(Feature.INDEXES)
-                  && compared.stream()
-                      .anyMatch(peer -> peer.device.equals(device) && peer.hasInDoubtCommit)));
+          Optional.empty());
     }
     if (run.has(Feature.FOLDER)) {
       List<Block> blocks =

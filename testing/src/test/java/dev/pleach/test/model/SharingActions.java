@@ -80,7 +80,7 @@ final class SharingActions {
             .allMatch(one -> Checks.hasLocalState(run, peer, name, one))) {
           run.fail(
               Invariant.BACKUP_RESTORES,
-              Cause.IN_DOUBT_COMMIT.when(peer.hasInDoubtCommit && !restored.containsKey(name)),
+              Optional.empty(),
               peer + " has " + expected.get(name) + ", and its backup has " + restored.get(name));
         }
       }
