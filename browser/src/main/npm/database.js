@@ -18,6 +18,8 @@ function termsOf (call, given, known) {
   return { ...terms, validForEver: given?.expires === null, validForMillis: expires === undefined ? undefined : expires - Date.now() }
 }
 
+const syncStateOf = state => ({ ...state, lastSync: state.lastSync === null ? null : new Date(state.lastSync) })
+
 export class Database {
   #client
 
@@ -61,6 +63,9 @@ export class Database {
   subscriptions (name) { return new Subscriptions(this.#client, this.address, this.collection(name).collectionName) }
   backup () { return backUp(this.#client, this.address) }
   async hostAt (address, token) { return this.#call('hostAt', { address: addressOf(address), token }) }
+
+  async syncState () { return syncStateOf(await this.#call('syncState')) }
+  observeSyncState (next, failed) { return this.#observe('observeSyncState', {}, () => ([state]) => next(syncStateOf(state)), failed) }
 
   undoManager (given) {
     const options = optionsOf('undoManager', given, { collections: LIST, depth: NUMBER })

@@ -255,7 +255,7 @@ export interface Collection<T = any> {
   watch (filter: Filter<T>, next: (change: Change<T>) => void, failed?: (error: PleachError) => void): Stop
   /**
    * Resolves to true when other peers, by default one, have stored the current state of a document. Resolves to false
-   * after the timeout in ms, by default 30,000.
+   * after the timeout in ms, by default 30,000. Does not wait for the bytes of attachments.
    */
   awaitPeers (id: Id, options?: { peers?: number, timeout?: number }): Promise<boolean>
   /** Returns an `_id` that sorts after the ids of this method in all documents on this device. */
@@ -525,6 +525,11 @@ export interface Database {
    */
   hostAt (address: string, token: string): Promise<{ name: string, databases: number, bytes: number, bytesMax: number, isFull: boolean }>
 
+  /** Returns what this device has not sent or received, and why. Does not wait for peers. */
+  syncState (): Promise<SyncState>
+  /** Calls `next` with the sync state now, and about 100 ms after each change. */
+  observeSyncState (next: (state: SyncState) => void, failed?: (error: PleachError) => void): Stop
+
   /** Returns a link with which other devices join a public database. */
   invite (): Promise<string>
   /**
@@ -562,6 +567,39 @@ export interface Database {
     failed?: (error: PleachError) => void): { set (values: V): Promise<void>, stop: Stop }
 }
 
+/** Why a database does not sync: see docs/how-to/troubleshooting.md of Pleach. Later releases may add reasons. */
+export type SyncReason = 'removed' | 'invite_expired' | 'invite_used' | 'not_a_member' | 'writes_revoked' | 'offline' |
+  'no_route' | 'quota' | 'older_peer' | 'not_accepted'
+
+/** The sync state of a database on this device. */
+export interface SyncState {
+  /** True if no document, attachment, collection name or decision about members is unsent. */
+  isSaved: boolean
+  /**
+   * True if this device knows all collections, and has no incomplete collection and no missing attachment. Other devices
+   * may have made changes since `lastSync`.
+   */
+  isComplete: boolean
+  /**
+   * The documents with local edits that no peer with the whole collection has confirmed, up to 10,000 per collection.
+   * Includes the documents with revoked edits.
+   */
+  unsentDocuments: number
+  /** The attachments in documents that no other device is known to have. */
+  unsentAttachments: number
+  /** The pending automatic downloads. This package downloads attachments only in `getAttachment`, so the number is 0. */
+  missingAttachments: number
+  /** The collections that no peer has delivered completely, or whose subscriptions no connected peer has served completely. */
+  incompleteCollections: string[]
+  /** The time at which the least recently synced collection was last in sync with a peer. */
+  lastSync: Date | null
+  /** Why the database does not sync now, or null if no cause is known. */
+  reason: SyncReason | null
+  /** An explanation of `reason` with a remedy, in English. */
+  remedy: string | null
+}
+
+/** The connections of this device. Use `database.syncState()` to find out whether changes have reached another device. */
 export interface Status {
   /** The peer id of this browser. */
   peer: string
@@ -569,7 +607,10 @@ export interface Status {
   documents: number
   /** False after `setOnline(false)`. */
   isOnline: boolean
-  /** The connected peers. `behind` is the number of documents that still differ. */
+  /**
+   * The connected peers. `behind` is the number of documents that still differ. `isInSync` and `behind` cover only the
+   * collections that the peer syncs with this device, and no attachments.
+   */
   peers: { peer: string, isInSync: boolean, behind: number }[]
   /** The addresses from `addPeer` and from invites. */
   addresses: { address: string, isConnected: boolean, lastError: string | null }[]
@@ -603,6 +644,13 @@ export interface Pleach {
   /** Keeps the peer at an address, such as `wss://example.org` or `/dns4/example.org/tcp/443/wss`, up to date from now on. */
   addPeer (address: string): Promise<void>
   removePeer (address: string): Promise<boolean>
+  /**
+   * Names the only peers, by id, that may accept data before this device deletes its copy. The setting is durable, applies
+   * to all databases, and takes at most 1,024 peers. An empty array restores the default.
+   */
+  setStoragePeers (peers: string[]): Promise<void>
+  /** Returns the peer ids that `setStoragePeers` has named. */
+  storagePeers (): Promise<string[]>
   status (): Promise<Status>
   /** Calls `next` with the status now, and within half a second after each change. */
   observeStatus (next: (status: Status) => void, failed?: (error: PleachError) => void): Stop
@@ -616,7 +664,9 @@ export interface Pleach {
   /** Merges a backup into this device's data, and preserves later changes. The archive must fit in memory. */
   restore (archive: Blob | ArrayBuffer | ArrayBufferView): Promise<{ databases: Database[], documents: number, warnings: string[] }>
   /**
-   * Resolves when this device and its connected peers have exchanged all their data. Rejects after the timeout in ms.
+   * Resolves when this device and its connected peers have exchanged the documents of the collections that they sync with
+   * each other. Rejects after the timeout in ms. Attachments and refused changes may still be unsent: see
+   * `database.syncState()`.
    */
   awaitInSync (options?: { timeout?: number }): Promise<void>
   /** Stores a file, bytes or a string, and returns the reference to put into a document. */

@@ -60,6 +60,13 @@ export class Pleach {
   isPersistent () { return this.#isPersistent() }
   compact () { return this.#client.call('compact') }
 
+  storagePeers () { return this.#client.call('storagePeers') }
+
+  async setStoragePeers (peers) {
+    if (!Array.isArray(peers)) throw invalid(`setStoragePeers takes an array of peer ids, got ${describe(peers)}`)
+    await this.#client.call('setStoragePeers', { peers })
+  }
+
   async setOnline (isOnline) {
     if (typeof isOnline !== 'boolean') throw invalid(`setOnline takes true or false, got ${describe(isOnline)}`)
     await this.#client.call('setOnline', { isOnline })

@@ -11,7 +11,7 @@ export class TestNetwork {
   disconnect (pleach: Pleach): Promise<void>
   /** Brings a peer online again. Resolves when the peer is connected to all other peers that are online. */
   reconnect (pleach: Pleach): Promise<void>
-  /** Resolves when the peers that are online have exchanged all their data. */
+  /** Resolves when the peers that are online have exchanged their documents. Does not wait for attachments. */
   awaitInSync (): Promise<void>
   /** Closes all peers. */
   close (): Promise<void>

@@ -99,3 +99,54 @@ test('an invalid key is rejected without being shown', async () => {
   await assert.rejects(open({ encryptionKey: 'swordfish' }), e => e.kind === 'InvalidArgument' && !e.message.includes('swordfish'))
   await assert.rejects(open({ encryptionKey: '' }), { kind: 'InvalidArgument' })
 })
+
+/** Resolves to the first observed sync state that satisfies a condition. */
+const awaitSyncState = (database, condition) => new Promise((resolve, reject) => {
+  const stop = database.observeSyncState(state => {
+    if (!condition(state)) return
+    stop()
+    resolve(state)
+  }, reject)
+})
+
+test('the sync state reports unsent documents and attachments, and a removal', { timeout: 120_000 }, async context => {
+  const network = createNetwork(context)
+  const [alice, bob] = await Promise.all([network.open(), network.open()])
+  const owned = await alice.createDatabase({ closed: true, owner: 'Alice' })
+  await owned.collection('todos').insertOne({ _id: 1 })
+  const { remedy, ...alone } = await owned.syncState()
+  assert.match(remedy, /Check the network/)
+  assert.deepEqual(alone, {
+    isSaved: false, isComplete: true, unsentDocuments: 1, unsentAttachments: 0, missingAttachments: 0, incompleteCollections: [], lastSync: null, reason: 'no_route'
+  })
+
+  const joined = await bob.join(await owned.invite({ role: 'write', name: 'Bob' }))
+  const synced = await awaitSyncState(joined, state => state.isSaved && state.isComplete && state.reason === null)
+  assert.ok(synced.lastSync instanceof Date)
+  assert.equal(synced.remedy, null)
+  const todos = await joined.awaitCollection('todos')
+
+  await todos.insertOne({ _id: 2, photo: await bob.putAttachment('a photo') })
+  const withPhoto = await awaitSyncState(joined, state => state.unsentDocuments === 0)
+  assert.deepEqual([withPhoto.isSaved, withPhoto.unsentAttachments], [false, 1])
+  await alice.getAttachment((await owned.collection('todos').findOne({ _id: 2 })).photo)
+  await awaitSyncState(joined, state => state.isSaved)
+
+  await network.disconnect(bob)
+  await todos.insertOne({ _id: 3 })
+  await owned.revoke('Bob')
+  await network.reconnect(bob)
+  const removed = await awaitSyncState(joined, state => state.reason === 'removed')
+  assert.deepEqual([removed.isSaved, removed.unsentDocuments], [false, 1])
+})
+
+test('the storage peers are validated, stored and reset', async context => {
+  const network = createNetwork(context)
+  const [pleach, server] = await Promise.all([network.open(), network.open()])
+  const { peer } = await server.status()
+  await pleach.setStoragePeers([peer, peer])
+  for (const peers of [undefined, peer, [1], ['not a peer id']]) await assert.rejects(pleach.setStoragePeers(peers), { kind: 'InvalidArgument' })
+  assert.deepEqual(await pleach.storagePeers(), [peer])
+  await pleach.setStoragePeers([])
+  assert.deepEqual(await pleach.storagePeers(), [])
+})

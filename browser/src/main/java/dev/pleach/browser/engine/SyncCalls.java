@@ -5,18 +5,23 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PurgeWarning;
+import dev.pleach.docdb.SyncState;
+import dev.pleach.docdb.Watch;
 import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.Subscription;
+import dev.pleach.replica.SyncReason;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Handles the calls that manage peers and report the state of sync. */
 final class SyncCalls {
@@ -44,12 +49,20 @@ final class SyncCalls {
         in -> status(),
         "observeStatus",
         this::observeStatus,
+        "observeSyncState",
+        this::observeSyncState,
+        "storagePeers",
+        in -> CallResults.ofStrings(pleach.storagePeers().stream().map(PeerId::toString)),
+        "setStoragePeers",
+        this::setStoragePeers,
         "observeProblems",
         this::observeProblems);
   }
 
   Map<String, CallHandler.Async> asyncHandlers() {
     return Map.of(
+        "syncState",
+        in -> databases.database(in).syncStateAsync().thenApply(SyncCalls::toValue),
         "awaitInSync",
         this::awaitInSync,
         "awaitPeers",
@@ -106,6 +119,39 @@ final class SyncCalls {
       status.changed();
       pleach.replica().scheduler().runAfter(STATUS_INTERVAL, () -> poll(name, status));
     }
+  }
+
+  private Value observeSyncState(Arguments in) {
+    String name = ObservationRegistry.name(in);
+    Watch watch =
+        databases
+            .database(in)
+            .watchSyncState(state -> observations.send(name, Value.of(List.of(toValue(state)))));
+    observations.begin(name, watch);
+    return CallHandler.noResult();
+  }
+
+  private static Value toValue(SyncState state) {
+    return Document.builder()
+        .put("isSaved", state.isSaved())
+        .put("isComplete", state.isComplete())
+        .put("unsentDocuments", state.unsentDocuments())
+        .put("unsentAttachments", state.unsentAttachments())
+        .put("missingAttachments", state.missingAttachments())
+        .put("incompleteCollections", state.incompleteCollections())
+        .put(
+            "lastSync",
+            state.lastSync().<Value>map(time -> Value.of(time.toEpochMilli())).orElse(Value.NULL))
+        .put("reason", state.reason().map(CallResults::nameOf).orElse(Value.NULL))
+        .put("remedy", CallResults.stringOrNull(state.reason().map(SyncReason::remedy)))
+        .build()
+        .toValue();
+  }
+
+  private Value setStoragePeers(Arguments in) {
+    pleach.setStoragePeers(
+        in.strings("peers").stream().map(PeerId::parse).collect(Collectors.toSet()));
+    return CallHandler.noResult();
   }
 
   private Value observeProblems(Arguments in) {
