@@ -138,13 +138,19 @@ export class TestNetwork {
     }
   }
 
-  /** A peer does not know of messages in transit, so the peers are in sync only if no peer sends during a check. */
+  /**
+   * A peer can receive data after its own wait has ended. The waits therefore repeat until they change no status, and no
+   * peer sends afterwards. The messages during the waits do not count, because each wait asks the other peers.
+   */
   async awaitInSync () {
     const sentCount = () => [...this.#endpoints.values()].reduce((sum, one) => sum + one.sentCount, 0)
+    const statuses = async () => JSON.stringify(await Promise.all(this.#onlinePeers().map(pleach => pleach.status())))
     await poll('the peers of the test network keep sending: stop all writes first', async () => {
-      const before = sentCount()
+      const before = await statuses()
       await this.#awaitEachInSync()
-      return sentCount() === before
+      const sent = sentCount()
+      await new Promise(resolve => setImmediate(resolve)) // delivers the messages in transit
+      return await statuses() === before && sentCount() === sent
     })
   }
 
