@@ -11,6 +11,7 @@ import dev.pleach.docdb.Find
 import dev.pleach.docdb.InsertManyResult
 import dev.pleach.docdb.InsertOneResult
 import dev.pleach.docdb.Mapping
+import dev.pleach.docdb.SyncState
 import dev.pleach.docdb.Transaction
 import dev.pleach.docdb.TransactionResult
 import dev.pleach.docdb.TypedAggregation
@@ -47,6 +48,9 @@ public suspend fun Database.awaitTransaction(function: (Transaction) -> Unit): T
     pleachCall {
       runInTransaction(function)
     }
+
+/** Returns the current [Database.syncState]. Does not wait for peers. */
+public suspend fun Database.awaitSyncState(): SyncState = pleachCall { syncState() }
 
 /** Runs the query, and returns all results. */
 public suspend fun Find.awaitList(): List<Document> = pleachCall { toList() }

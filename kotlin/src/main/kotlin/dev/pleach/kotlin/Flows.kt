@@ -2,6 +2,7 @@ package dev.pleach.kotlin
 
 import dev.pleach.docdb.ChangeEvent
 import dev.pleach.docdb.Collection
+import dev.pleach.docdb.Database
 import dev.pleach.docdb.Document
 import dev.pleach.docdb.Filter
 import dev.pleach.docdb.FilterLike
@@ -9,6 +10,7 @@ import dev.pleach.docdb.Find
 import dev.pleach.docdb.Pleach
 import dev.pleach.docdb.ResultChange
 import dev.pleach.docdb.ResultListener
+import dev.pleach.docdb.SyncState
 import dev.pleach.docdb.TypedChangeEvent
 import dev.pleach.docdb.TypedCollection
 import dev.pleach.docdb.TypedFind
@@ -70,6 +72,10 @@ public fun <T : Any> TypedCollection<T>.changes(
 /** Emits the problems that occur in the background while the flow is collected. */
 public fun Pleach.problems(): Flow<Problem> =
     watchFlow(Channel.UNLIMITED) { out -> watchProblems { out.trySend(it) } }
+
+/** Emits the sync state, and then each change. A slow collector gets only the latest state. */
+public fun Database.syncStates(): Flow<SyncState> =
+    watchFlow(Channel.CONFLATED) { out -> watchSyncState { out.trySend(it) } }
 
 /** Polls the status of the device and its peers, and emits each status that has changed. */
 public fun Pleach.syncStatus(interval: Duration = 1.seconds): Flow<ReplicaStatus> {

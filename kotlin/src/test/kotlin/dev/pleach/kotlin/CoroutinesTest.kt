@@ -14,6 +14,7 @@ import kotlinx.coroutines.cancelAndJoin
 import kotlinx.coroutines.channels.Channel
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.collect
+import kotlinx.coroutines.flow.consumeAsFlow
 import kotlinx.coroutines.flow.first
 import kotlinx.coroutines.flow.produceIn
 import kotlinx.coroutines.launch
@@ -57,6 +58,17 @@ class CoroutinesTest {
     assertThat(todos.awaitFindById("other")).isNull()
     assertThrows<DuplicateIdException> { todos.awaitInsertOne(hedge) }
     results.cancel()
+  }
+
+  @Test
+  fun syncStates_writeWithoutPeers_emitsUnsentDocument(): Unit = runBlocking {
+    val notes = database.createCollection("notes")
+    val states = database.syncStates().produceIn(this)
+    assertThat(states.receive().unsentDocuments()).isZero()
+    notes.awaitInsertOne(Document.of("_id", 1))
+    val unsent = states.consumeAsFlow().first { it.unsentDocuments() == 1L }
+    assertThat(unsent.isSaved()).isFalse()
+    assertThat(database.awaitSyncState()).isEqualTo(unsent)
   }
 
   @Test
