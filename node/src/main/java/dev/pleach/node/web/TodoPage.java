@@ -8,8 +8,10 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.pleach.dag.Multibase;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.SyncState;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.Watch;
 import dev.pleach.node.internal.text.QrCode;
@@ -19,6 +21,7 @@ import dev.pleach.replica.PoolListener;
 import dev.pleach.replica.PoolPeer;
 import dev.pleach.replica.PoolStatus;
 import dev.pleach.replica.ReplicationPool;
+import dev.pleach.replica.SyncReason;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -69,6 +72,7 @@ public final class TodoPage implements AutoCloseable {
   }
 
   private final String name;
+  private final Optional<Database> database;
   private final Collection todos;
   private final ReplicationPool pool;
   private final String invite;
@@ -77,6 +81,7 @@ public final class TodoPage implements AutoCloseable {
   private final HttpServer server;
   private final ThreadPoolExecutor workers;
   private final Watch watch;
+  private final Optional<Watch> syncWatch;
   private final Entropy entropy;
 
   /**
@@ -88,6 +93,7 @@ public final class TodoPage implements AutoCloseable {
   private TodoPage(
       InetSocketAddress listen,
       String name,
+      Optional<Database> database,
       Collection todos,
       ReplicationPool pool,
       String invite,
@@ -95,6 +101,7 @@ public final class TodoPage implements AutoCloseable {
       Entropy entropy)
       throws IOException {
     this.name = name;
+    this.database = database;
     this.todos = todos;
     this.pool = pool;
     this.invite = invite;
@@ -114,6 +121,7 @@ public final class TodoPage implements AutoCloseable {
     server.createContext("/", this::handle);
     server.start();
     watch = todos.watch(change -> changed());
+    syncWatch = database.map(one -> one.watchSyncState(state -> changed()));
     var unused =
         pool.subscribe(
             new PoolListener() {
@@ -130,7 +138,7 @@ public final class TodoPage implements AutoCloseable {
   }
 
   /**
-   * Starts serving a page.
+   * Starts serving a page that shows the connected peers, but no sync state.
    *
    * @param listen the address to listen on; port 0 selects a free port
    * @param name the name of this device on the page
@@ -144,7 +152,31 @@ public final class TodoPage implements AutoCloseable {
       dev.pleach.docdb.Invite invite,
       Entropy entropy) {
     String link = invite.link();
-    return start(listen, name, todos, pool, link, link.toUpperCase(Locale.ROOT), entropy);
+    return start(
+        listen, name, Optional.empty(), todos, pool, link, link.toUpperCase(Locale.ROOT), entropy);
+  }
+
+  /**
+   * Starts serving a page that also shows the sync state of the database that contains the todos.
+   */
+  public static TodoPage start(
+      InetSocketAddress listen,
+      String name,
+      Database database,
+      Collection todos,
+      ReplicationPool pool,
+      dev.pleach.docdb.Invite invite,
+      Entropy entropy) {
+    String link = invite.link();
+    return start(
+        listen,
+        name,
+        Optional.of(database),
+        todos,
+        pool,
+        link,
+        link.toUpperCase(Locale.ROOT),
+        entropy);
   }
 
   /**
@@ -160,19 +192,21 @@ public final class TodoPage implements AutoCloseable {
       ReplicationPool pool,
       Invite invite,
       Entropy entropy) {
-    return start(listen, name, todos, pool, invite.link(), invite.link(), entropy);
+    return start(
+        listen, name, Optional.empty(), todos, pool, invite.link(), invite.link(), entropy);
   }
 
   private static TodoPage start(
       InetSocketAddress listen,
       String name,
+      Optional<Database> database,
       Collection todos,
       ReplicationPool pool,
       String link,
       String qr,
       Entropy entropy) {
     try {
-      return new TodoPage(listen, name, todos, pool, link, QrCode.of(qr).svg(), entropy);
+      return new TodoPage(listen, name, database, todos, pool, link, QrCode.of(qr).svg(), entropy);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot serve a page on " + listen + ": " + e.getMessage(), e);
     }
@@ -204,6 +238,7 @@ public final class TodoPage implements AutoCloseable {
   @Override
   public void close() {
     watch.close();
+    syncWatch.ifPresent(Watch::close);
     server.stop(0);
     workers.shutdownNow();
   }
@@ -298,6 +333,7 @@ public final class TodoPage implements AutoCloseable {
     state.put(
         "peers", pending + count(status, PoolPeer.State.IN_SYNC)); // only peers that share the list
     state.put("pending", pending);
+    database.ifPresent(one -> state.set("sync", toJson(one.syncState())));
     state.put("invite", invite);
     state.put("qr", qr);
     List<Document> all = visibleTodos();
@@ -305,6 +341,13 @@ public final class TodoPage implements AutoCloseable {
     state.put("older", older);
     addTodos(state.putArray("todos"), all.subList(older, all.size()));
     return state;
+  }
+
+  private static ObjectNode toJson(SyncState state) {
+    return MAPPER
+        .createObjectNode()
+        .put("inSync", state.isSaved() && state.isComplete() && state.reason().isEmpty())
+        .put("remedy", state.reason().map(SyncReason::remedy).orElse(""));
   }
 
   private static long count(PoolStatus status, PoolPeer.State state) {

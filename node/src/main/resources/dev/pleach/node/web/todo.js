@@ -59,10 +59,11 @@ function show(state) {
   if (paused) chip.textContent = 'offline, edits stay here until later';
   else if (state.peers === 0) chip.textContent = state.unreachable ? 'cannot look for peers' : 'no peer is connected';
   else if (state.pending > 0) chip.textContent = `${others} · ${state.pending} pending`;
-  else chip.textContent = `${others} · in sync`;
-  chip.className = !paused && state.peers > 0 && state.pending === 0 ? 'good'
+  else if (!state.sync) chip.textContent = `${others} · connected`;
+  else chip.textContent = `${others} · ${state.sync.inSync ? 'in sync' : 'not in sync'}`;
+  chip.className = !paused && state.peers > 0 && state.pending === 0 && (!state.sync || state.sync.inSync) ? 'good'
     : paused || state.peers === 0 ? 'bad' : '';
-  $('why').textContent = paused ? '' : state.unreachable;
+  $('why').textContent = paused ? '' : state.unreachable || (state.sync?.remedy ?? '');
   $('line').textContent = paused ? 'Go online' : 'Go offline';
   const list = $('list');
   const kept = new Map([...list.children].map((item) => [item.dataset.id, item]));

@@ -108,6 +108,12 @@ class NodePageTest {
       assertThat(tab.evaluateToString(text("commits")))
           .contains("this node", "Author " + bobKey.substring(0, 8));
       checkLayout(tab, "graph");
+
+      alice.client().call("database/create", Json.node("databaseName", "unshared"));
+      alice
+          .client()
+          .call("collection/create", Json.node("database", "unshared", "collection", "a"));
+      awaitRefreshed(tab, "#state", "1 peer · 1 database not in sync");
     }
   }
 
@@ -131,6 +137,7 @@ class NodePageTest {
       click(tab, "#invite-close");
       awaitRefreshed(tab, "#peers b", "<i>Bob</i>");
       checkLayout(tab, "overview");
+      checkDevices(tab, bob.peerId());
 
       click(tab, "#collections a");
       tab.awaitValue(text("documents") + ".includes('due: 2026-05-01 08:00:00 UTC')", "true");
@@ -165,6 +172,15 @@ class NodePageTest {
       assertThatThrownBy(() -> requestInvite(bob.client(), "read"))
           .hasMessageContaining("requires 'admin'");
     }
+  }
+
+  private static void checkDevices(BrowserTab tab, String bob) throws Exception {
+    awaitRefreshed(tab, ".sync", "all saved");
+    click(tab, ".sync a");
+    awaitRefreshed(tab, "#devices", "connected · lacks no documents");
+    assertThat(tab.evaluateToString(text("database"))).contains("garden", "<i>Bob</i>", bob);
+    checkLayout(tab, "devices");
+    click(tab, "#path a");
   }
 
   private static void createPrivateTodos(AdminClient client) {

@@ -25,6 +25,7 @@ class PagesAsPeersTest {
       "[...document.querySelectorAll('li textarea')].map(x => x.value).sort().join()";
 
   private static final String STATE = "document.getElementById('state').textContent";
+  private static final String STATE_TITLE = "document.getElementById('state').title";
   private static final String NOTES = "document.getElementById('notes')";
 
   /**
@@ -87,9 +88,11 @@ class PagesAsPeersTest {
     type(bob, 5, " grows");
     ann.await(NOTES + ".value", "the hedge");
     bob.await(NOTES + ".value", "hedge grows");
+    bob.await(STATE_TITLE, "Some edits are only on this device.");
     bob.run("document.getElementById('online').click()");
     ann.await(NOTES + ".value", "the hedge grows");
     bob.await(NOTES + ".value", "the hedge grows");
+    bob.await(STATE_TITLE, "All edits are saved on another device.");
   }
 
   @Test

@@ -57,7 +57,7 @@ public final class WebDemo implements AutoCloseable {
     Collection todos = database.createCollection(TODOS);
     Invite invite =
         new Invite(database.id(), alice.replica().listenAddresses(), signals, Optional.empty());
-    page("alice", todos, pool(alice, invite, List.of()), invite);
+    page("alice", database, todos, pool(alice, invite, List.of()), invite);
     join("bob", invite);
   }
 
@@ -70,7 +70,7 @@ public final class WebDemo implements AutoCloseable {
             invite.signals());
     Database database = node.pleach().joinDatabase(invite.database());
     ReplicationPool pool = pool(node, invite, invite.peers());
-    page(name, awaitList(database, pool), pool, invite);
+    page(name, database, awaitList(database, pool), pool, invite);
   }
 
   /**
@@ -130,10 +130,17 @@ public final class WebDemo implements AutoCloseable {
         .replicate(NodeRuntime.topic(invite), PoolOptions.defaults().withFixed(fixed));
   }
 
-  private void page(String name, Collection todos, ReplicationPool pool, Invite invite) {
+  private void page(
+      String name, Database database, Collection todos, ReplicationPool pool, Invite invite) {
     TodoPage page =
         TodoPage.start(
-            new InetSocketAddress(host, 0), name, todos, pool, invite, SystemPorts.entropy());
+            new InetSocketAddress(host, 0),
+            name,
+            database,
+            todos,
+            pool,
+            invite,
+            SystemPorts.entropy());
     register(page);
     pages.add(page);
   }

@@ -78,6 +78,7 @@ public final class AdminApi {
     handlers.putAll(erasures.handlers());
     handlers.putAll(new PubsubApi(node.pleach()).handlers());
     handlers.putAll(new MembersApi(node, documents::database).handlers());
+    handlers.putAll(new SyncStateApi(node.pleach(), documents::database).handlers());
     handlers.put("status", (arguments, answer) -> answer.send(status(arguments)));
     handlers.put("sync", (arguments, answer) -> answer.send(SyncApi.handle(node, arguments)));
     handlers.put("compact", (arguments, answer) -> answer.send(compact()));

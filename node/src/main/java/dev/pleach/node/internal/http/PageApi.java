@@ -70,6 +70,8 @@ final class PageApi {
     return Map.of(
         AdminServer.PAGE + "status",
         (in, out) -> out.send(status()),
+        AdminServer.PAGE + "devices",
+        this::devices,
         AdminServer.PAGE + "documents",
         this::documents,
         AdminServer.PAGE + "history",
@@ -102,6 +104,7 @@ final class PageApi {
         one.setAll(MembersApi.membership(replica, database));
         one.set("memberNames", memberNamesByPeer(database));
       }
+      one.set("syncState", SyncStateApi.toJson(database.syncState()));
       ArrayNode collections = one.putArray("collections");
       for (String name : database.localCollections()) {
         long documents = AdminApi.await(replica.documentCount(database.scope(name).scopeId()));
@@ -109,6 +112,19 @@ final class PageApi {
       }
     }
     return all;
+  }
+
+  /**
+   * Sends the devices of a database. Like the status, the response omits member ids and removed
+   * devices.
+   */
+  private void devices(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    List<ObjectNode> devices =
+        SyncStateApi.devices(database(in)).stream()
+            .filter(device -> !device.path("removed").asBoolean())
+            .map(device -> device.remove(List.of("memberId", "removed")))
+            .toList();
+    out.send(Json.node("devices", devices));
   }
 
   private static ObjectNode memberNamesByPeer(Database database) {

@@ -5,6 +5,7 @@ const PAUSE_MILLIS = 2_000;
 // A node that responds slowly is polled less often, so that polling uses at most a twentieth of its time.
 const PAUSE_FACTOR = 20;
 const PAGE_DOCUMENTS = 100;
+const MISSING_DOCUMENTS_MAX = 10_000;
 const ROW = 52;
 const LANE = 16;
 const LANES_MAX = 8;
@@ -148,13 +149,32 @@ function roomOf(room) {
   return found;
 }
 
+// A database whose devices are all absent needs no attention, unless data is unsent or missing.
+const isInSync = ({ saved, complete, reason }) => saved && complete && (!reason || reason === 'no_route');
+
+function describeSyncState(sync) {
+  return [
+    sync.saved ? 'all saved' : 'unsent changes',
+    sync.unsentDocuments && many(sync.unsentDocuments, 'unsent document'),
+    sync.unsentAttachments && many(sync.unsentAttachments, 'unsent attachment'),
+    !sync.complete && 'incomplete' + (sync.incompleteCollections.length ? ': ' + sync.incompleteCollections.join(', ') : ''),
+    sync.missingAttachments && many(sync.missingAttachments, 'missing attachment'),
+    sync.lastSync ? 'last sync ' + time(sync.lastSync) : 'never synced',
+    sync.remedy,
+  ].filter(Boolean).join(' · ');
+}
+
 function showNode(node) {
   const sharing = node.peers.filter((peer) => peer.sharedScopes);
   const behind = sharing.filter((peer) => !peer.inSync).length;
   const chip = $('state');
-  const how = behind ? `${behind} not in sync` : sharing.length ? 'in sync' : 'nothing shared';
+  const unsynced = node.databases.filter((database) => !isInSync(database.syncState)).length;
+  let how = 'in sync';
+  if (!sharing.length) how = 'nothing shared';
+  else if (behind) how = `${behind} not in sync`;
+  else if (unsynced) how = many(unsynced, 'database') + ' not in sync';
   chip.textContent = node.peers.length === 0 ? 'no peer is connected' : `${many(node.peers.length, 'peer')} · ${how}`;
-  chip.className = behind ? 'bad' : sharing.length ? 'good' : '';
+  chip.className = !sharing.length ? '' : behind || unsynced ? 'bad' : 'good';
   $('self').textContent = node.peerId;
   $('author').textContent = `In public databases, other nodes show this node as “Author ${shortKey(node.author)}”.`;
   draw('addresses', node.listen, () => node.listen.length
@@ -170,8 +190,10 @@ function showNode(node) {
     pending.length ? pending.map(([title, words]) => line(title, words)) : [make('li', { className: 'quiet', textContent: 'No edit is waiting for the disk, and no replicator is behind.' })]);
   const room = roomOf(node.room);
   draw('room', room, () => room.map((one) => line(...one)));
-  draw('collections', node.databases, () => node.databases.length
-    ? node.databases.map(listOf)
+  // The exact time of the last sync changes more often than its description.
+  const databases = node.databases.map(({ syncState, ...database }) => ({ ...database, syncText: describeSyncState(syncState) }));
+  draw('collections', databases, () => databases.length
+    ? databases.map(listOf)
     : [make('p', { className: 'quiet', textContent: 'None. “pleach client database create” creates a database, “join” joins one.' })]);
 }
 
@@ -191,7 +213,27 @@ function listOf(database) {
   if (!database.closed || ['admin', 'owner'].includes(database.role)) {
     heading.append(make('button', { textContent: 'Invite…', onclick: () => openInviteDialog(database) }));
   }
-  return make('div', { className: 'database' }, heading, list);
+  const sync = make('p', { className: 'quiet sync' },
+    make('a', { href: link(database.key), textContent: 'Devices' }), ' · ', database.syncText);
+  return make('div', { className: 'database' }, heading, list, sync);
+}
+
+// ---- devices of a database
+
+function describeDevice({ connected, lastContact, missingDocuments }) {
+  const contact = lastContact ? 'last contact ' + time(lastContact) : 'never synced with this node';
+  const missing = many(missingDocuments, 'document') + (missingDocuments >= MISSING_DOCUMENTS_MAX ? ' or more' : '');
+  return `${connected ? 'connected' : contact} · ${missingDocuments ? 'may lack ' + missing : 'lacks no documents'}`;
+}
+
+async function showDevices(node) {
+  const [key] = place.parts;
+  const asked = place;
+  const { devices } = await ask('page/devices', { database: key });
+  if (asked !== place) return;
+  $('devices-title').textContent = 'Devices of ' + databaseName(node.databases.find((database) => database.key === key) ?? { key });
+  const rows = devices.map((device) => [[device.member, device.name].filter(Boolean).join(' · '), device.peer, describeDevice(device)]);
+  draw('devices', rows, () => rows.length ? rows.map(peerRow) : [make('li', { className: 'quiet', textContent: 'No other device is known.' })]);
 }
 
 // ---- invite dialog
@@ -356,6 +398,7 @@ function go() {
   }
   state = '';
   commit = null;
+  $('database').hidden = parts.length !== 1;
   $('collection').hidden = parts.length !== 2;
   $('document').hidden = parts.length !== 3;
   $('overview').hidden = parts.length > 0;
@@ -367,9 +410,11 @@ function go() {
 }
 
 async function refresh() {
-  showNode(await ask('page/status'));
+  const node = await ask('page/status');
+  showNode(node);
   $('main').hidden = false;
   $('enter').hidden = true;
+  if (place.parts.length === 1) await showDevices(node);
   if (place.parts.length === 2) await showCollection();
   if (place.parts.length === 3) await showDocument();
 }

@@ -78,24 +78,31 @@ function userName () {
   return NAMES[(first + DEVICE) % NAMES.length]
 }
 
-function describeState ({ isOnline, peers }, names) {
+function describeState ({ isOnline, peers }, { reason, remedy }, names) {
   if (!isOnline) return 'Offline. Edits are saved here.'
   if (peers.length === 0) return 'Not connected. Edits are saved here.'
+  if (reason) return remedy
   return names.length === 0 ? 'Nobody else is here.' : `Connected to ${new Intl.ListFormat('en').format(names)}`
 }
 
-/** Displays the connection state. The state names the other pages, and omits the node. */
+/** Displays the connection state and the sync state. The text names the other pages, and omits the node. */
 function bindState (pleach, database, name) {
   let status = { isOnline: true, peers: [] }
+  let sync = { isSaved: false, reason: null }
   let names = []
   const render = () => {
-    const description = describeState(status, names)
+    const description = describeState(status, sync, names)
     if ($('state').textContent !== description) $('state').textContent = description // screen readers announce each write
-    $('state').classList.toggle('good', status.isOnline && status.peers.length > 0)
+    $('state').classList.toggle('good', sync.isSaved && !sync.reason)
+    $('state').title = sync.isSaved ? 'All edits are saved on another device.' : 'Some edits are only on this device.'
   }
   pleach.observeStatus(now => {
     if (now.isOnline !== status.isOnline) $('online').checked = now.isOnline
     status = now
+    render()
+  }, fail)
+  database.observeSyncState(now => {
+    sync = now
     render()
   }, fail)
   database.shareValues('users', { name }, others => {

@@ -4,6 +4,7 @@ import dev.pleach.node.internal.cli.Subcommands;
 import dev.pleach.node.internal.cli.console.DropWarning;
 import dev.pleach.node.internal.http.AdminServer;
 import dev.pleach.node.internal.http.SyncApi;
+import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.internal.text.StatusFormatter;
 import dev.pleach.node.internal.text.Terminal;
@@ -225,6 +226,27 @@ public final class ClientCommand extends CommandGroup {
     @Command(name = "peers", description = "Lists the connected peers.")
     void peers() {
       call("p2p/peers");
+    }
+
+    @Command(
+        name = "storage-peers",
+        description = {
+          "Sets the only peers that may accept data before this node deletes its copy. Without a"
+              + " PEERID, prints the current storage peers.",
+          "The setting applies to all databases, and persists across restarts."
+        })
+    void storagePeers(
+        @Parameters(paramLabel = "PEERID", arity = "0..*") @Nullable List<String> peers,
+        @Option(names = "--reset", description = "Clears the list, which restores the default.")
+            boolean isReset) {
+      if (isReset && peers != null) {
+        throw new Failures.BadInputException("--reset cannot be combined with a PEERID");
+      }
+      if (peers == null && !isReset) {
+        call("p2p/storage-peers");
+      } else {
+        call("p2p/storage-peers", "peers", peers == null ? List.of() : peers);
+      }
     }
 
     @Command(name = "connect", description = "Connects to a peer once.")

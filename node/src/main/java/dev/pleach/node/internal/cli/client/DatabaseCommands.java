@@ -9,6 +9,7 @@ import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.internal.text.MemberFormatter;
 import dev.pleach.node.internal.text.QrCode;
 import dev.pleach.node.internal.text.StatusFormatter;
+import dev.pleach.node.internal.text.SyncStateFormatter;
 import dev.pleach.node.internal.text.Terminal;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -33,6 +34,8 @@ final class DatabaseCommands extends CommandGroup {
   private static final String COLLECTIONS_HELP =
       "Limits a writer to writing, or a reader to reading, these collections."
           + " Default: all collections.";
+  private static final String FORMAT_HELP =
+      "Prints text on a terminal, and JSON if the output goes to a file or another program.";
   private static final String MEMBER_HELP = "The name, the id or a prefix of the id of a member.";
 
   @Command(name = "create", description = "Creates a database and prints its address.")
@@ -243,18 +246,65 @@ final class DatabaseCommands extends CommandGroup {
       name = "members",
       description = {
         "Lists the members of a private database, their devices, and pending invites.",
-        "Prints text on a terminal, and JSON if the output goes to a file or another program."
+        FORMAT_HELP
       })
   void members(
       @Option(names = "--text", description = "Always prints text.") boolean isText,
       @Option(names = "--json", description = "Always prints JSON.") boolean isJson) {
-    if (!isText && (isJson || !Terminal.isAvailable())) {
+    if (printsJson(isText, isJson)) {
       call("database/members");
       return;
     }
     List<JsonNode> members = new ArrayList<>();
     client().stream("database/members", Json.node(), members::add);
     MemberFormatter.list(members, Instant.now(), ZoneId.systemDefault()).forEach(Json::print);
+  }
+
+  private static boolean printsJson(boolean isText, boolean isJson) {
+    return !isText && (isJson || !Terminal.isAvailable());
+  }
+
+  @Command(
+      name = "devices",
+      description = {
+        "Lists the other devices of a database, with the last contact and what each device lacks.",
+        FORMAT_HELP
+      })
+  void devices(
+      @Option(names = "--text", description = "Always prints text.") boolean isText,
+      @Option(names = "--json", description = "Always prints JSON.") boolean isJson) {
+    if (printsJson(isText, isJson)) {
+      call("database/devices");
+      return;
+    }
+    List<JsonNode> devices = new ArrayList<>();
+    client().stream("database/devices", Json.node(), devices::add);
+    SyncStateFormatter.formatDevices(devices, Instant.now(), ZoneId.systemDefault())
+        .forEach(Json::print);
+  }
+
+  @Command(
+      name = "sync-state",
+      description = {"Shows what this node has not sent or received, and why.", FORMAT_HELP})
+  void syncState(
+      @Option(names = "--watch", description = "Also prints each change, until interrupted.")
+          boolean isWatching,
+      @Option(names = "--text", description = "Always prints text.") boolean isText,
+      @Option(names = "--json", description = "Always prints JSON.") boolean isJson) {
+    String path = isWatching ? NodeClient.WATCH_SYNC_STATE : "database/sync-state";
+    if (printsJson(isText, isJson)) {
+      call(path);
+    } else {
+      client().stream(path, Json.node(), DatabaseCommands::printSyncState);
+    }
+  }
+
+  private static void printSyncState(JsonNode state) {
+    boolean isHeartbeat = state.isEmpty();
+    if (!isHeartbeat) {
+      SyncStateFormatter.formatState(state, Instant.now(), ZoneId.systemDefault())
+          .forEach(Json::print);
+    }
   }
 
   @Command(

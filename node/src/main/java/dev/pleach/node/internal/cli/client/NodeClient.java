@@ -23,12 +23,13 @@ import picocli.CommandLine.ScopeType;
 final class NodeClient {
   static final String SUBSCRIBE = "p2p/pubsub/subscribe";
   static final String WATCH = "watch";
+  static final String WATCH_SYNC_STATE = "database/watch-sync-state";
 
   /**
    * The requests that run until they are interrupted. The node sends an empty object as a heartbeat
    * while there are no events.
    */
-  private static final Set<String> STREAMING_PATHS = Set.of(SUBSCRIBE, WATCH);
+  private static final Set<String> STREAMING_PATHS = Set.of(SUBSCRIBE, WATCH, WATCH_SYNC_STATE);
 
   @Option(
       names = "--http",

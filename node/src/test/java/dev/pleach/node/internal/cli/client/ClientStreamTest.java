@@ -22,6 +22,11 @@ class ClientStreamTest {
    * if the declared length exceeds the length of the response.
    */
   private static CommandRun watch(String response, int declaredLength) throws IOException {
+    return run("watch todos", response, declaredLength);
+  }
+
+  private static CommandRun run(String command, String response, int declaredLength)
+      throws IOException {
     HttpServer node =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     node.createContext(
@@ -34,7 +39,7 @@ class ClientStreamTest {
     node.start();
     try {
       String http = "127.0.0.1:" + node.getAddress().getPort();
-      return CommandRun.of("client", "--http", http, "watch", "todos");
+      return CommandRun.of(("client --http " + http + " " + command).split(" ", -1));
     } finally {
       node.stop(0);
     }
@@ -44,6 +49,16 @@ class ClientStreamTest {
   void watch_heartbeats_areNotPrinted() throws IOException {
     String response = "{}\n" + CHANGE + "{}\n";
     assertThat(watch(response, response.length()).output()).isEqualTo(CHANGE);
+  }
+
+  @Test
+  void watchSyncState_heartbeats_areNotPrinted() throws IOException {
+    String state = "{\"saved\":true,\"complete\":true}\n";
+    String response = state + "{}\n";
+    assertThat(run("database sync-state --watch", response, response.length()).output())
+        .isEqualTo(state);
+    assertThat(run("database sync-state --watch --text", response, response.length()).output())
+        .isEqualTo("All saved, complete, never synced\n");
   }
 
   @Test

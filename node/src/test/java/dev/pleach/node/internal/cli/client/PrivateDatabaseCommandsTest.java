@@ -186,6 +186,9 @@ class PrivateDatabaseCommandsTest {
       await("she writes").until(() -> run(dora, "doc", "insert", "todos", "{}").exitCode() == 0);
       runForValue(dora, "p2p", "replicator", "pause", replicator);
       runForValue(dora, "doc", "insert", "todos", "{\"_id\": \"apart\"}");
+      assertThat(pageDevices())
+          .contains(dora.peerId(), "Dora")
+          .doesNotContain(member("Dora").path("id").asText(), created.path("address").asText());
       runForValue(alice, "database", "revoke", "Dora");
       runForValue(dora, "p2p", "replicator", "resume", replicator);
       String status = "1 document of 'todos' with changes of this device that nobody else accepts";
@@ -194,7 +197,21 @@ class PrivateDatabaseCommandsTest {
       Path file = folder.resolve("apart.jsonl");
       runForValue(dora, "doc", "export", "todos", file.toString(), "--revoked");
       assertThat(file).hasContent("{\"_id\":\"apart\"}");
+
+      JsonNode state = runForValue(dora, "database", "sync-state");
+      assertThat(state.path("reason").asText()).isEqualTo("removed");
+      assertThat(state.path("remedy").asText()).contains("new invite");
+      assertThat(state.path("saved")).hasToString("false");
+      assertThat(run(alice, "database", "devices", "--text").output())
+          .containsPattern("Dora\n  " + dora.peerId() + ".*\n.*, removed")
+          .doesNotContain(alice.peerId());
+      assertThat(pageDevices()).doesNotContain(dora.peerId());
     }
+  }
+
+  private static String pageDevices() {
+    JsonNode key = alice.client().call("page/status", Json.node()).at("/databases/0/key");
+    return alice.client().call("page/devices", Json.node("database", key)).toString();
   }
 
   @Test
@@ -208,6 +225,12 @@ class PrivateDatabaseCommandsTest {
       assertThat(runForError(node, "doc", "find", "todos")).contains("cannot read the database");
       assertThat(runForValue(node, "status").path("closedDatabases").path(0).path("role").asText())
           .isEqualTo("relay");
+      await("the relay has the whole database")
+          .untilAsserted(
+              () ->
+                  assertThat(run(node, "database", "sync-state", "--text").output())
+                      .startsWith("All saved, complete"));
+      assertThat(run(node, "database", "devices").output()).contains(alice.peerId());
     }
     try (NodeProcess phone =
         NodeProcess.start(folder.resolve("phone"), folder.resolve("phone.log"), listen)) {

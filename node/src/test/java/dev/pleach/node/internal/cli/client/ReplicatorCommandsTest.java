@@ -6,9 +6,12 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.node.CommandRun;
 import dev.pleach.node.internal.process.NodeProcess;
+import dev.pleach.node.internal.text.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -72,11 +75,16 @@ class ReplicatorCommandsTest {
         .contains("direct, in sync, connected since", "only todos, connected");
 
     run(alice, "p2p", "replicator", "pause", bobAddress);
+    AtomicReference<JsonNode> state = watchSyncState(alice);
+    awaitUnsentDocuments(state, 1); // the replicator withholds the photo
     run(alice, "doc", "insert", "todos", "{\"_id\": 2}");
+    awaitUnsentDocuments(state, 2);
+    checkStateDuringPause();
     assertThat(replicator().path("paused").asBoolean()).isTrue();
     assertThat(replicator().path("behind").asInt()).isEqualTo(1);
     run(alice, "p2p", "replicator", "resume", bobAddress);
     await("the pause ends").until(() -> run(bob, "doc", "find", "todos").values().size() == 2);
+    awaitUnsentDocuments(state, 1);
     assertThat(isAtBob("photos")).isFalse();
 
     run(alice, "p2p", "replicator", "add", bobAddress, "--collection", "todos", "--pull-only");
@@ -98,6 +106,56 @@ class ReplicatorCommandsTest {
             "--pull-only",
             "--push-only");
     assertThat(both.messages()).contains("pull-only or push-only");
+  }
+
+  /** Returns the latest state of a stream that ends when the node stops. */
+  private static AtomicReference<JsonNode> watchSyncState(NodeProcess node) {
+    AtomicReference<JsonNode> latest = new AtomicReference<>(Json.node());
+    var unused =
+        CompletableFuture.runAsync(
+            () ->
+                node.client().stream(
+                    NodeClient.WATCH_SYNC_STATE,
+                    Json.node(),
+                    line -> latest.updateAndGet(previous -> line.isEmpty() ? previous : line)));
+    return latest;
+  }
+
+  private static void awaitUnsentDocuments(AtomicReference<JsonNode> latest, int count) {
+    await("the stream reports the unsent documents")
+        .until(latest::get, state -> state.path("unsentDocuments").asInt() == count);
+  }
+
+  private static void checkStateDuringPause() {
+    await("the state has a reason")
+        .untilAsserted(
+            () ->
+                assertThat(run(alice, "database", "sync-state", "--text").output())
+                    .contains(
+                        "Unsent changes, complete", "2 unsent documents", "Check the network"));
+    JsonNode device = run(alice, "database", "devices").values().get(0);
+    assertThat(device.path("peer").asText()).isEqualTo(bob.peerId());
+    assertThat(device.has("member")).isFalse();
+    assertThat(run(alice, "database", "devices", "--text").output())
+        .startsWith(bob.peerId())
+        .contains("last contact", "may lack 2 documents");
+  }
+
+  @Test
+  void storagePeers_setAndReset_ignoresRejectedInput() {
+    JsonNode named = Json.node("peers", List.of(alice.peerId()));
+    assertThat(run(bob, "p2p", "storage-peers", alice.peerId(), alice.peerId()).values())
+        .containsExactly(named);
+    for (String invalid : List.of(alice.address(), "--reset")) {
+      CommandRun rejected =
+          CommandRun.of(
+              "client", "--http", bob.http(), "p2p", "storage-peers", bob.peerId(), invalid);
+      assertThat(rejected.exitCode()).isEqualTo(2);
+      assertThat(rejected.messages()).contains(invalid);
+    }
+    assertThat(run(bob, "p2p", "storage-peers").values()).containsExactly(named);
+    assertThat(run(bob, "p2p", "storage-peers", "--reset").values())
+        .containsExactly(Json.node("peers", List.of()));
   }
 
   @Test
