@@ -495,7 +495,7 @@ export interface Database {
    * collection does not exist.
    *
    * Dropping it from this device deletes its local documents, which are fetched from peers when the collection is used
-   * again. If changes exist only on this device, the deletion waits until a peer has them, unless `discardUnsent` is
+   * again. The deletion waits until a peer accepts the documents, unless `discardUnsent` is
    * set. Dropping it everywhere leaves the documents in the stores, and any device that uses the collection again gets
    * them back.
    */
@@ -506,7 +506,7 @@ export interface Database {
   setName (name: string): Promise<void>
   /**
    * Leaves the database, and deletes its documents from this device. Returns false if the deletion waits until a peer
-   * has the unsent changes; `discardUnsent` deletes them at once. Opening the database again cancels a waiting deletion.
+   * accepts the data; `discardUnsent` deletes at once. Opening the database again cancels a waiting deletion.
    */
   delete (options?: { discardUnsent?: boolean }): Promise<boolean>
 

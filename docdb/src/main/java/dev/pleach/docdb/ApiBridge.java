@@ -3,6 +3,7 @@ package dev.pleach.docdb;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.attachment.AttachmentReference;
@@ -296,5 +297,10 @@ public final class ApiBridge {
 
   public static UnknownDatabaseException newUnknownDatabaseException() {
     return new UnknownDatabaseException();
+  }
+
+  /** Returns the scopes of the member log and of the readable catalogue. */
+  public static Set<ScopeId> metadataScopes(Database database) {
+    return database.metadataScopes();
   }
 }

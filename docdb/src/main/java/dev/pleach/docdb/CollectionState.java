@@ -6,8 +6,9 @@ public enum CollectionState {
   HERE,
 
   /**
-   * The collection has been requested, but its initial sync with a peer or a remote storage has not
-   * finished. Queries return the documents that have arrived so far. Writing is safe.
+   * The collection is being synced, but no peer or remote storage with the whole collection has
+   * delivered the collection yet. Queries return the documents that have arrived so far. Writing is
+   * safe.
    */
   ARRIVING,
 

@@ -304,6 +304,23 @@ public final class Database {
     return scopes;
   }
 
+  /**
+   * Declares this device's copy of a collection complete, when every complete copy is lost. The
+   * other devices become complete when they sync with this device. A later removal of a member
+   * revokes the writes that this device lacks.
+   *
+   * @throws IllegalStateException unless the collection is {@code ARRIVING} or {@code HERE}
+   */
+  public void declareComplete(String collection) {
+    CollectionState state = collectionState(collection);
+    if (state != CollectionState.ARRIVING && state != CollectionState.HERE) {
+      throw new IllegalStateException(
+          "the collection '" + collection + "' is " + state + "; sync the whole collection first");
+    }
+    ScopeId scope = scope(collection).scopeId();
+    executor.awaitWrite(() -> replica.syncStates().setComplete(scope, true));
+  }
+
   /** Returns what this device has not sent or received, and why. Does not wait for peers. */
   public SyncState syncState() {
     return executor.await(this::syncStateAsync);
@@ -316,7 +333,8 @@ public final class Database {
 
   /**
    * Calls a listener with the current {@link #syncState}, and again within about 100 ms of each
-   * change. The listener runs on the thread of all listeners.
+   * change. The listener runs on the thread of all listeners. The calls end when the database is
+   * left or deleted.
    */
   public Watch watchSyncState(Consumer<SyncState> listener) {
     return databases
@@ -698,9 +716,9 @@ public final class Database {
    * Requests a collection as {@link #collection(String)} does, and waits for its {@linkplain
    * CollectionState#ARRIVING initial sync} to finish. A {@linkplain CollectionState#PARTIAL
    * partial} collection returns false at once. The initial sync is finished when a peer or remote
-   * storage that has the collection has delivered all of its data, and no connected peer is known
-   * to have more. This is needed only once: later calls return immediately, even offline and after
-   * restarts.
+   * storage that has the whole collection has delivered all of its data, and no connected peer is
+   * known to have more. This is needed only once: later calls return immediately, even offline and
+   * after restarts.
    *
    * @return false if the timeout expires first, in which case the sync continues, or if the
    *     collection is evicted or dropped during the wait
@@ -783,18 +801,33 @@ public final class Database {
   }
 
   private CompletionStage<Collection> openWhenListed(String name, CompletionStage<Void> deadline) {
-    CompletableFuture<Catalogue> readable = database().catalogue().thenApply(result -> result);
+    JoinedDatabase joined = database();
+    CompletableFuture<Catalogue> readable = joined.catalogue().thenApply(result -> result);
     deadline.thenRun(() -> readable.cancel(false));
     return readable
-        .exceptionally(
-            timeoutFailure -> {
-              throw unknownCollection(name);
-            })
-        .thenCompose(
-            readableCatalogue ->
-                readableCatalogue
-                    .awaitListed(name, deadline)
-                    .thenCompose(nothing -> open(readableCatalogue, name)));
+        .thenCompose(list -> list.awaitListed(name, deadline).thenApply(listed -> list))
+        .handle(
+            (list, timeout) -> timeout == null ? open(list, name) : failWithReason(joined, name))
+        .thenCompose(stage -> stage);
+  }
+
+  private CompletionStage<Collection> failWithReason(JoinedDatabase joined, String name) {
+    return databases
+        .syncState(joined)
+        .read()
+        .thenApply(SyncState::reason)
+        .exceptionally(failure -> Optional.empty())
+        .thenApply(
+            reason -> {
+              throw reason
+                  .filter(any -> joined.id().isPrivate())
+                  .map(one -> new UnknownCollectionException(name, one.remedy()))
+                  .orElseGet(() -> unknownCollection(name));
+            });
+  }
+
+  Set<ScopeId> metadataScopes() {
+    return database().metadataScopes();
   }
 
   private static UnknownCollectionException unknownCollection(String name) {
@@ -857,8 +890,8 @@ public final class Database {
   }
 
   /**
-   * Evicts a collection from this device only, and keeps its unsent changes until they are sent.
-   * See {@link #evictCollection(String, UnsentChanges)}.
+   * Evicts a collection from this device only, once a peer has accepted the collection. See {@link
+   * #evictCollection(String, UnsentChanges)}.
    */
   public void evictCollection(String name) {
     evictCollection(name, UnsentChanges.KEEP);
@@ -866,8 +899,8 @@ public final class Database {
 
   /**
    * Evicts a collection from this device only: deletes its documents, histories, indexes and
-   * schema. Other devices retain the collection. If changes exist only on this device, the
-   * collection is closed at once, and {@code unsent} decides when its documents are deleted.
+   * schema. Other devices retain the collection. The collection is closed at once, and {@code
+   * unsent} decides when its documents are deleted.
    *
    * <p>Creating the collection again on this device downloads it again from peers. A collection
    * that this device does not {@linkplain #setSyncedCollections sync automatically} remains known

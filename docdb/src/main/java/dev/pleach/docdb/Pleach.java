@@ -6,7 +6,6 @@ import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
-import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.CollectionFactory;
 import dev.pleach.docdb.internal.catalog.DatabaseNames;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
@@ -42,6 +41,7 @@ import dev.pleach.replica.RoomUsage;
 import dev.pleach.replica.StorageSync;
 import dev.pleach.replica.Subscription;
 import dev.pleach.replica.SyncResult;
+import dev.pleach.replica.SyncStates;
 import dev.pleach.replica.Thresholds;
 import dev.pleach.replica.TransferProgress;
 import java.io.IOException;
@@ -409,7 +409,8 @@ public final class Pleach implements AutoCloseable {
   /**
    * Joins the database of an invite, and adds a {@linkplain Replica#addReplicator replicator} for
    * each peer in the invite. The replicators keep those peers up to date from now on, also after
-   * restarts. It is safe to join again.
+   * restarts. A replicator that the application has restricted stays restricted. It is safe to join
+   * again.
    *
    * <p>In a private database, this device becomes a member as soon as it reaches an existing
    * member. Use {@link Database#awaitCollection} to wait for that.
@@ -441,14 +442,14 @@ public final class Pleach implements AutoCloseable {
   }
 
   private Database joinAndConnect(Invite invite, String device) {
-    ScopeId catalogue = Catalogue.scopeOf(invite.database());
-    executor.await(() -> replica.syncStates().expectData(catalogue));
+    ScopeId common = JoinedDatabase.commonScopeOf(invite.database());
+    executor.await(() -> replica.syncStates().expectData(common));
     Database database = joinDatabase(invite.database());
     invite.secret().ifPresent(secret -> acceptInvite(invite.database(), secret, device));
     String self = "/p2p/" + replica().peerId();
     for (PeerAddress peer : invite.peers()) {
       if (replica().canDial(peer) && !peer.text().endsWith(self)) {
-        executor.await(() -> replica.syncStates().addReplicator(peer, catalogue, true));
+        executor.await(() -> replica.syncStates().addReplicator(peer, common, true));
       }
     }
     return database;
@@ -492,12 +493,10 @@ public final class Pleach implements AutoCloseable {
 
   /** Joins a database without blocking. See {@link #joinDatabase}. */
   public CompletionStage<Database> joinDatabaseAsync(DatabaseId database) {
-    return database.isPrivate()
-        ? load(database)
-        : replica
-            .syncStates()
-            .expectAnySource(Catalogue.scopeOf(database))
-            .thenCompose(expected -> load(database));
+    ScopeId common = JoinedDatabase.commonScopeOf(database);
+    SyncStates states = replica.syncStates();
+    return (database.isPrivate() ? states.expectData(common) : states.expectAnySource(common))
+        .thenCompose(expected -> load(database));
   }
 
   private CompletionStage<Database> load(DatabaseId database) {
@@ -626,8 +625,8 @@ public final class Pleach implements AutoCloseable {
   /**
    * Leaves a database. The database is no longer synced, and is not reopened after a restart. Its
    * documents remain in the store, and become visible again if this node joins the database again.
-   * If changes exist only on this device, {@code unsent} decides whether the affected collections
-   * continue to sync. A database that this node {@linkplain #hostFor hosts} stops syncing at once.
+   * The argument {@code unsent} decides whether its collections continue to sync until a peer
+   * accepts them. A database that this node {@linkplain #hostFor hosts} stops syncing at once.
    *
    * @return true if the database has stopped syncing, or false if the database is among the
    *     {@linkplain #pendingRemovals pending removals}
@@ -648,8 +647,8 @@ public final class Pleach implements AutoCloseable {
    * docs/how-to/open.md.
    *
    * <p>With {@link UnsentChanges#KEEP}, no document is deleted until a peer or a remote storage has
-   * the changes that exist only on this device, and the attachments that were added on this device
-   * are kept. Joining the database before then cancels the deletion. A database that was never
+   * accepted the data, and the attachments that were added on this device are kept unless a peer
+   * accepts them. Joining the database before then cancels the deletion. A database that was never
    * shared needs {@link UnsentChanges#DISCARD}.
    *
    * @return true if the database is deleted, or false if the database is among the {@linkplain
@@ -662,8 +661,8 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Returns the evicted collections and the left databases that still sync, because they have
-   * changes that exist only on this device.
+   * Returns the evicted collections and the left databases that still sync, because no peer has
+   * accepted their data yet.
    */
   public List<PendingRemoval> pendingRemovals() {
     return executor.await(new PendingRemovals(replica)::list);
@@ -731,9 +730,8 @@ public final class Pleach implements AutoCloseable {
   /**
    * Syncs all databases now, and returns when the sync has finished or the timeout has expired. The
    * method dials absent peers, syncs the remote storages, and waits until each shared collection
-   * has been in sync with each peer once. The method then waits one more second for further
-   * collections, so a shorter timeout never gives a complete result. The background sync continues
-   * afterwards. See docs/how-to/monitor-sync.md.
+   * has been in sync with each peer once. The method also waits for the attachments that either
+   * side prefetches. The background sync continues afterwards. See docs/how-to/monitor-sync.md.
    *
    * @return the reason why the sync ended, and what is still missing
    */
@@ -823,6 +821,7 @@ public final class Pleach implements AutoCloseable {
    * readable as soon as it is joined.
    */
   private Database joinRestored(DatabaseId database, Optional<InviteSecret> secret) {
+    executor.await(() -> replica.syncStates().expectData(JoinedDatabase.commonScopeOf(database)));
     secret.ifPresent(one -> acceptInvite(database, one, ""));
     return joinDatabase(database);
   }

@@ -16,6 +16,15 @@ public final class UnknownCollectionException extends RuntimeException {
     this.collection = collection;
   }
 
+  UnknownCollectionException(String collection, String reason) {
+    super(
+        "no collection '"
+            + collection
+            + "' is known here; check its name. The database does not sync:  "
+            + reason);
+    this.collection = collection;
+  }
+
   /** Returns the name of the requested collection. */
   public String collection() {
     return collection;

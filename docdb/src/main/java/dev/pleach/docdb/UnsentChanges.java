@@ -2,13 +2,15 @@ package dev.pleach.docdb;
 
 /**
  * Decides what {@link Database#evictCollection(String, UnsentChanges)} and {@link
- * Pleach#leaveDatabase(dev.pleach.dag.DatabaseId, UnsentChanges)} do with changes that exist only
+ * Pleach#leaveDatabase(dev.pleach.dag.DatabaseId, UnsentChanges)} do with data that may exist only
  * on this device.
  */
 public enum UnsentChanges {
   /**
-   * The affected collections stay in the store and continue to sync, until a peer or a remote
-   * storage has the changes. {@link Pleach#pendingRemovals} lists these collections.
+   * The affected collections stay in the store and continue to sync, until a peer accepts the data
+   * for this call, or until a remote storage has the data. An earlier sync does not count. The call
+   * waits up to five seconds for connected peers. {@link Pleach#pendingRemovals} lists these
+   * collections.
    */
   KEEP,
 

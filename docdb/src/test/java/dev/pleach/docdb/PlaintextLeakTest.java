@@ -208,7 +208,7 @@ class PlaintextLeakTest {
         syncedCollection.find().first().orElseThrow().attachment("attachment").get();
     assertThat(bob.pleach.attachments().open(attachment).readAllBytes()).isNotEmpty();
     relay.awaitInSync();
-    untrustedPeer.awaitInSync();
+    assertThat(untrustedPeer.pleach.sync(TIMEOUT).outcome()).isEqualTo(SyncResult.Outcome.PARTIAL);
     devices.forEach(device -> device.pleach.close());
     for (Device device : devices) {
       assertThat(device.recorder.transmittedMarkers(markers)).isEmpty();

@@ -10,6 +10,8 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.SyncReason;
+import dev.pleach.replica.SyncResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -333,7 +335,9 @@ class PrivateDatabaseTest {
     Node nonMember = newNode();
     Database replicated = nonMember.pleach().joinDatabase(aliceDatabase.id());
     nonMember.replicateWith(alice);
-    awaitInSync(nonMember);
+    assertThat(nonMember.pleach().sync(Duration.ofMinutes(1)).outcome())
+        .isEqualTo(SyncResult.Outcome.PARTIAL);
+    assertThat(replicated.syncState().reason()).contains(SyncReason.NOT_A_MEMBER);
     assertThat(replicated.collectionNames()).isEmpty();
     assertThat(replicated.members().list()).extracting(Member::name).containsExactly("");
     assertThat(nonMember.pleach().replica().status().toCompletableFuture().join().documents())

@@ -39,6 +39,7 @@ import dev.pleach.replica.internal.scheduling.Workers;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.store.LogicalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -763,7 +764,11 @@ public final class Replica implements AutoCloseable {
    * storages.
    */
   public CompletionStage<Void> setOnline(boolean isOnline) {
-    return run(() -> engine.links().pools().setOnline(isOnline));
+    return run(
+        () -> {
+          engine.links().pools().setOnline(isOnline);
+          engine.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+        });
   }
 
   /** Closes the connection to a peer. Completes with false if the peer is not connected. */
@@ -921,7 +926,8 @@ public final class Replica implements AutoCloseable {
    * data, as far as the direction of replication allows. The conditions are:
    *
    * <ul>
-   *   <li>At least one connected peer is in sync.
+   *   <li>At least one connected peer is in sync. In a private database, both sides must be
+   *       members.
    *   <li>All connected peers that share a scope are in sync.
    *   <li>No replicator is dialling for the first time.
    *   <li>No document {@linkplain #documentsAwaitingTransactions waits for a transaction}.
@@ -935,8 +941,8 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Completes when a peer or remote storage that has the scope has delivered all of its data, and
-   * no connected peer is known to have more. Fails with an {@link UnknownScopeException} if the
+   * Completes when a peer or remote storage that has the whole scope has delivered all of its data,
+   * and no connected peer is known to have more. Fails with an {@link UnknownScopeException} if the
    * scope is not joined, or is left in the meantime.
    */
   public CompletionStage<Void> awaitInSync(ScopeId scope) {

@@ -14,8 +14,8 @@ import java.util.TreeMap;
  * @param synced the peers that were in sync in every shared scope
  * @param unfinished the other peers that share a scope, including peers that have disconnected
  * @param unreachable the address of each silent peer, and of each replicator and remote storage
- *     that has not synced, with the reason; also each scope whose subscriptions no peer has served
- *     completely
+ *     that has not synced, with the reason; also {@code scope} and the id of each scope that stays
+ *     incomplete, has changes that no peer accepts, or excludes this device
  * @param waiting the documents that wait for data, up to {@value #WAITING_MAX}
  */
 public record SyncResult(
@@ -31,7 +31,10 @@ public record SyncResult(
   public enum Outcome {
     /** All connected peers, replicators and remote storages have synced. */
     COMPLETE,
-    /** At least one peer or remote storage has synced, and all others are unreachable. */
+    /**
+     * At least one peer or remote storage has synced, and {@link #unreachable} lists what has not
+     * synced.
+     */
     PARTIAL,
     /** No remote storage, and no peer that shares a scope, was reached within the time limit. */
     NO_PEER,

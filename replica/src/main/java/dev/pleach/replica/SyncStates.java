@@ -74,6 +74,11 @@ public final class SyncStates {
     return completeness().isComplete(scope);
   }
 
+  /** Returns true for a scope that has always been complete on this device. */
+  public boolean isCreatedHere(ScopeId scope) {
+    return !completeness().hasRecord(scope);
+  }
+
   /**
    * Returns true if this device has created a scope that another device may have created earlier.
    */
@@ -130,9 +135,9 @@ public final class SyncStates {
             run(() -> engine.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged)));
   }
 
-  /** Sets the function that returns the catalogue of a scope's database. */
-  public void setCatalogues(Function<ScopeMembership, Optional<ScopeId>> finder) {
-    engine.syncState().diagnosis().setCatalogues(finder);
+  /** Sets the function that returns the common scope of a scope's database. */
+  public void setCommonScopes(Function<ScopeMembership, Optional<ScopeId>> finder) {
+    engine.syncState().diagnosis().setCommonScopes(finder);
   }
 
   /** Describes a database. The joined scopes of a private database are always included. */
@@ -141,6 +146,7 @@ public final class SyncStates {
         storages.stream().anyMatch(storage -> storage.status().trouble().isEmpty());
     return executor.composeWait(
         () -> {
+          engine.commits().tryRecoverInDoubtCommits();
           CompletionStage<Map<ScopeId, List<DocumentId>>> revoked =
               database.isPrivate()
                   ? engine.revokedLocalWrites(database)
@@ -242,12 +248,12 @@ public final class SyncStates {
   /**
    * Adds a replicator on behalf of a database. Does not change a replicator of the application.
    *
-   * @param catalogue identifies the database
+   * @param commonScope identifies the database
    * @param isHint true if a sync does not need this peer when another peer has the database
    */
   public CompletionStage<Void> addReplicator(
-      PeerAddress address, ScopeId catalogue, boolean isHint) {
-    return run(() -> engine.replicators().addForDatabase(address, catalogue, isHint));
+      PeerAddress address, ScopeId commonScope, boolean isHint) {
+    return run(() -> engine.replicators().addForDatabase(address, commonScope, isHint));
   }
 
   /** Removes the replicators that exist only for the scopes of a deleted database. */

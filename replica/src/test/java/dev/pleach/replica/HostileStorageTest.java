@@ -7,6 +7,7 @@ import dev.pleach.adapter.inmem.InMemStorage;
 import dev.pleach.dag.Digest;
 import dev.pleach.port.ContentStore;
 import dev.pleach.port.NameSystem;
+import dev.pleach.port.NameSystem.Named;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.Store;
 import dev.pleach.replica.StorageFinding.Forked;
@@ -210,7 +211,11 @@ class HostileStorageTest {
   @Test
   void sync_ownRecordIsHidden_failsWithoutRepeatingUploads() {
     isHidden = true;
-    assertThatThrownBy(() -> write(bob, "a", LONG_VALUE)).hasMessageContaining("cannot be found");
+    try (Replica offline = bob.open()) {
+      offline.join(ScopeMembership.open(Histories.SECRET)).toCompletableFuture().join();
+      OfflineDevice.set(offline, "list", "a", LONG_VALUE);
+    }
+    assertThatThrownBy(this::findings).hasMessageContaining("cannot be found");
     int before = contentsPut;
     assertThat(before).isPositive();
     assertThatThrownBy(this::findings).hasMessageContaining("cannot be found");

@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
@@ -9,6 +10,8 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Update;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.util.List;
 
 /** A database of the owner Ann, with the collections "till" and "bank" and one account in each. */
@@ -27,10 +30,7 @@ final class Team implements AutoCloseable {
 
   /** Adds a device, syncs all devices, and then disconnects them. */
   TestDevice join(String name, Role role, String collections) {
-    Invite invite =
-        id.isPrivate()
-            ? database(ann).members().invite(InviteTerms.of(role).withName(name))
-            : database(ann).invite();
+    Invite invite = invite(name, role);
     TestDevice device = network.device(name);
     device.pleach().join(invite, name, List.of(collections));
     network.heal();
@@ -68,5 +68,34 @@ final class Team implements AutoCloseable {
   @Override
   public void close() {
     network.close();
+  }
+
+  Invite invite(String name, Role role) {
+    return id.isPrivate()
+        ? database(ann).members().invite(InviteTerms.of(role).withName(name))
+        : database(ann).invite();
+  }
+
+  /** Adds a device that prefetches attachments, syncs all devices, and then disconnects them. */
+  TestDevice joinServer() {
+    TestDevice server = network.device("server", options -> options.keepsAttachments(true));
+    server.pleach().join(invite("server", Role.ADMIN));
+    connect();
+    network.disconnectAll();
+    return server;
+  }
+
+  /** Connects and syncs all devices. */
+  void connect() {
+    network.heal();
+    network.settle();
+  }
+
+  /** Inserts a document with a new attachment into the till. */
+  Attachment addPhoto(TestDevice device) throws IOException {
+    Attachment photo =
+        device.pleach().attachments().put(new ByteArrayInputStream(new byte[600_000]), "image/png");
+    collection(device, "till").insertOne(Document.of("_id", "receipt", "photo", photo));
+    return photo;
   }
 }

@@ -52,6 +52,10 @@ enum Cause {
 
   /** A demotion or a readmission affects only a part of a transaction. */
   REVOKED_PART,
+  /**
+   * A readmission does not restore the writes of a device that the member added during its removal.
+   */
+  DEVICE_OF_READMITTED_MEMBER,
   /** The result of a conflict handler competes with a concurrent edit of a user. */
   CONCURRENT_RESOLUTION,
   /** A conflict handler gets a base that lacks a value which one of the writers has removed. */

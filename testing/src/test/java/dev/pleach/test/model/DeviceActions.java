@@ -94,6 +94,7 @@ final class DeviceActions {
       RemovalActions.recordDiscard(run, peer, any -> true);
       run.model.discards.merge(peer.name(), 1, Integer::sum);
       peer.device.restore(peer.snapshot.orElseThrow());
+      run.network.pass(Duration.ofSeconds(1)); // A repeated call must not create the same block.
     }
   }
 

@@ -159,7 +159,10 @@ final class Rights {
                 known.stream().anyMatch(decision -> lacksCutoff(view, decision, edit)))) {
           run.fail(
               Invariant.RIGHTS,
-              Optional.empty(),
+              Cause.DEVICE_OF_READMITTED_MEMBER.when(
+                  known.isEmpty()
+                      && isContested(edit)
+                      && !run.model.memberOf(edit.author).equals(edit.author)),
               view + ": " + edit + " is revoked without a valid decision");
         }
       } else if (!edit.author.equals(view.peer().name())

@@ -46,6 +46,12 @@ class EarlierBuildSyncTest {
               "{'_id': 'new of guest'}");
       owner.awaitDocuments(merged);
       guest.awaitDocuments(merged);
+
+      assertThat(guest.sync()).isEqualTo("COMPLETE HERE");
+      Document last = json("{'_id': 'last'}");
+      guest.insert(List.of(last));
+      guest.evict();
+      assertThat(owner.documents()).contains(last);
     }
   }
 

@@ -81,6 +81,17 @@ final class PeerProcess implements AutoCloseable {
     assertThat(request("delete", id)).as("matches of %s", id).isEqualTo("1");
   }
 
+  /** Syncs once, and returns the outcome and the state of the collection. */
+  String sync() throws IOException {
+    return request("sync");
+  }
+
+  /** Evicts the collection, and waits until its documents are deleted. */
+  void evict() throws IOException {
+    request("evict");
+    await("the eviction by the build " + build).until(() -> request("pendingRemovals").equals("0"));
+  }
+
   List<Document> documents() throws IOException {
     return Stream.of(request("documents").split("\t"))
         .filter(json -> !json.isEmpty())

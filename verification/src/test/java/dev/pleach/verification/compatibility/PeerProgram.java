@@ -8,6 +8,7 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.UnsentChanges;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,6 +70,10 @@ final class PeerProgram {
               .updateOne(byId(arguments.get(0)), Document.parse(arguments.get(1)))
               .matchedCount();
       case "delete" -> collection().deleteOne(byId(arguments.get(0))).deletedCount();
+      case "sync" ->
+          pleach.sync(JOIN_TIMEOUT).outcome() + " " + database().collectionState(COLLECTION);
+      case "evict" -> database().evictCollection(COLLECTION, UnsentChanges.KEEP);
+      case "pendingRemovals" -> pleach.pendingRemovals().size();
       case "documents" -> documents();
       default -> throw new IllegalArgumentException("unknown command: " + command);
     };

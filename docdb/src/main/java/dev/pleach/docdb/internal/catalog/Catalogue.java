@@ -4,9 +4,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.member.CollectionSecret;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Document;
@@ -164,17 +162,6 @@ public final class Catalogue {
     return secrets;
   }
 
-  /**
-   * Returns the scope of a database's catalogue, which is known before the catalogue can be read.
-   */
-  public static ScopeId scopeOf(DatabaseId database) {
-    ScopeSecret secret = CollectionSecret.catalogue(database);
-    return (database.isPrivate()
-            ? ScopeMembership.closed(secret, database)
-            : ScopeMembership.open(secret))
-        .scopeId();
-  }
-
   /** Returns the scope of the catalogue itself, which all members share. */
   public ScopeId scope() {
     return secrets.membership(LISTING).scopeId();
@@ -220,6 +207,11 @@ public final class Catalogue {
   }
 
   private CompletionStage<Void> openListing() {
+    ScopeId own = secrets.membership(LISTING).scopeId();
+    if (!replica.hasJoined(own)
+        && !replica.syncStates().isCreatedHere(JoinedDatabase.commonScopeOf(secrets.database()))) {
+      replica.syncStates().expectData(own, false);
+    }
     return factory
         .create(resources, secrets, LISTING)
         .open()

@@ -112,7 +112,9 @@ public final class DatabaseRegistry {
     List<DatabaseId> stored = MetadataRecords.databases(options.store().states());
     joinedIds.addAll(stored);
     replica.partialSync().evaluateWith(this::openEvaluator);
-    replica.syncStates().setCatalogues(scope -> databaseOf(scope).map(Catalogue::scopeOf));
+    replica
+        .syncStates()
+        .setCommonScopes(scope -> databaseOf(scope).map(JoinedDatabase::commonScopeOf));
     replica.watchScopes(scope -> databaseOf(scope).ifPresent(this::loadOnCommit));
     Set<DatabaseId> unchanged =
         mayUnload() ? executor.await(() -> executor.call(() -> findUnchanged(stored))) : Set.of();
@@ -382,7 +384,8 @@ public final class DatabaseRegistry {
   }
 
   public DatabaseSyncState syncState(JoinedDatabase database) {
-    return new DatabaseSyncState(replica, database, prefetcher);
+    return new DatabaseSyncState(
+        replica, database, prefetcher, () -> joinedIds.contains(database.id()));
   }
 
   // ---- Unloading, on the engine thread

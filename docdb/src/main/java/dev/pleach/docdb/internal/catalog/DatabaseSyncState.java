@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,16 +34,17 @@ public final class DatabaseSyncState {
   private final Replica replica;
   private final JoinedDatabase database;
   private final Optional<AttachmentPrefetcher> prefetcher;
-  private final ScopeId catalogue;
-  private final Set<ScopeId> metadata;
+  private final BooleanSupplier isJoined;
 
   DatabaseSyncState(
-      Replica replica, JoinedDatabase database, Optional<AttachmentPrefetcher> prefetcher) {
+      Replica replica,
+      JoinedDatabase database,
+      Optional<AttachmentPrefetcher> prefetcher,
+      BooleanSupplier isJoined) {
     this.replica = replica;
     this.database = database;
     this.prefetcher = prefetcher;
-    this.catalogue = Catalogue.scopeOf(database.id());
-    this.metadata = Set.copyOf(List.of(catalogue, database.commonScope()));
+    this.isJoined = isJoined;
   }
 
   private Map<ScopeId, String> collections() {
@@ -62,7 +64,7 @@ public final class DatabaseSyncState {
         .thenCompose(
             leaving -> {
               Map<ScopeId, String> names = collections();
-              Set<ScopeId> scopes = new HashSet<>(metadata);
+              Set<ScopeId> scopes = new HashSet<>(database.metadataScopes());
               scopes.addAll(names.keySet());
               scopes.addAll(leaving);
               return replica
@@ -75,6 +77,9 @@ public final class DatabaseSyncState {
   private SyncState toState(
       SyncStates.Summary summary, Map<ScopeId, String> names, List<ScopeId> leaving) {
     Map<ScopeId, Long> unsent = summary.unsentDocuments();
+    Set<ScopeId> metadata = database.metadataScopes();
+    // A relay reads no catalogue, and learns the scopes from the member log.
+    boolean knowsCollections = database.catalogueIfReadable().isPresent() || unsent.size() > 1;
     long missing = prefetcher.map(one -> one.countMissing(names::containsKey)).orElse(0L);
     List<String> incomplete =
         names.entrySet().stream()
@@ -94,7 +99,7 @@ public final class DatabaseSyncState {
         missing,
         incomplete,
         summary.unsentAttachments() == 0 && unsent.values().stream().allMatch(count -> count == 0),
-        unsent.containsKey(catalogue)
+        knowsCollections
             && leaving.containsAll(summary.incomplete())
             && incomplete.isEmpty()
             && missing == 0,
@@ -104,9 +109,9 @@ public final class DatabaseSyncState {
 
   /** Describes the given devices, or all known peers if the set is empty. */
   public CompletionStage<List<PeerSyncState>> peers(Set<PeerId> devices) {
-    Set<ScopeId> scopes = new HashSet<>(metadata);
+    Set<ScopeId> scopes = new HashSet<>(database.metadataScopes());
     scopes.addAll(collections().keySet());
-    return replica.syncStates().peers(database.id(), scopes, metadata, devices);
+    return replica.syncStates().peers(database.id(), scopes, database.metadataScopes(), devices);
   }
 
   /** Reports the current state and each change, until the result is closed. */
@@ -160,7 +165,7 @@ public final class DatabaseSyncState {
     }
 
     private void publish(SyncState state) {
-      if (!last.equals(Optional.of(state))) {
+      if (isJoined.getAsBoolean() && !last.equals(Optional.of(state))) {
         last = Optional.of(state);
         listenerExecutor.execute(
             () -> {

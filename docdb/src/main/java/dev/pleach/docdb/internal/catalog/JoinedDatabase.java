@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.CollectionSecret;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.NotAMemberException;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
@@ -19,6 +20,8 @@ import dev.pleach.replica.ScopeMembership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -210,6 +213,21 @@ public final class JoinedDatabase {
     return members.isPresent()
         ? ScopeMembership.memberLog(id).scopeId()
         : requireCatalogue().scope();
+  }
+
+  /** Returns the scopes of the member log and of the readable catalogue. */
+  public Set<ScopeId> metadataScopes() {
+    Set<ScopeId> scopes = new TreeSet<>(Set.of(commonScope()));
+    catalogueIfReadable().ifPresent(list -> scopes.add(list.scope()));
+    return scopes;
+  }
+
+  /** Returns the {@link #commonScope} of a database that need not be joined. */
+  public static ScopeId commonScopeOf(DatabaseId id) {
+    return (id.isPrivate()
+            ? ScopeMembership.memberLog(id)
+            : ScopeMembership.open(CollectionSecret.catalogue(id)))
+        .scopeId();
   }
 
   /** Returns the catalogue, or empty if this device cannot read the database. */

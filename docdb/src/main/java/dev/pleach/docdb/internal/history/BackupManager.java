@@ -11,7 +11,6 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.PendingRemoval;
 import dev.pleach.docdb.RestoreResult;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
-import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.replica.Archives;
 import dev.pleach.replica.NotAllowedException;
@@ -105,9 +104,12 @@ public final class BackupManager {
       List<String> missing = ApiBridge.incompleteCollections(database);
       missing.forEach(name -> incomplete.add(database.scope(name).scopeId()));
       BackupWarnings.missingCollections(missing).ifPresent(warnings::add);
-      ScopeId catalogue = Catalogue.scopeOf(database.id());
-      if (!replica.syncStates().isComplete(catalogue)) {
-        incomplete.add(catalogue);
+      List<ScopeId> incompleteLists =
+          ApiBridge.metadataScopes(database).stream()
+              .filter(scope -> !replica.syncStates().isComplete(scope))
+              .toList();
+      if (!incompleteLists.isEmpty()) {
+        incomplete.addAll(incompleteLists);
         warnings.add(
             "this device has not received the whole list of collections yet; sync, and repeat the backup");
       }
@@ -213,7 +215,7 @@ public final class BackupManager {
 
   /** An archive is a complete source of the collections that were complete on its device. */
   private void restoreCompleteness(Database database, StoreImport.Report report) {
-    List<ScopeId> scopes = new ArrayList<>(List.of(Catalogue.scopeOf(database.id())));
+    List<ScopeId> scopes = new ArrayList<>(ApiBridge.metadataScopes(database));
     ApiBridge.listedCollections(database)
         .forEach(name -> scopes.add(database.scope(name).scopeId()));
     scopes.forEach(

@@ -5,7 +5,6 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.docdb.UnsentChanges;
-import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.DatabaseNames;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
@@ -217,7 +216,7 @@ public final class DatabaseDeleter {
 
   private CompletionStage<Void> removeReplicators(DatabaseId id, Set<ScopeId> scopes) {
     Set<ScopeId> all = new HashSet<>(scopes);
-    all.add(Catalogue.scopeOf(id));
+    all.add(JoinedDatabase.commonScopeOf(id));
     return replica.syncStates().removeReplicators(all);
   }
 

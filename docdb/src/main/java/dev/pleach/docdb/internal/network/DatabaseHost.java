@@ -12,8 +12,8 @@ import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
-import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
+import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.store.MetadataRecords;
@@ -331,7 +331,8 @@ public final class DatabaseHost {
             ? CompletableFuture.completedFuture(null)
             : deleter
                 .cancel(id)
-                .thenCompose(cancelled -> replica.syncStates().expectData(Catalogue.scopeOf(id)))
+                .thenCompose(
+                    cancelled -> replica.syncStates().expectData(JoinedDatabase.commonScopeOf(id)))
                 .thenCompose(expected -> databases.join(id))
                 .thenAccept(lease -> lease.release().run());
     return invite.secret().isEmpty()

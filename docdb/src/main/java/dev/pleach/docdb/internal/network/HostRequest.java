@@ -10,7 +10,7 @@ import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.NotHostedException;
-import dev.pleach.docdb.internal.catalog.Catalogue;
+import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Waiter;
 import dev.pleach.docdb.internal.store.MetadataRecords;
@@ -91,7 +91,10 @@ public record HostRequest(String token, Invite invite) {
   private static void addHost(
       Replica replica, EngineInvoker executor, Database database, PeerAddress node) {
     executor.await(
-        () -> replica.syncStates().addReplicator(node, Catalogue.scopeOf(database.id()), false));
+        () ->
+            replica
+                .syncStates()
+                .addReplicator(node, JoinedDatabase.commonScopeOf(database.id()), false));
     Set<PeerAddress> hosts = new HashSet<>(hosts(replica, executor, database.id()));
     if (hosts.add(node)) {
       executor.await(

@@ -161,7 +161,7 @@ final class DatabaseApi {
     if (!isDeleted) {
       json.put(
           "remedy",
-          "some changes exist only on this node: sync with a peer, or repeat the command with --database ADDRESS and --discard-unsent");
+          "no peer has accepted the data yet: sync with a peer, or repeat the command with --database ADDRESS and --discard-unsent");
     }
     out.send(json);
   }

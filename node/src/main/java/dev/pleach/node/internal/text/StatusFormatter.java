@@ -188,7 +188,7 @@ public final class StatusFormatter {
           (removal.has("collection")
                   ? "  the dropped collection '" + sanitize(removal.path("collection")) + "'"
                   : "  the left database " + sanitize(removal.path("address")))
-              + " has changes that exist only on this node");
+              + " waits until a peer accepts its data");
     }
     if (!removals.isEmpty()) {
       remedy(

@@ -12,6 +12,7 @@ import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Acceptance;
+import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.state.SyncStateService;
@@ -280,7 +281,10 @@ public final class DeferredLeaves implements ReplicaEvents.Listener {
 
   @Override
   public void scopeUploaded(ScopeId scope, long commitSequence) {
+    // The log of a tentative scope is marked, and only this device may be able to remove the mark.
+    boolean isTentative = stored.completeness().stateOf(scope) == ScopeCompleteness.State.TENTATIVE;
     Optional.ofNullable(requests.get(scope))
+        .filter(request -> !isTentative || !request.deletesDocuments)
         .ifPresent(
             request ->
                 logFailure(scope, leaveUnlessChanged(scope, request, commitSequence, any -> true)));

@@ -9,9 +9,12 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
+import dev.pleach.port.Store;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.store.StoreSchema;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -21,14 +24,16 @@ import java.util.Set;
  * The persistent settings of a replicator. The state record is named {@code replicator/} and the
  * address. It contains a DAG-CBOR list of: whether the replicator is paused (bool), whether
  * everything is replicated (bool), otherwise the ids of the scopes (a list, 32 bytes each), and the
- * key of the peer that answered last (32 bytes, or null). Then follow, if needed: the direction (0
- * both, 1 pull, 2 push), whether the address is a hint (bool), and the owners (a list of scope
- * ids). Earlier releases wrote the single byte 01, which means everything.
+ * key of the peer that answered last (32 bytes, or null). For one-way replication, 1 for pull or 2
+ * for push follows. Earlier releases wrote the single byte 01, which means everything.
+ *
+ * <p>The record {@code added-by/} and the address contains 01 for a hint or else 00, and the owners
+ * (32 bytes each).
  *
  * @param peer the peer that answered last; stored so that the selection applies from the first
  *     message, regardless of which side dials
- * @param owners the catalogues of the databases whose invites or hosts have added the replicator;
- *     empty if the application has added the replicator
+ * @param owners the common scopes of the databases whose invites or hosts have added the
+ *     replicator; empty if the application has added the replicator
  * @param isHint true if only invites have named the address
  */
 record ReplicatorRecord(
@@ -38,6 +43,7 @@ record ReplicatorRecord(
     Set<ScopeId> owners,
     boolean isHint) {
   static final String PREFIX = StoreSchema.Records.REPLICATORS;
+  private static final String OWNERS = StoreSchema.Records.REPLICATOR_OWNERS;
   private static final int ID_BYTES = 32;
   private static final List<Direction> DIRECTIONS =
       List.of(Direction.BOTH, Direction.PULL, Direction.PUSH);
@@ -67,32 +73,48 @@ record ReplicatorRecord(
     return isPaused ? Selection.NOTHING.with(selection.direction()) : selection;
   }
 
-  static StateRecord removal(PeerAddress address) {
-    return StateRecord.delete(PREFIX + address.text());
+  static List<StateRecord> removal(PeerAddress address) {
+    return List.of(
+        StateRecord.delete(PREFIX + address.text()), StateRecord.delete(OWNERS + address.text()));
+  }
+
+  List<StateRecord> toStateRecords(PeerAddress address) {
+    ByteBuffer value =
+        ByteBuffer.allocate(1 + owners.size() * ID_BYTES).put((byte) (isHint ? 1 : 0));
+    owners.stream().sorted().forEach(owner -> value.put(owner.bytes()));
+    String name = OWNERS + address.text();
+    return List.of(
+        toStateRecord(address),
+        owners.isEmpty() ? StateRecord.delete(name) : StateRecord.put(name, value.array()));
+  }
+
+  ReplicatorRecord withStoredOwners(Store store, PeerAddress address) {
+    byte[] value = store.states().get(OWNERS + address.text()).orElse(new byte[0]);
+    Set<ScopeId> stored = new HashSet<>();
+    for (int at = 1; at + ID_BYTES <= value.length; at += ID_BYTES) {
+      stored.add(ScopeId.of(Arrays.copyOfRange(value, at, at + ID_BYTES)));
+    }
+    return withOwners(stored, !stored.isEmpty() && value[0] == 1);
   }
 
   StateRecord toStateRecord(PeerAddress address) {
     byte[] value =
         CborWriter.write(
-            64 + (selection.scopes().size() + owners.size()) * (ID_BYTES + 2),
+            64 + selection.scopes().size() * (ID_BYTES + 2),
             writer -> {
               Direction direction = selection.direction();
               writer
-                  .startList(!owners.isEmpty() ? 7 : direction == Direction.BOTH ? 4 : 5)
+                  .startList(direction == Direction.BOTH ? 4 : 5)
                   .bool(isPaused)
                   .bool(selection.isAll());
               writer.startList(selection.scopes().size());
               selection.scopes().stream().sorted().forEach(scope -> writer.bytes(scope.bytes()));
               writer.endList();
               peer.ifPresentOrElse(id -> writer.bytes(id.key().bytes()), writer::nil);
-              if (direction != Direction.BOTH || !owners.isEmpty()) {
+              if (direction != Direction.BOTH) {
                 writer.int64(DIRECTIONS.indexOf(direction));
               }
-              if (!owners.isEmpty()) {
-                writer.bool(isHint).startList(owners.size());
-                owners.stream().sorted().forEach(scope -> writer.bytes(scope.bytes()));
-                writer.endList();
-              }
+
               writer.endList();
             });
     return StateRecord.put(PREFIX + address.text(), value);
@@ -120,13 +142,12 @@ record ReplicatorRecord(
     }
     Direction direction = Direction.BOTH;
     if (!reader.atEnd()) {
-      direction = DIRECTIONS.get((int) reader.int64("direction", 0, 2));
+      direction = DIRECTIONS.get((int) reader.int64("direction", 1, 2));
     }
-    boolean isHint = !reader.atEnd() && reader.bool();
-    Set<ScopeId> owners = reader.atEnd() ? Set.of() : readScopes(reader);
+
     reader.endList();
     return new ReplicatorRecord(
-        new Selection(isAll, scopes, direction), isPaused, peer, owners, isHint);
+        new Selection(isAll, scopes, direction), isPaused, peer, Set.of(), false);
   }
 
   private static Set<ScopeId> readScopes(CborReader reader) {

@@ -88,7 +88,11 @@ public final class Replicators {
               PeerAddress address =
                   new PeerAddress(name.substring(ReplicatorRecord.PREFIX.length()));
               tasks.put(
-                  address, new ReplicatorTask(address, ReplicatorRecord.read(name, value), true));
+                  address,
+                  new ReplicatorTask(
+                      address,
+                      ReplicatorRecord.read(name, value).withStoredOwners(ports.store(), address),
+                      true));
             });
   }
 
@@ -138,7 +142,7 @@ public final class Replicators {
     if (known == null || !known.isPersistent) {
       ReplicatorRecord settings = known == null ? ReplicatorRecord.DEFAULT : known.settings;
       ReplicatorTask task = new ReplicatorTask(address, settings.withSelection(selection), true);
-      write(task.settings.toStateRecord(address));
+      write(task.settings.toStateRecords(address));
       if (known != null) {
         known.stop();
       }
@@ -172,13 +176,17 @@ public final class Replicators {
       ReplicatorRecord settings =
           (known == null ? ReplicatorRecord.DEFAULT : known.settings)
               .withOwners(Set.of(owner), isHint);
-      write(settings.toStateRecord(address));
+      write(settings.toStateRecords(address));
       Optional.ofNullable(known).ifPresent(ReplicatorTask::stop);
       addAndDial(new ReplicatorTask(address, settings, true));
     } else if (!known.settings.owners().isEmpty()) {
       Set<ScopeId> owners = new HashSet<>(known.settings.owners());
       owners.add(owner);
       known.updateSettings(known.settings.withOwners(owners, isHint && known.settings.isHint()));
+    } else if (!known.settings.selection().covers(owner)) {
+      LOG.warn(
+          "the replicator of {} is restricted to other collections; add the collections of the joined database to sync them with that peer",
+          address);
     }
   }
 
@@ -206,14 +214,14 @@ public final class Replicators {
   }
 
   /**
-   * Returns true if only invites have named an address, and the catalogues of all their databases
-   * match.
+   * Returns true if only invites have named an address, and the common scopes of all their
+   * databases match.
    */
-  public boolean isHintFor(PeerAddress address, Predicate<ScopeId> catalogues) {
+  public boolean isHintFor(PeerAddress address, Predicate<ScopeId> commonScopes) {
     ReplicatorTask task = tasks.get(address);
     return task != null
         && task.settings.isHint()
-        && task.settings.owners().stream().allMatch(catalogues);
+        && task.settings.owners().stream().allMatch(commonScopes);
   }
 
   /** Pauses or resumes a replicator. Returns false if the address has no replicator. */
@@ -244,8 +252,8 @@ public final class Replicators {
     return Optional.of(task.settings.peer());
   }
 
-  private void write(StateRecord record) {
-    ports.store().commit(Batch.ofStates(List.of(record)));
+  private void write(List<StateRecord> records) {
+    ports.store().commit(Batch.ofStates(records));
   }
 
   /**
@@ -415,7 +423,7 @@ public final class Replicators {
 
     void updateSettings(ReplicatorRecord other) {
       if (isPersistent) {
-        write(other.toStateRecord(address));
+        write(other.toStateRecords(address));
       }
       settings = other;
     }

@@ -509,7 +509,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       // empty scope.
       boolean isFirstSource =
           isComplete && !scopeSync.log().isFound() && !incomplete.hasSource(names.keySet());
-      if (!isComplete || isFirstSource) {
+      if (isFirstSource || (!isComplete && !scopeSync.log().isFound())) {
         incomplete.mark(scopeSync.log().recordName());
       }
       Set<Digest> missing = new HashSet<>(scopeSync.reader().missingObjects());
@@ -523,7 +523,17 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       if (isComplete) {
         incomplete.unmark(scopeSync.log().recordName());
       }
-      ports.scheduler().run(() -> stored.recordUpload(scope, sequence));
+      ports
+          .scheduler()
+          .run(
+              () -> {
+                // A scope that has just become complete must first lose its mark in the next sync.
+                if (isComplete == completeness.isComplete(scope)) {
+                  stored.recordUpload(scope, sequence);
+                } else {
+                  thread.run(() -> scheduleFullSync(JOIN_DELAY));
+                }
+              });
       scopeSync.reader().discardProgress(scopeSync.sweep().finish(scopeSync.reader().logs()));
       if (membership.isMemberLog()) {
         acknowledgeMemberLog(scopeSync, membership.scopeId(), in > 0 && out == 0);

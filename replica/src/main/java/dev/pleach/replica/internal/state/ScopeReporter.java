@@ -4,6 +4,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sync.Flow;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.internal.attachment.LocalAttachment;
 import dev.pleach.replica.internal.ingest.QuotaEnforcer;
 import dev.pleach.replica.internal.peers.PeerLinks;
@@ -17,7 +18,6 @@ import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -33,8 +33,8 @@ final class ScopeReporter implements ReplicaEvents.Listener {
   private final PeerLinks links;
   private final QuotaEnforcer quotas;
 
-  /** For each connected peer, the scopes in which its quota has refused blocks. */
-  private final Map<PeerId, Set<ScopeId>> overQuota = new HashMap<>();
+  /** For each connected peer, why the peer will not keep the changes in a scope. */
+  private final Map<PeerId, Map<ScopeId, SyncReason>> refusals = new HashMap<>();
 
   ScopeReporter(LocalStore local, StoredReplica stored, PeerLinks links, QuotaEnforcer quotas) {
     this.local = local;
@@ -98,7 +98,9 @@ final class ScopeReporter implements ReplicaEvents.Listener {
           OptionalLong.empty(),
           false);
     }
-    recordQuota(peer, scope, theirs.has(Flag.OVER_QUOTA));
+    if (theirs.has(Flag.OVER_QUOTA)) {
+      recordRefusal(peer, scope, SyncReason.QUOTA);
+    }
     boolean isEqual =
         state.flow() != Flow.NONE && ours.has(Flag.SHARES) && ours.digest().equals(theirs.digest());
     // A filter may be about to change, and one-way peers may differ, so the sessions decide in
@@ -122,20 +124,19 @@ final class ScopeReporter implements ReplicaEvents.Listener {
   /** Records that a peer may now delete its copy. A subscriber's copy has never counted. */
   void onReleased(PeerId peer, ScopeId scope) {
     if (links.stateOf(peer, scope).filter(SharedScopeState::peerRequestsAll).isPresent()) {
+      recordRefusal(peer, scope, SyncReason.NOT_ACCEPTED);
       stored.withdrawAgreement(peer, scope);
     }
   }
 
-  private void recordQuota(PeerId peer, ScopeId scope, boolean isOver) {
-    if (isOver != isOverQuota(peer, scope)) {
-      Set<ScopeId> scopes = overQuota.computeIfAbsent(peer, any -> new HashSet<>());
-      boolean unused = isOver ? scopes.add(scope) : scopes.remove(scope);
+  private void recordRefusal(PeerId peer, ScopeId scope, SyncReason reason) {
+    if (refusals.computeIfAbsent(peer, any -> new HashMap<>()).put(scope, reason) != reason) {
       stored.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged);
     }
   }
 
-  boolean isOverQuota(PeerId peer, ScopeId scope) {
-    return overQuota.getOrDefault(peer, Set.of()).contains(scope);
+  Optional<SyncReason> refusal(PeerId peer, ScopeId scope) {
+    return Optional.ofNullable(refusals.getOrDefault(peer, Map.of()).get(scope));
   }
 
   /** Tells the peer why its blocks were refused. The number 0 belongs to no pending question. */
@@ -153,11 +154,11 @@ final class ScopeReporter implements ReplicaEvents.Listener {
 
   @Override
   public void peerAcknowledged(PeerId peer, ScopeId scope) {
-    Optional.ofNullable(overQuota.get(peer)).ifPresent(scopes -> scopes.remove(scope));
+    Optional.ofNullable(refusals.get(peer)).ifPresent(scopes -> scopes.remove(scope));
   }
 
   @Override
   public void peerDisconnected(PeerId peer) {
-    overQuota.remove(peer);
+    refusals.remove(peer);
   }
 }

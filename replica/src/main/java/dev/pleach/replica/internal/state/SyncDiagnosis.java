@@ -42,7 +42,7 @@ public final class SyncDiagnosis {
   private final UnsentDocuments unsent;
   private final AttachmentDelivery attachments;
 
-  private volatile Function<ScopeMembership, Optional<ScopeId>> catalogues =
+  private volatile Function<ScopeMembership, Optional<ScopeId>> commonScopes =
       any -> Optional.empty();
 
   SyncDiagnosis(
@@ -67,11 +67,11 @@ public final class SyncDiagnosis {
   }
 
   /**
-   * Sets the function that returns the catalogue of a scope's database. May be called from any
+   * Sets the function that returns the common scope of a scope's database. May be called from any
    * thread.
    */
-  public void setCatalogues(Function<ScopeMembership, Optional<ScopeId>> finder) {
-    catalogues = finder;
+  public void setCommonScopes(Function<ScopeMembership, Optional<ScopeId>> finder) {
+    commonScopes = finder;
   }
 
   /** Describes the scopes of one database. */
@@ -165,10 +165,13 @@ public final class SyncDiagnosis {
       return Optional.of(SyncReason.OLDER_PEER);
     }
     if (unsent.in(scope).isEmpty()
-        || !receivers.stream().allMatch(peer -> reporter.isOverQuota(peer, scope))) {
+        || !receivers.stream().allMatch(peer -> reporter.refusal(peer, scope).isPresent())) {
       return Optional.empty();
     }
-    return Optional.of(receivers.isEmpty() ? SyncReason.NOT_ACCEPTED : SyncReason.QUOTA);
+    return receivers.stream()
+        .flatMap(peer -> reporter.refusal(peer, scope).stream())
+        .min(Comparator.naturalOrder())
+        .or(() -> Optional.of(SyncReason.NOT_ACCEPTED));
   }
 
   /**
@@ -231,8 +234,9 @@ public final class SyncDiagnosis {
 
   /** A database that only this device has ever had is no gap either. */
   private boolean wasEverShared(ScopeId scope) {
-    ScopeId catalogue = scopes.find(scope).flatMap(catalogues).orElse(scope);
-    return !stored.completeness().isComplete(catalogue) || stored.sentUpTo(catalogue).isPresent();
+    ScopeId commonScope = scopes.find(scope).flatMap(commonScopes).orElse(scope);
+    return !stored.completeness().isComplete(commonScope)
+        || stored.sentUpTo(commonScope).isPresent();
   }
 
   /** Describes the given peers, and all peers that have synced one of the scopes of a database. */

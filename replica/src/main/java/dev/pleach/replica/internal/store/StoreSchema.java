@@ -134,6 +134,9 @@ public final class StoreSchema {
     /** The settings of each replicator. */
     public static final String REPLICATORS = "replicator/";
 
+    /** The databases that have added each replicator. */
+    public static final String REPLICATOR_OWNERS = "added-by/";
+
     /** Present after all documents were checked once for packing. */
     public static final String ALL_PACKED = "packed";
 

@@ -180,8 +180,7 @@ public final class ClientCommand extends CommandGroup {
         name = "drop",
         description = {
           "Deletes a collection from this node only, with its indexes and its schema.",
-          "If changes exist only on this node, the documents are deleted after a peer or a remote"
-              + " storage has received the changes."
+          "The documents are deleted after a peer or a remote" + " storage has accepted them."
         })
     void drop(
         @Parameters(paramLabel = "COLLECTION") String name,

@@ -377,7 +377,7 @@ final class DatabaseCommands extends CommandGroup {
       name = "delete",
       description = {
         "Deletes the database that --database names, from this node only.",
-        "If changes exist only on this node, the deletion waits until they are sent."
+        "The deletion waits until a peer or a remote storage has accepted the data."
       })
   void delete(
       @Option(

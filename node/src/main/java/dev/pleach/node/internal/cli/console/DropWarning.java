@@ -26,9 +26,9 @@ public final class DropWarning {
   /** Returns a message that describes what was deleted. */
   public static String describeResult(JsonNode dropped) {
     if (dropped.path("pending").asBoolean()) {
-      return "nothing is deleted yet, because changes exist only on this node: "
+      return "nothing is deleted yet, because changes may exist only on this node: "
           + documents(dropped)
-          + " will be deleted when a peer or a storage has the changes, or now with --discard-unsent";
+          + " will be deleted when a peer or a storage accepts the collection, or now with --discard-unsent";
     }
     String summary = "deleted " + documents(dropped) + " from this node";
     if (isAtRisk(dropped)) {

@@ -1,0 +1,133 @@
+package dev.pleach.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.port.StoreException;
+import dev.pleach.replica.Retention;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the answers to "may I delete my copy?", and what a deletion removes. */
+class AcceptanceTest {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void evictCollection_onBothDevicesInTurn_keepsTheLastCopy(boolean isPrivate) {
+    try (Team team = new Team(isPrivate)) {
+      TestDevice bob = team.join("bob");
+      team.connect();
+      assertThat(team.database(team.ann).evictCollection("till", UnsentChanges.KEEP)).isTrue();
+      assertThat(team.database(bob).evictCollection("till", UnsentChanges.KEEP)).isFalse();
+      team.network.settle();
+      assertThat(team.database(bob).createCollection("till").countDocuments()).isOne();
+    }
+  }
+
+  @Test
+  void deleteDatabase_withStoragePeers_waitsForANamedPeer() {
+    try (Team team = new Team(false)) {
+      TestDevice bob = team.join("bob");
+      TestDevice server = team.joinServer();
+      bob.pleach().setStoragePeers(Set.of(server.peerId()));
+      bob.pleach().deleteDatabase(team.id, UnsentChanges.KEEP);
+      bob.restart();
+      team.network.meet(bob, team.ann);
+      assertThat(bob.pleach().pendingRemovals()).isNotEmpty();
+      team.network.meet(bob, server);
+      assertThat(bob.pleach().pendingRemovals()).isEmpty();
+    }
+  }
+
+  @Test
+  void evictCollection_ownEditAndOnlyAnotherWriter_waitsForAnAdmin() {
+    try (Team team = new Team(true)) {
+      TestDevice bob = team.join("bob");
+      TestDevice cat = team.join("cat");
+      team.transfer(bob);
+      team.database(bob).evictCollection("till");
+      team.network.meet(bob, cat);
+      team.database(team.ann).members().revoke("cat");
+      team.network.meet(bob, team.ann);
+      assertThat(team.sum(team.ann, "till")).isEqualTo(60);
+      assertThat(bob.pleach().pendingRemovals()).isEmpty();
+    }
+  }
+
+  @Test
+  void evictedPhoto_isFreedOnlyAfterAPeerHasAcceptedIt() throws IOException {
+    try (Team team = new Team(false)) {
+      TestDevice phone = team.join("phone");
+      TestDevice server = team.joinServer();
+      team.database(phone).subscriptions("till").subscribe("sums", Filter.eq("sum", 100));
+      Attachment photo = team.addPhoto(phone);
+      team.network.meet(phone, team.ann);
+      phone.restart();
+      phone.pleach().compact();
+      assertThat(team.collection(phone, "till").findById("receipt")).isEmpty();
+      assertThat(phone.pleach().attachments().isLocal(photo)).isTrue();
+
+      team.connect();
+      phone.pleach().compact();
+      assertThat(server.pleach().attachments().isLocal(photo)).isTrue();
+      assertThat(phone.pleach().attachments().isLocal(photo)).isFalse();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deleteDatabase_removesTheReplicatorWithItsLastDatabase(boolean isPrivate) {
+    try (Team team = new Team(isPrivate)) {
+      TestDevice bob = team.join("bob");
+      DatabaseId other = bob.pleach().join(team.ann.pleach().createDatabase().invite()).id();
+      bob.restart();
+      bob.pleach().deleteDatabase(team.id, UnsentChanges.DISCARD);
+      assertThat(team.network.await(bob.pleach().replica().status()).replicators()).hasSize(1);
+      bob.pleach().deleteDatabase(other, UnsentChanges.DISCARD);
+      assertThat(team.network.await(bob.pleach().replica().status()).replicators()).isEmpty();
+    }
+  }
+
+  @Test
+  void deleteDatabase_removesTheRetention() {
+    try (Team team = new Team(false)) {
+      team.collection(team.ann, "till").setRetention(Retention.of(Duration.ofDays(1)));
+      team.ann.pleach().deleteDatabase(team.id, UnsentChanges.DISCARD);
+      assertThat(team.ann.pleach().joinDatabase(team.id).createCollection("till").retention())
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void join_inviterHasARestrictedReplicator_withholdsTheOtherCollection() {
+    try (Team team = new Team(false)) {
+      TestDevice bob = team.join("bob");
+      team.database(team.ann).addReplicator(bob.address(), List.of("till"));
+      team.collection(team.ann, "bank").insertOne(Document.of("_id", "secret"));
+      team.ann.pleach().join(bob.pleach().createDatabase().invite());
+      team.connect();
+      assertThat(team.collection(bob, "bank").findById("secret")).isEmpty();
+    }
+  }
+
+  @Test
+  void leaveDatabase_diskIsFull_leavesTheDatabaseUsable() {
+    try (Team team = new Team(false)) {
+      team.ann.fillDisk();
+      assertThatThrownBy(() -> team.ann.pleach().leaveDatabase(team.id))
+          .isInstanceOf(StoreException.class);
+      team.ann.freeDisk();
+      assertThat(team.ann.pleach().joinDatabase(team.id).collection("till").countDocuments())
+          .isOne();
+    }
+  }
+}
