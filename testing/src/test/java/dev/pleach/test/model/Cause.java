@@ -53,6 +53,10 @@ enum Cause {
   /** A demotion or a readmission affects only a part of a transaction. */
   REVOKED_PART,
   /**
+   * A second demotion applies the cutoff of the first to a collection that is dropped at that time.
+   */
+  CUTOFF_OF_DROPPED_COLLECTION,
+  /**
    * A readmission does not restore the writes of a device that the member added during its removal.
    */
   DEVICE_OF_READMITTED_MEMBER,

@@ -159,10 +159,7 @@ final class Rights {
                 known.stream().anyMatch(decision -> lacksCutoff(view, decision, edit)))) {
           run.fail(
               Invariant.RIGHTS,
-              Cause.DEVICE_OF_READMITTED_MEMBER.when(
-                  known.isEmpty()
-                      && isContested(edit)
-                      && !run.model.memberOf(edit.author).equals(edit.author)),
+              missed.isEmpty() && isContested(edit) ? causeOfOldRevocation(edit) : Optional.empty(),
               view + ": " + edit + " is revoked without a valid decision");
         }
       } else if (!edit.author.equals(view.peer().name())
@@ -190,5 +187,14 @@ final class Rights {
                         && later.past.contains(edit)
                         && decision.received.contains(later.cid)
                         && !view.expected().edits.contains(later));
+  }
+
+  private Optional<Cause> causeOfOldRevocation(Edit edit) {
+    return Cause.DEVICE_OF_READMITTED_MEMBER
+        .when(!run.model.memberOf(edit.author).equals(edit.author))
+        .or(
+            () ->
+                Cause.CUTOFF_OF_DROPPED_COLLECTION.when(
+                    run.model.dropped.contains(edit.location().collection())));
   }
 }
