@@ -24,6 +24,8 @@ final class BlockDraft {
   private static final int TYPING_SECONDS = 60;
 
   final Draft root;
+  final boolean followsCurrentRules;
+  private final boolean isPassive;
   private final DocumentState state;
   private final OpBuffer ops = new OpBuffer();
   private final ClearedContainers cleared = new ClearedContainers();
@@ -40,11 +42,20 @@ final class BlockDraft {
    * @param time the time of the edit, in seconds since 1970-01-01T00:00Z, or 0 if the time is not
    *     specified
    */
-  BlockDraft(DocumentState state, Predicate<Value> isScalar, long time) {
+  BlockDraft(
+      DocumentState state,
+      Predicate<Value> isScalar,
+      long time,
+      boolean usesCurrentRules,
+      boolean isPassive) {
     this.state = state;
     this.isScalar = isScalar;
     this.time = time;
     root = Draft.of(state);
+    followsCurrentRules =
+        root.type == ContainerType.MAP
+            && (usesCurrentRules || state.causality().rules().anyCurrent());
+    this.isPassive = isPassive && followsCurrentRules;
     exists = state.snapshot().exists();
   }
 
@@ -280,6 +291,12 @@ final class BlockDraft {
     if (ops.isEmpty()) {
       Causality causality = state.causality();
       causality.skips().declarationForNextBlock(causality.events()).ifPresent(ops::add);
+      if (followsCurrentRules && !causality.rules().anyCurrent()) {
+        ops.add(Op.plain(OpKind.RULES, ContainerRef.ROOT));
+      }
+      if (isPassive) {
+        ops.add(Op.plain(OpKind.PASSIVE, ContainerRef.ROOT));
+      }
     }
     addTimestampIfNeeded(op);
     cleared.add(op);

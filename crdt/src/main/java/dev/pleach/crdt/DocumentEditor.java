@@ -1,6 +1,7 @@
 package dev.pleach.crdt;
 
 import dev.pleach.crdt.internal.graph.DocumentDeletes;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import java.util.List;
@@ -34,12 +35,14 @@ public final class DocumentEditor {
   private final Optional<Consumer<DocumentEditor>> onBlockFull;
   private Predicate<Value> isScalar = value -> false;
   private long time;
+  private boolean usesCurrentRules;
+  private boolean isPassive;
   private BlockDraft block;
 
   private DocumentEditor(DocumentState state, Optional<Consumer<DocumentEditor>> onBlockFull) {
     this.state = state;
     this.onBlockFull = onBlockFull;
-    this.block = new BlockDraft(state, isScalar, time);
+    this.block = new BlockDraft(state, isScalar, time, usesCurrentRules, isPassive);
   }
 
   /** Starts an edit of the current state that must fit into one block. */
@@ -65,12 +68,8 @@ public final class DocumentEditor {
    * @throws IllegalStateException if this edit already has ops
    */
   public DocumentEditor treatAsScalar(Predicate<Value> test) {
-    if (!block.isEmpty()) {
-      throw new IllegalStateException("treatAsScalar must be called before the first write");
-    }
     isScalar = test;
-    block = new BlockDraft(state, isScalar, time);
-    return this;
+    return restartBlock("treatAsScalar");
   }
 
   /**
@@ -82,14 +81,42 @@ public final class DocumentEditor {
    * @throws IllegalStateException if this edit already has ops
    */
   public DocumentEditor writtenAt(long seconds) {
-    if (!block.isEmpty()) {
-      throw new IllegalStateException("writtenAt must be called before the first write");
-    }
     if (seconds < 0 || seconds >>> Integer.SIZE != 0) {
       throw new IllegalArgumentException("time " + seconds + ", must be 0 to 2^32 - 1 seconds");
     }
     time = seconds;
-    block = new BlockDraft(state, isScalar, time);
+    return restartBlock("writtenAt");
+  }
+
+  /**
+   * Makes a map document follow the current merge rules from this edit on. Replicas and {@link
+   * LocalDocument} always call this method.
+   *
+   * @throws IllegalStateException if this edit already has ops
+   */
+  public DocumentEditor useCurrentRules() {
+    usesCurrentRules = true;
+    return restartBlock("useCurrentRules");
+  }
+
+  /**
+   * Keeps this edit from overriding a concurrent delete of the document, under the current merge
+   * rules.
+   *
+   * @throws IllegalStateException if this edit already has ops
+   * @hidden
+   */
+  @InternalApi
+  public DocumentEditor passive() {
+    isPassive = true;
+    return restartBlock("passive");
+  }
+
+  private DocumentEditor restartBlock(String method) {
+    if (!block.isEmpty()) {
+      throw new IllegalStateException(method + " must be called before the first write");
+    }
+    block = new BlockDraft(state, isScalar, time, usesCurrentRules, isPassive);
     return this;
   }
 
@@ -125,7 +152,7 @@ public final class DocumentEditor {
   void startNextBlock() {
     if (!block.isEmpty()) {
       onBlockFull.orElseThrow().accept(this);
-      block = new BlockDraft(state, isScalar, time);
+      block = new BlockDraft(state, isScalar, time, usesCurrentRules, isPassive);
     }
   }
 
@@ -195,9 +222,9 @@ public final class DocumentEditor {
   }
 
   /**
-   * Writes a value. An object or array replaces the entire previous value. Concurrently written
-   * objects at one path are merged by key. Of concurrently written arrays, one is visible and the
-   * others are conflicts.
+   * Writes a value. An object or array replaces the entire previous value. Of concurrently written
+   * objects or arrays, one is visible and the others are conflicts. Only in a document without a
+   * time and without {@link #useCurrentRules} are objects merged by key.
    */
   public DocumentEditor set(Path path, Value value) {
     if (path.isRoot()) {

@@ -13,6 +13,7 @@ import dev.pleach.dag.Value;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The merged, mutable state of one document.
@@ -138,7 +139,7 @@ public final class DocumentState {
     // elements.
     mustReplay |=
         rootType == ContainerType.MAP
-            && causality.deletes().advance(all, causality.skips(), from, DocumentState::isDelete);
+            && causality.advanceDeletes(all, from, DocumentState::isDelete);
     if (mustReplay) {
       root = Container.create(rootType, causality, null);
     }
@@ -158,7 +159,15 @@ public final class DocumentState {
     for (int event = from; event < all.size(); event++) {
       Payload payload = all.op(event);
       causality.skips().add(all, event, payload.skips());
-      causality.times().add(all, event, payload.time());
+      boolean hasMarker = rootType == ContainerType.MAP && payload.hasRootOp(OpKind.RULES);
+      causality.rules().add(all, event, hasMarker, payload.isPassive() && !isDelete(payload));
+      // The time 0 would select the rules of the releases without timestamps.
+      causality
+          .times()
+          .add(
+              all,
+              event,
+              hasMarker ? OptionalLong.of(Math.max(1, payload.time().orElse(0))) : payload.time());
       mustReplay |= payload.isPurged() && causality.purges().add(payload.nameTokens());
     }
     return mustReplay;

@@ -352,9 +352,9 @@ abstract sealed class Draft
       length -= count;
     }
 
-    void mark(int index, int count, String name, Value value) {
+    void mark(int index, int count, String name, Value value, boolean expands) {
       spans = Span.marked(spans, length, index, index + count, name, value);
-      int last = Span.expands(name) ? 0 : 1;
+      int last = expands ? 0 : 1;
       insertionSpans =
           Span.marked(insertionSpans, length, index, index + count - last, name, value);
     }

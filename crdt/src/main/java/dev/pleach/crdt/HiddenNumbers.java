@@ -44,7 +44,7 @@ final class HiddenNumbers {
           visible.removeIf(earlier -> causality.isPast(earlier, op));
         }
         if (writesNumber(run) && isAt(run.container(), path)) {
-          (events.counts(event) ? visible : hidden).add(op);
+          (causality.takesEffect(op) ? visible : hidden).add(op);
         }
       }
     }

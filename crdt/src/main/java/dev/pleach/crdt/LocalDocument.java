@@ -65,6 +65,12 @@ public final class LocalDocument {
 
   private boolean isEditing;
 
+  /**
+   * The id of a replica that {@code create} has returned. The id is written only when the replica
+   * needs a first block.
+   */
+  private Optional<Value> createdId = Optional.empty();
+
   private LocalDocument(DocumentName name, Consumer<byte[]> random) {
     this.name = name;
     this.random = random;
@@ -115,8 +121,19 @@ public final class LocalDocument {
             ContainerType.MAP.number(),
             scope.idHash(DagCbor.encode(Value.of(id))));
     LocalDocument document = new LocalDocument(name, random);
-    document.edit(editor -> editor.set(Path.of("_id"), Value.of(id)));
+    document.createdId = Optional.of(Value.of(id));
     return document;
+  }
+
+  /** The block is passive, because creating a replica must not bring back a cleared document. */
+  private void writeIdIfEmpty() {
+    if (events.size() == 0) {
+      commit(
+          DocumentEditor.on(state)
+              .useCurrentRules()
+              .passive()
+              .set(Path.of("_id"), createdId.orElseThrow()));
+    }
   }
 
   /**
@@ -150,6 +167,12 @@ public final class LocalDocument {
 
   /** Returns an immutable snapshot of the merged content. */
   public DocumentSnapshot read() {
+    if (events.size() == 0) {
+      LocalDocument preview = new LocalDocument(name, bytes -> {});
+      preview.createdId = createdId;
+      preview.writeIdIfEmpty();
+      return preview.read();
+    }
     return state.snapshot();
   }
 
@@ -165,7 +188,8 @@ public final class LocalDocument {
     boolean neededNonce = needsNonce;
     isEditing = true;
     try {
-      DocumentEditor editor = DocumentEditor.on(state, this::commit);
+      writeIdIfEmpty();
+      DocumentEditor editor = DocumentEditor.on(state, this::commit).useCurrentRules();
       change.accept(editor);
       if (!editor.isEmpty()) {
         commit(editor);
@@ -245,12 +269,14 @@ public final class LocalDocument {
    */
   public byte[] save() {
     requireNotEditing();
+    writeIdIfEmpty();
     return DocumentUpdates.encode(name, graph.all());
   }
 
   /** Returns an independent replica with a new key, and without the pending updates. */
   public LocalDocument fork() {
     requireNotEditing();
+    writeIdIfEmpty();
     LocalDocument fork = new LocalDocument(name, random);
     fork.merge(graph.all());
     return fork;

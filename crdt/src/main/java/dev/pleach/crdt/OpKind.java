@@ -77,6 +77,27 @@ public final class OpKind {
    */
   public static final int TIME = 0x16;
 
+  /** On the root of a map: this block and all blocks after it follow the current merge rules. */
+  public static final int RULES = 0x06;
+
+  /**
+   * On the root of a map: this block does not keep the document if another author deletes the
+   * document concurrently.
+   */
+  public static final int PASSIVE = 0x07;
+
+  /**
+   * On any other container: the next clear of the container in this block has no effect under the
+   * current merge rules.
+   */
+  public static final int KEEP = 0x07;
+
+  /**
+   * The next op is an add to the same container, which cancels the referenced add instead of adding
+   * its value.
+   */
+  public static final int CANCEL = 0x20;
+
   /** An alias of {@link #PLACE}. */
   public static final int TREE_CREATE_TOP = PLACE;
 

@@ -88,7 +88,8 @@ final class OpWriter {
     }
 
     Target child(Supplier<OpId> element, ContainerType type) {
-      return new Target(this, depth + 1, () -> ref.get().child(ref(element.get()), type.number()));
+      return new Target(
+          this, depth + 1, () -> ref.get().child(OpWriter.this.ref(element.get()), type.number()));
     }
 
     /**
@@ -99,6 +100,10 @@ final class OpWriter {
       Target prepared = new Target(this, depth, ref);
       prepared.pendingPreparation = preparation;
       return prepared;
+    }
+
+    ContainerRef ref() {
+      return ref.get();
     }
 
     void prepare() {
@@ -135,6 +140,18 @@ final class OpWriter {
       bytes += size + referenceBytes;
       return new OpId(-1 - finishedEvents.size(), editor.block().emit(Path.ROOT, op));
     }
+  }
+
+  /** Writes two adjacent ops on one container into the same block. */
+  void emitPair(Op first, Op second) {
+    int size = 2 * HEAD_BYTES + LINK_BYTES + size(second.values().get(0));
+    int referenceBytes = addReference(first.container());
+    if (reserve(2, size + referenceBytes)) {
+      referenceBytes = addReference(first.container());
+    }
+    bytes += size + referenceBytes;
+    editor.block().emit(Path.ROOT, first);
+    editor.block().emit(Path.ROOT, second);
   }
 
   Target root() {

@@ -289,6 +289,29 @@ public final class Payload {
     return onlyInsertsOrDeletes;
   }
 
+  /** Returns true if an op of a kind applies to the root. */
+  boolean hasRootOp(int kind) {
+    if (!onlyInsertsOrDeletes()) {
+      for (Op op : ops()) {
+        if (op.kind() == kind && op.container().parent().isEmpty()) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns true for an undo, a redo, a revert or the result of a conflict handler, which overrides
+   * no concurrent delete.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean isPassive() {
+    return hasRootOp(OpKind.PASSIVE);
+  }
+
   /**
    * Returns the declaration of the blocks that the author had skipped, if the payload contains one.
    */

@@ -159,10 +159,22 @@ public final class Reversible {
       return start;
     }
     OpWriter out = new OpWriter(editor);
-    new UndoMerge(out, new UndoContext(editor.state(), from, to, new Copies(), false), false)
+    newMerge(editor, out, new UndoContext(editor.state(), from, to, new Copies(), false), false)
         .mergeDocument(after, before, start.before);
     mark(RevertMarker.REVERT, editor, out);
     return start;
+  }
+
+  private UndoMerge newMerge(
+      DocumentEditor editor, OpWriter out, UndoContext context, boolean isRedo) {
+    IncrementUndo increments = new IncrementUndo(editor.state(), out);
+    if (editor.block().followsCurrentRules
+        && after.exists()
+        && editor.state().snapshot().exists()) {
+      editor.passive();
+      increments.cancel(context.first, context.last);
+    }
+    return new UndoMerge(out, context, increments, isRedo, editor.block().followsCurrentRules);
   }
 
   private void mark(RevertMarker marker, DocumentEditor editor, OpWriter out) {
@@ -229,7 +241,7 @@ public final class Reversible {
       OpWriter out = new OpWriter(editor);
       UndoContext context =
           new UndoContext(editor.state(), from.getAsInt(), to.getAsInt(), copies, true);
-      new UndoMerge(out, context, isUndo).mergeDocument(after, before, start.before);
+      newMerge(editor, out, context, isUndo).mergeDocument(after, before, start.before);
       mark(RevertMarker.UNDO, editor, out);
       start.onMerged =
           causality -> {

@@ -55,19 +55,26 @@ final class SnapshotWriter {
    */
   private final boolean mayOriginalsReappear;
 
+  /**
+   * True if sums and pushed elements are added again, because an undo has cancelled the originals.
+   */
+  private final boolean repeatsAdditions;
+
   SnapshotWriter(OpWriter out, boolean isIdempotent) {
     this(out, isIdempotent, (op, number) -> {});
   }
 
   SnapshotWriter(OpWriter out, boolean isIdempotent, BiConsumer<OpId, Node> numberListener) {
-    this(out, isIdempotent, numberListener, false);
+    this(out, isIdempotent, numberListener, false, false);
   }
 
   private SnapshotWriter(
       OpWriter out,
       boolean isIdempotent,
       BiConsumer<OpId, Node> numberListener,
-      boolean mayOriginalsReappear) {
+      boolean mayOriginalsReappear,
+      boolean repeatsAdditions) {
+    this.repeatsAdditions = repeatsAdditions;
     this.mayOriginalsReappear = mayOriginalsReappear;
     this.out = out;
     this.numberListener = numberListener;
@@ -75,8 +82,8 @@ final class SnapshotWriter {
   }
 
   /** Returns a writer with the same settings for restoring the content of a deleted document. */
-  SnapshotWriter forDeletedDocument() {
-    return new SnapshotWriter(out, isIdempotent, numberListener, true);
+  SnapshotWriter forDeletedDocument(boolean isRedo) {
+    return new SnapshotWriter(out, isIdempotent, numberListener, true, isRedo);
   }
 
   /**
@@ -85,7 +92,17 @@ final class SnapshotWriter {
    */
   void put(Function<ContainerType, Target> place, Node node) {
     Target target = place.apply(typeOfCopy(node));
-    if (isIdempotent && node instanceof Node.OfCounter) {
+    if (repeatsAdditions && node instanceof Node.OfNumber sum && sum.write() == 0) {
+      OpId unused =
+          sum.isDecimal()
+              ? addDecimal(target, sum.values().get(0))
+              : add(target, sum.values().get(0), false);
+    } else if (repeatsAdditions
+        && node instanceof Node.OfList list
+        && list.hasOnlyIndividualElements()) {
+      target.emitPlain(OpKind.MAKE);
+      insert(target, 0, ListMerge.visible(list));
+    } else if (isIdempotent && node instanceof Node.OfCounter) {
       place.apply(ContainerType.NUMBER).emitValue(OpKind.SET, node.value());
     } else if (isIdempotent
         && node instanceof Node.OfText text

@@ -119,7 +119,12 @@ final class TextEdit {
 
   private void mark(Draft.OfText text, int index, int count, String name, Value value) {
     editor.block().emit(path, Op.mark(text.ref, index, count, name, value));
-    text.mark(index, count, name, value);
+    text.mark(
+        index,
+        count,
+        name,
+        value,
+        Span.expands(name) || (value.equals(Value.NULL) && editor.block().followsCurrentRules));
   }
 
   /** Marks a range, or removes the marks with this name from the range if the value is null. */

@@ -28,8 +28,8 @@ final class UndoContext {
   private final DocumentState state;
   private final Node root;
   private final Events<?> events;
-  private final int first;
-  private final int last;
+  final int first;
+  final int last;
 
   /** The paths of all texts, strings and numbers, which are computed on first use. */
   private final Map<Node, Path> paths = new IdentityHashMap<>();

@@ -22,15 +22,24 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ReferenceEquality") // snapshots share unchanged nodes
 final class UndoMerge extends ThreeWayMerge {
   private final UndoContext context;
+  private final IncrementUndo increments;
   private final boolean isRedo;
+  private final boolean followsCurrentRules;
 
-  UndoMerge(OpWriter out, UndoContext context, boolean isRedo) {
+  UndoMerge(
+      OpWriter out,
+      UndoContext context,
+      IncrementUndo increments,
+      boolean isRedo,
+      boolean followsCurrentRules) {
     // A text is restored as a string. Restored characters would otherwise be merged with those that
     // another undo restores, or with the originals if a concurrent edit overrides the delete.
     super(
         out, new SnapshotWriter(out, true, (op, number) -> context.recordCopy(op, number.write())));
     this.context = context;
+    this.increments = increments;
     this.isRedo = isRedo;
+    this.followsCurrentRules = followsCurrentRules;
   }
 
   @Override
@@ -45,16 +54,45 @@ final class UndoMerge extends ThreeWayMerge {
     }
     if (!after.exists()) {
       if (before.exists()) {
-        snapshotWriter.forDeletedDocument().fill(out.root(), before.root());
+        snapshotWriter
+            .forDeletedDocument(isRedo && followsCurrentRules)
+            .fill(out.root(), before.root());
       }
     } else if (before.exists()) {
       mergeLocation(
           new Location(type -> out.root(), List.of(current.root()), false),
           after.root(),
           before.root());
-    } else if (isUnchanged(after.root(), current.root()) && current.conflicts().isEmpty()) {
-      out.root().emitPlain(OpKind.CLEAR);
+    } else {
+      if (followsCurrentRules) {
+        deleteInsertions(out.root(), (Node.OfMap) after.root(), (Node.OfMap) current.root());
+      }
+      if (isUnchanged(after.root(), current.root()) && current.conflicts().isEmpty()) {
+        out.root().emitPlain(OpKind.CLEAR);
+      }
     }
+  }
+
+  /**
+   * Deletes the elements that an upsert has pushed, because other authors may keep the document
+   * that the upsert has created.
+   */
+  private void deleteInsertions(Target map, Node.OfMap after, Node.OfMap current) {
+    after
+        .slots()
+        .forEach(
+            (key, slot) -> {
+              Location place = key(map, current, key);
+              Node now = place.nodes().isEmpty() ? null : place.nodes().get(0);
+              if (slot.visible() instanceof Node.OfMap fields
+                  && now instanceof Node.OfMap currentFields) {
+                deleteInsertions(place.target(ContainerType.MAP), fields, currentFields);
+              } else if (slot.visible() instanceof Node.OfList list
+                  && now instanceof Node.OfList
+                  && list.hasOnlyIndividualElements()) {
+                revertContent(place, list, Node.empty(ContainerType.LIST), now);
+              }
+            });
   }
 
   @Override
@@ -89,6 +127,11 @@ final class UndoMerge extends ThreeWayMerge {
   private void revertCreatedKey(Location place, Node after, Runnable remove) {
     Node current = place.nodes().get(0);
     boolean isUntouched = isUntouched(after, current);
+    if (isSumOfIncrements(after)
+        && increments.isCancelled(place)
+        && (!isUntouched || increments.isShared(place) || containsSumWithHiddenOps(current))) {
+      return;
+    }
     if (isUntouched && !containsSumWithHiddenOps(current)) {
       runnerUp(place).ifPresentOrElse(other -> replace(place, other), remove);
     } else if (isUntouched && current.isDecimal()) {
@@ -120,7 +163,8 @@ final class UndoMerge extends ThreeWayMerge {
 
   @Override
   void mergeLocation(Location place, @Nullable Node after, Node before) {
-    if (after == before) {
+    if (after == before
+        || (after == null && isSumOfIncrements(before) && increments.isCancelled(place))) {
       return;
     }
     Node current = place.nodes().isEmpty() ? null : place.nodes().get(0);
@@ -301,6 +345,9 @@ final class UndoMerge extends ThreeWayMerge {
   }
 
   private void subtract(Location place, Node after, Node before, Node current) {
+    if (increments.isCancelled(place)) {
+      return;
+    }
     boolean isCounter = after instanceof Node.OfCounter && current instanceof Node.OfCounter;
     boolean isDecimal =
         before.isDecimal()

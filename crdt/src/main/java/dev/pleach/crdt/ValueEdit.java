@@ -35,7 +35,18 @@ final class ValueEdit {
    * @param kind the kind of bound, or {@link OpKind#SET} for a plain write
    */
   void writeBound(Path path, Draft.Location location, Value value, int kind) {
-    if (location.hasDecimalIncrements) {
+    boolean replacesDecimal = location.candidates.stream().anyMatch(ValueEdit::isDecimal);
+    boolean changesType =
+        replacesDecimal
+            ? !Decimals.isNumber(value)
+                || !location.candidates.stream().allMatch(ValueEdit::isNumber)
+            : Decimals.isDecimal(value);
+    if (block.followsCurrentRules && changesType && location instanceof Draft.Key key) {
+      removeKey(path, key); // as for an integer, which has a container of its own
+    } else if (location.hasDecimalIncrements) {
+      if (block.followsCurrentRules && !changesType) {
+        keepIncrements(path, location, block.type(value));
+      }
       clearDecimalSum(path, location);
     }
     ContainerType type = block.type(value);
@@ -78,6 +89,26 @@ final class ValueEdit {
       }
       block.emit(path, Op.plain(OpKind.CLEAR, number.decimalIncrements()));
       location.hasDecimalIncrements = false;
+    }
+  }
+
+  private static boolean isDecimal(Draft draft) {
+    return draft instanceof Draft.OfLeaf leaf && Decimals.isDecimal(leaf.value);
+  }
+
+  private static boolean isNumber(Draft draft) {
+    return draft instanceof Draft.OfLeaf leaf && Decimals.isNumber(leaf.value);
+  }
+
+  /**
+   * Only the former rules need the following remove. The increments must stay for a concurrent set,
+   * as those of an integer do.
+   */
+  private void keepIncrements(Path path, Draft.Location location, ContainerType type) {
+    ContainerRef base = block.ref(path, location, type);
+    block.emit(path, Op.plain(OpKind.KEEP, base.decimalIncrements()));
+    if (location instanceof Draft.Key) {
+      block.emit(path, Op.plain(OpKind.KEEP, base));
     }
   }
 

@@ -24,6 +24,7 @@ import dev.pleach.docdb.WatchStart;
 import dev.pleach.replica.Coverage;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.PeerStatus;
+import dev.pleach.replica.SyncResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -309,7 +310,12 @@ class SubscriptionsTest {
     TestDevice phone = subscriber("phone", region(1));
     connectAll();
     assertThat(phone.pleach().sync(TIMEOUT).isComplete()).isTrue();
-    assertThat(ann.pleach().sync(TIMEOUT).isComplete()).isTrue();
+    SyncResult ofAnn = ann.pleach().sync(TIMEOUT);
+    assertThat(ofAnn.synced()).containsExactly(phone.peerId());
+    assertThat(ofAnn.unreachable().values())
+        .as("only Ann has the till and the bank")
+        .hasSize(2)
+        .allMatch(reason -> reason.startsWith("no peer has accepted"));
     subscriptions(ann).subscribe("mine", region(0));
     network.settle();
     assertThat(phone.pleach().sync(TIMEOUT).unreachable().values())

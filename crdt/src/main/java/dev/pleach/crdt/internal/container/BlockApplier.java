@@ -27,13 +27,17 @@ public final class BlockApplier {
     Map<ContainerRef, Container> found = new IdentityHashMap<>();
     ClearedContainers cleared = new ClearedContainers();
     int number = 0;
+    Op previous = null;
     for (Op op : ops) {
       long first = Causality.op(event, number);
       Container container = found.get(op.container());
       if (container == null) {
         container = find(op.container(), first).orElse(null);
       }
-      if (container != null) {
+      if (container != null && previous != null && isCancellation(previous, op, first)) {
+        container.cancel(
+            first, top.causality.resolve(previous.references().get(0), first).orElse(-1L));
+      } else if (container != null) {
         container.apply(first, op);
         if (op.kind() == OpKind.MAKE && cleared.contains(op.container())) {
           beginAtomicWrite(container, first);
@@ -46,7 +50,15 @@ public final class BlockApplier {
         found.clear();
       }
       number += op.opCount();
+      previous = op;
     }
+  }
+
+  private boolean isCancellation(Op previous, Op add, long op) {
+    return previous.kind() == OpKind.CANCEL
+        && add.kind() == OpKind.ADD
+        && previous.container().equals(add.container())
+        && top.causality.followsCurrentRules(op);
   }
 
   private void beginAtomicWrite(Container container, long make) {

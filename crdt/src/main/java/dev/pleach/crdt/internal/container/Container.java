@@ -5,8 +5,11 @@ import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.internal.graph.Causality;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,9 @@ public abstract class Container {
    * since.
    */
   private int clearedBy = -1;
+
+  /** The event whose next clear has no effect, or -1. */
+  private int keptBy = -1;
 
   Container(ContainerType type, Causality causality) {
     this.type = type;
@@ -100,6 +106,12 @@ public abstract class Container {
   public final void apply(long first, Op run) {
     switch (run.kind()) {
       case OpKind.CLEAR -> clear(first);
+      case OpKind.KEEP ->
+          keptBy =
+              (type == ContainerType.NUMBER || type == ContainerType.REGISTER)
+                      && causality.followsCurrentRules(first)
+                  ? Causality.event(first)
+                  : -1;
       case OpKind.MAKE -> {
         if (causality.takesEffect(first)) {
           makes.add(first, true, causality);
@@ -123,7 +135,11 @@ public abstract class Container {
     // more. Without this check, a block with many deletes would traverse a large container many
     // times.
     int event = Causality.event(op);
-    if (clearedBy != event) {
+    if (keptBy == event) {
+      keptBy = -1;
+      recordIneffectiveClear(op);
+      invalidate();
+    } else if (clearedBy != event) {
       if (causality.clearTakesEffect(op)) {
         makes.removePast(op, causality);
         clearOwn(op);
@@ -148,7 +164,7 @@ public abstract class Container {
 
   /** Returns true if the container has no state that could affect a later op. */
   boolean isDiscardable() {
-    return !isVisible();
+    return !isVisible() && incrementLogs().stream().noneMatch(IncrementLog::hasEntries);
   }
 
   /**
@@ -248,5 +264,33 @@ public abstract class Container {
    */
   Optional<Container> child(ContainerRef ref, long op) {
     return Optional.empty();
+  }
+
+  /** Returns the logs of a container that has increments. */
+  Collection<IncrementLog> incrementLogs() {
+    return List.of();
+  }
+
+  /** Applies an add that cancels an earlier add. */
+  final void cancel(long op, long cancelled) {
+    if (causality.takesEffect(op)) {
+      incrementLogs().forEach(log -> log.cancel(op, cancelled));
+      invalidate();
+    }
+  }
+
+  /** Returns the slot that an earlier op has addressed, without changing any state. */
+  public Optional<Slot> existingSlot(ContainerRef ref, long op) {
+    return Optional.empty();
+  }
+
+  /** Returns the child that an earlier op has addressed, without changing any state. */
+  public Optional<Container> existingChild(ContainerRef ref, long op) {
+    return existingSlot(ref, op).flatMap(slot -> slot.find(ref.type()));
+  }
+
+  /** Returns the live sets of a register or number. */
+  LongStream writeOps() {
+    return LongStream.empty();
   }
 }

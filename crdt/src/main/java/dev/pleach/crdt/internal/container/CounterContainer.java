@@ -6,6 +6,7 @@ import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;
+import java.util.List;
 
 /** Merges a counter, whose value is the sum of the deltas of all distinct ops. */
 final class CounterContainer extends Container {
@@ -61,5 +62,10 @@ final class CounterContainer extends Container {
   public void collectLive(LiveContent live) {
     adds.forEachOp(live::addOp);
     live.addPurged(adds.hasPurged());
+  }
+
+  @Override
+  List<IncrementLog> incrementLogs() {
+    return List.of(adds);
   }
 }

@@ -33,18 +33,22 @@ public final class DecimalIncrements extends Container {
    */
   private final SortedMap<Integer, IncrementLog> byScale = new TreeMap<>();
 
-  /** The clears of skipped blocks and of overridden deletes. */
-  private final List<Long> ineffectiveClears = new ArrayList<>(0);
+  /**
+   * The clears of skipped blocks, of overridden deletes and of sets that keep the increments, as
+   * entries without an amount.
+   */
+  private final IncrementLog ineffectiveClears;
 
   DecimalIncrements(Container parent) {
     super(ContainerType.NUMBER, parent.causality);
     setParent(parent);
+    ineffectiveClears = new IncrementLog(causality);
   }
 
   private DecimalIncrements(DecimalIncrements original, Causality causality) {
     super(original, causality);
     original.byScale.forEach((scale, log) -> byScale.put(scale, log.copy(causality)));
-    ineffectiveClears.addAll(original.ineffectiveClears);
+    ineffectiveClears = original.ineffectiveClears.copy(causality);
   }
 
   @Override
@@ -74,17 +78,17 @@ public final class DecimalIncrements extends Container {
   @Override
   void clearOwn(long op) {
     byScale.values().forEach(log -> log.removePast(op));
-    byScale.values().removeIf(IncrementLog::isEmpty);
+    byScale.values().removeIf(log -> !log.hasEntries());
   }
 
   @Override
   void recordIneffectiveClear(long op) {
-    ineffectiveClears.add(op);
+    ineffectiveClears.add(op, BigDecimal.ZERO);
   }
 
   @Override
   boolean hasContent() {
-    return !byScale.isEmpty();
+    return !byScale.values().stream().allMatch(IncrementLog::isEmpty);
   }
 
   @Override
@@ -157,9 +161,7 @@ public final class DecimalIncrements extends Container {
    * increments to remove, so the write replaces the increments that these clears dominate.
    */
   private List<Long> clearsBefore(long write) {
-    return ineffectiveClears.stream()
-        .filter(clear -> write >= 0 && causality.isPast(clear, write))
-        .toList();
+    return write < 0 ? List.of() : ineffectiveClears.latestBefore(write);
   }
 
   private Optional<BigDecimal> sumFor(List<Long> clears) {
@@ -217,5 +219,18 @@ public final class DecimalIncrements extends Container {
   public void collectLive(LiveContent live) {
     byScale.values().forEach(log -> log.forEachOp(live::addOp));
     live.addPurged(hasPurged());
+  }
+
+  @Override
+  List<IncrementLog> incrementLogs() {
+    return List.copyOf(byScale.values());
+  }
+
+  /**
+   * Returns the sum of the increments that a write has not replaced, or empty if there is no such
+   * increment.
+   */
+  Optional<BigDecimal> sumOn(long write) {
+    return sumFor(clearsBefore(write));
   }
 }

@@ -2,7 +2,9 @@ package dev.pleach.crdt.internal.container;
 
 import dev.pleach.crdt.internal.graph.Causality;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the increments of a counter or number. An op dominates a prefix of every chain, so the
@@ -19,6 +22,7 @@ import java.util.function.LongPredicate;
 final class IncrementLog {
   private final Causality causality;
   private final Map<Integer, ChainIncrements> byChain = new HashMap<>();
+  private @Nullable Cancellations cancellations;
 
   IncrementLog(Causality causality) {
     this.causality = causality;
@@ -27,11 +31,50 @@ final class IncrementLog {
   IncrementLog copy(Causality newCausality) {
     IncrementLog copy = new IncrementLog(newCausality);
     byChain.forEach((chain, increments) -> copy.byChain.put(chain, increments.copy()));
+    copy.cancellations = cancellations == null ? null : cancellations.copy();
     return copy;
   }
 
+  /** Returns true if no increment is in effect. */
   boolean isEmpty() {
-    return byChain.isEmpty();
+    return cancellations == null
+        ? byChain.isEmpty()
+        : byChain.values().stream().allMatch(chain -> chain.lastInEffect() < chain.first);
+  }
+
+  /** Returns true if some increment is not removed. A cancelled increment may take effect again. */
+  boolean hasEntries() {
+    return !byChain.isEmpty();
+  }
+
+  long incrementOf(long op) {
+    return cancellations == null ? op : cancellations.incrementOf(op);
+  }
+
+  boolean isInEffect(long op) {
+    return cancellations == null || cancellations.isInEffect(op);
+  }
+
+  private Optional<ChainIncrements> chainWith(long increment) {
+    return Optional.ofNullable(byChain.get(causality.events().chain(Causality.event(increment))))
+        .filter(chain -> chain.indexOf(increment) >= 0);
+  }
+
+  /** Returns true for an increment that is not removed, and for its cancellations. */
+  boolean contains(long op) {
+    return op >= 0 && chainWith(incrementOf(op)).isPresent();
+  }
+
+  /** Cancels an increment or a cancellation. Does nothing if the log does not contain the op. */
+  void cancel(long op, long cancelled) {
+    if (contains(cancelled)) {
+      if (cancellations == null) {
+        cancellations = new Cancellations();
+      }
+      cancellations.add(op, cancelled);
+      long increment = incrementOf(op);
+      chainWith(increment).orElseThrow().setCancelled(increment, !isInEffect(increment));
+    }
   }
 
   void add(long op, BigDecimal delta) {
@@ -48,11 +91,22 @@ final class IncrementLog {
   }
 
   boolean anyMatch(LongPredicate ops) {
+    return anyEntry(op -> isInEffect(op) && ops.test(op));
+  }
+
+  boolean anyEntry(LongPredicate ops) {
     return byChain.values().stream()
         .anyMatch(chain -> Arrays.stream(chain.ops, chain.first, chain.end).anyMatch(ops));
   }
 
+  /**
+   * Includes the cancelled increments and the cancellations, because the former rules need both
+   * amounts.
+   */
   void forEachOp(LongConsumer action) {
+    if (cancellations != null) {
+      cancellations.ops().stream().filter(this::contains).forEach(action::accept);
+    }
     for (ChainIncrements increments : byChain.values()) {
       for (int i = increments.first; i < increments.end; i++) {
         action.accept(increments.ops[i]);
@@ -83,7 +137,21 @@ final class IncrementLog {
   /** Returns true if the op does not dominate all increments. */
   boolean anyNotDominatedBy(long op) {
     return byChain.values().stream()
-        .anyMatch(increments -> increments.firstNotDominatedBy(op, causality) < increments.end);
+        .anyMatch(
+            increments ->
+                increments.firstNotDominatedBy(op, causality) <= increments.lastInEffect());
+  }
+
+  /** Returns the last op of each chain that an op dominates. */
+  List<Long> latestBefore(long op) {
+    List<Long> latest = new ArrayList<>(1);
+    for (ChainIncrements chain : byChain.values()) {
+      int end = chain.firstNotDominatedBy(op, causality);
+      if (end > chain.first) {
+        latest.add(chain.ops[end - 1]);
+      }
+    }
+    return latest;
   }
 
   BigDecimal total() {
@@ -114,7 +182,7 @@ final class IncrementLog {
       for (long op : ops) {
         from = Math.max(from, increments.firstNotDominatedBy(op, causality));
       }
-      if (from < increments.end) {
+      if (from <= increments.lastInEffect()) {
         total = Optional.of(total.orElse(BigDecimal.ZERO).add(increments.sumFrom(from)));
       }
     }
@@ -125,7 +193,11 @@ final class IncrementLog {
   long greatest() {
     long greatest = -1;
     for (ChainIncrements increments : byChain.values()) {
-      long last = increments.ops[increments.end - 1];
+      int index = increments.lastInEffect();
+      if (index < increments.first) {
+        continue;
+      }
+      long last = increments.ops[index];
       if (greatest < 0 || causality.compare(last, greatest) > 0) {
         greatest = last;
       }
@@ -146,6 +218,51 @@ final class IncrementLog {
     /** The index after the last increment whose step is purged. */
     private int purgedEnd;
 
+    /** The indexes of the cancelled increments, or null if there were none. */
+    private @Nullable BitSet cancelled;
+
+    private BigDecimal cancelledSum = BigDecimal.ZERO;
+
+    int indexOf(long op) {
+      return Arrays.binarySearch(ops, first, end, op);
+    }
+
+    /** The result is less than {@code first} if no increment is in effect. */
+    int lastInEffect() {
+      int last = end - 1;
+      while (cancelled != null && last >= first && cancelled.get(last)) {
+        last--;
+      }
+      return last;
+    }
+
+    void setCancelled(long op, boolean isCancelled) {
+      int index = indexOf(op);
+      if (cancelled == null) {
+        cancelled = new BitSet();
+      }
+      if (cancelled.get(index) != isCancelled) {
+        cancelled.flip(index);
+        cancelledSum =
+            isCancelled ? cancelledSum.add(amount(index)) : cancelledSum.subtract(amount(index));
+      }
+    }
+
+    private BigDecimal amount(int index) {
+      return index == 0 ? sums.get(0) : sums.get(index).subtract(sums.get(index - 1));
+    }
+
+    private BigDecimal cancelledFrom(BitSet all, int index) {
+      if (all.nextSetBit(0) >= index) {
+        return cancelledSum;
+      }
+      BigDecimal sum = BigDecimal.ZERO;
+      for (int i = all.nextSetBit(index); i >= 0; i = all.nextSetBit(i + 1)) {
+        sum = sum.add(amount(i));
+      }
+      return sum;
+    }
+
     void markLastPurged() {
       purgedEnd = end;
     }
@@ -156,6 +273,11 @@ final class IncrementLog {
       copy.sums = sums.copy();
       copy.first = first;
       copy.end = end;
+      copy.cancelledSum = cancelledSum;
+      if (cancelled != null) {
+        copy.cancelled = new BitSet();
+        copy.cancelled.or(cancelled);
+      }
       copy.purgedEnd = purgedEnd;
       return copy;
     }
@@ -177,6 +299,9 @@ final class IncrementLog {
         return BigDecimal.ZERO;
       }
       BigDecimal total = sums.get(end - 1);
+      if (cancelled != null) {
+        total = total.subtract(cancelledFrom(cancelled, index));
+      }
       return index == 0 ? total : total.subtract(sums.get(index - 1));
     }
 

@@ -43,6 +43,9 @@ final class ListContainer extends SequenceContainer {
   /** The most recent op that started an atomic write of the list, or -1 if there is none. */
   private long atomicWrite = -1;
 
+  /** The live atomic writes under the current rules, which compete even without elements. */
+  private final Antichain<Boolean> atomicWrites;
+
   /** The latest ops on containers inside the elements. */
   private final Antichain<Boolean> nestedOps;
 
@@ -58,6 +61,7 @@ final class ListContainer extends SequenceContainer {
     super(ContainerType.LIST, causality);
     walker = new SequenceWalker(log, causality, 0, 0);
     nestedOps = new Antichain<>();
+    atomicWrites = new Antichain<>();
   }
 
   private ListContainer(ListContainer original, Causality causality) {
@@ -69,6 +73,7 @@ final class ListContainer extends SequenceContainer {
           element == null ? null : copies.computeIfAbsent(element, one -> new Element(one, this)));
     }
     count = original.count;
+    atomicWrites = original.atomicWrites.copy();
     atomicWrite = original.atomicWrite;
     nestedOps = original.nestedOps.copy();
     hasInsertOnce = original.hasInsertOnce;
@@ -106,6 +111,14 @@ final class ListContainer extends SequenceContainer {
   /** Treats all further insertions by the block of the op as one atomic array. */
   void beginAtomicWrite(long make) {
     atomicWrite = make;
+    if (causality.takesEffect(make) && causality.followsCurrentRules(make)) {
+      atomicWrites.add(make, true, causality);
+    }
+  }
+
+  @Override
+  void onCleared(long op) {
+    atomicWrites.removePast(op, causality);
   }
 
   private void insert(long first, Op run) {
@@ -211,6 +224,7 @@ final class ListContainer extends SequenceContainer {
     SortedMap<Integer, Node.Hidden> hidden = new TreeMap<>();
     SortedMap<Long, List<Node.Slot>> lost =
         new TreeMap<>((left, right) -> causality.compare(right, left));
+    losingArrays.forEach(array -> lost.put(array, new ArrayList<>()));
     for (int i = 0; i < ids.size(); i++) {
       Element element = elementPlacedAt(ids.get(i));
       if (element == null) {
@@ -257,7 +271,19 @@ final class ListContainer extends SequenceContainer {
         arrays.add(last);
       }
     }
+    Set<Long> filled = Set.copyOf(arrays);
+    for (int i = 0; i < atomicWrites.size(); i++) {
+      arrays.add(atomicWrites.op(i));
+    }
     if (arrays.size() > 1) {
+      List<Long> all = List.copyOf(arrays);
+      // An array that an editor has emptied after it had lost is no longer a conflict.
+      arrays.removeIf(
+          one ->
+              !filled.contains(one)
+                  && all.stream()
+                      .anyMatch(
+                          other -> causality.compare(other, one) > 0 && isEditedAfter(one, other)));
       long visible = arrays.stream().reduce(-1L, this::maxOp);
       arrays.removeIf(one -> one == visible || areCombined(one, visible));
       return arrays;
@@ -275,8 +301,12 @@ final class ListContainer extends SequenceContainer {
     boolean areConcurrent = !causality.isPast(one, other) && !causality.isPast(other, one);
     return areConcurrent
         && !causality.deletes().anyOverriddenIgnoringSkipped()
-        && (touches.anyDominatesBoth(one, other, causality)
-            || nestedOps.anyDominatesBoth(one, other, causality));
+        && isEditedAfter(one, other);
+  }
+
+  private boolean isEditedAfter(long one, long other) {
+    return touches.anyDominatesBoth(one, other, causality)
+        || nestedOps.anyDominatesBoth(one, other, causality);
   }
 
   /**
@@ -347,6 +377,19 @@ final class ListContainer extends SequenceContainer {
         .flatMap(this::element)
         .filter(element -> Slot.supports(ref.type()))
         .map(element -> element.slot.child(ref.type(), this));
+  }
+
+  /**
+   * Returns empty while arrays are in conflict, because an op in an element would combine the
+   * arrays.
+   */
+  @Override
+  public Optional<Slot> existingSlot(ContainerRef ref, long op) {
+    return ref.element()
+        .filter(any -> node().losers().isEmpty())
+        .flatMap(element -> causality.resolve(element, op))
+        .flatMap(this::element)
+        .map(element -> element.slot);
   }
 
   private Optional<Element> element(long insertion) {

@@ -307,7 +307,7 @@ final class MapContainer extends Container {
   public void collectLive(LiveContent live) {
     slots.forEach(
         (key, slot) -> {
-          if (slot.isVisible()) {
+          if (slot.isVisible() || slot.hasIncrement(any -> true)) {
             live.addName(Value.of(key));
           }
           slot.collectLive(live);
@@ -320,5 +320,12 @@ final class MapContainer extends Container {
     for (int i = 1; i < ranked.size(); i++) {
       replayObject(atomicWrites.op(ranked.get(i))).collectLive(live);
     }
+  }
+
+  @Override
+  public Optional<Slot> existingSlot(ContainerRef ref, long op) {
+    return ref.key().orElse(Value.NULL) instanceof Value.Text key
+        ? Optional.ofNullable(slots.get(key.value()))
+        : Optional.empty();
   }
 }

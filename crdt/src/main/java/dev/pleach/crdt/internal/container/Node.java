@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -301,6 +302,12 @@ public sealed interface Node {
      */
     public boolean isInsertedIndividually(int index) {
       return insertedIndividually[index];
+    }
+
+    /** Returns true if the list has elements, and none belongs to an atomic array. */
+    public boolean hasOnlyIndividualElements() {
+      return !slots.isEmpty()
+          && IntStream.range(0, slots.size()).allMatch(this::isInsertedIndividually);
     }
 
     @Override

@@ -9,8 +9,12 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * Merges a number. The value is the undominated write with the greatest order key (0 if there is
@@ -175,5 +179,27 @@ final class NumberContainer extends Container {
     }
     adds.forEachOp(live::addOp);
     live.addPurged(hasPurged());
+  }
+
+  @Override
+  List<IncrementLog> incrementLogs() {
+    return List.of(adds);
+  }
+
+  @Override
+  LongStream writeOps() {
+    return IntStream.range(0, writes.size()).mapToLong(writes::op);
+  }
+
+  LiveWrites<?> writes() {
+    return writes;
+  }
+
+  /** Returns the value of each write with its increments, by op. */
+  Map<Long, Value> totals() {
+    return IntStream.range(0, writes.size())
+        .filter(this::isPresent)
+        .boxed()
+        .collect(Collectors.toMap(writes::op, write -> Numbers.toValue(totalAfter(write))));
   }
 }

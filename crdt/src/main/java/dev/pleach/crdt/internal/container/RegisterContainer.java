@@ -15,7 +15,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * Merges a register, which contains the writes that no other write dominates. A string in the
@@ -184,21 +190,23 @@ public final class RegisterContainer extends Container {
    * Returns the writes that supply the visible value and the conflicts. Strings with purged
    * characters are last, and are not compared with complete bounds.
    */
-  private List<Integer> rankedWrites() {
+  private List<Integer> rankedWrites(IntPredicate isIncluded) {
     Comparator<Integer> order =
         Comparator.comparing(i -> writes.content(i).value(), ValueOrder.INSTANCE);
     if (writes.size() == 1 || !causality.purges().omitsValues()) {
-      return writes.outcomes(order, causality, this::isPresent);
+      return writes.outcomes(order, causality, isIncluded.and(this::isPresent));
     }
-    List<Integer> ranked = writes.outcomes(order, causality, this::isComplete);
+    List<Integer> ranked = writes.outcomes(order, causality, isIncluded.and(this::isComplete));
     if (IntStream.range(0, writes.size()).anyMatch(i -> !isComplete(i))) {
       // A bound might have won against the purged value, so a bound that loses is a conflict.
       writes.ranked(causality).stream()
-          .filter(i -> isComplete(i) && !ranked.contains(i))
+          .filter(i -> isIncluded.test(i) && isComplete(i) && !ranked.contains(i))
           .toList()
           .forEach(ranked::add);
     }
-    ranked.addAll(writes.outcomes(order, causality, i -> isPresent(i) && !isComplete(i)));
+    ranked.addAll(
+        writes.outcomes(
+            order, causality, i -> isPresent(i) && isIncluded.test(i) && !isComplete(i)));
     return ranked;
   }
 
@@ -209,7 +217,12 @@ public final class RegisterContainer extends Container {
         && isPresent(0)) { // the common case
       return nodeOf(List.of(only.value()), writes.op(0), Map.of());
     }
-    List<Integer> ranked = rankedWrites();
+    return nodeOf(any -> true);
+  }
+
+  /** Returns the node that the matching writes would give. */
+  Node nodeOf(LongPredicate ops) {
+    List<Integer> ranked = rankedWrites(write -> ops.test(writes.op(write)));
     if (ranked.isEmpty()) {
       return Node.empty(ContainerType.REGISTER);
     }
@@ -276,5 +289,30 @@ public final class RegisterContainer extends Container {
     EditedString created = new EditedString(this, writtenBy, string);
     strings.put(writtenBy, created);
     return created;
+  }
+
+  @Override
+  LongStream writeOps() {
+    return IntStream.range(0, writes.size()).mapToLong(writes::op);
+  }
+
+  LiveWrites<?> writes() {
+    return writes;
+  }
+
+  /** Returns the matching values by their ops. */
+  Map<Long, Value> valuesMatching(Predicate<Value> filter) {
+    return IntStream.range(0, writes.size())
+        .filter(i -> writes.content(i) instanceof PlainValue plain && filter.test(plain.value()))
+        .boxed()
+        .collect(Collectors.toMap(writes::op, i -> writes.content(i).value()));
+  }
+
+  OptionalLong greatestOf(LongPredicate ops) {
+    return IntStream.range(0, writes.size())
+        .filter(this::isPresent)
+        .mapToLong(writes::op)
+        .filter(ops)
+        .reduce(this::maxOp);
   }
 }

@@ -62,6 +62,7 @@ abstract class SequenceContainer extends Container {
   @Override
   final void clearOwn(long op) {
     touches.removePast(op, causality);
+    onCleared(op);
     recordIneffectiveClear(op);
   }
 
@@ -104,4 +105,7 @@ abstract class SequenceContainer extends Container {
    * none.
    */
   abstract long greatestBelow();
+
+  /** Called for each clear that takes effect. */
+  abstract void onCleared(long op);
 }

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,19 +68,80 @@ public final class Slot {
     DecimalIncrements increments = decimalIncrements();
     if (ranked.isEmpty()) {
       cachedSnapshot = null;
-    } else if (increments != null) {
-      List<Node> nodes = increments.addTo(ranked);
+    } else if (increments != null || ranked.size() > 1) {
+      List<Node> nodes = nodesOf(ranked, increments);
       if (cachedSnapshot == null || !cachedSnapshot.candidates().equals(nodes)) {
         cachedSnapshot = new Node.Slot(nodes);
       }
     } else if (cachedSnapshot == null || !isSame(cachedSnapshot.candidates(), ranked)) {
-      cachedSnapshot =
-          new Node.Slot(
-              ranked.size() == 1
-                  ? List.of(ranked.get(0).node())
-                  : ranked.stream().map(Container::node).toList());
+      cachedSnapshot = new Node.Slot(List.of(ranked.get(0).node()));
     }
     return cachedSnapshot();
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private static List<Node> nodesOf(
+      List<Container> ranked, @Nullable DecimalIncrements increments) {
+    List<Node> nodes =
+        new ArrayList<>(
+            DecimalSums.read(ranked)
+                .orElseGet(
+                    () ->
+                        increments == null
+                            ? ranked.stream().map(Container::node).toList()
+                            : increments.addTo(ranked)));
+    for (Container container : ranked) {
+      if (ReplacedText.isReplaced(container, ranked)) {
+        nodes.removeIf(node -> node == container.node());
+        nodes.add(ReplacedText.read((TextContainer) container));
+      }
+    }
+    return nodes;
+  }
+
+  Optional<Container> find(int type) {
+    return containers.stream().filter(container -> container.typeNumber() == type).findFirst();
+  }
+
+  private Stream<IncrementLog> logs() {
+    return containers.stream().flatMap(container -> container.incrementLogs().stream());
+  }
+
+  /**
+   * Returns true for an increment or its cancellation, unless a remove or the visible value has
+   * replaced the increment.
+   */
+  public boolean isCancellable(long op) {
+    return logs()
+        .filter(log -> log.contains(op))
+        .anyMatch(
+            log -> {
+              Causality causality = containers.get(0).causality;
+              long visible = node(causality).map(slot -> slot.visible().write()).orElse(0L);
+              return containers.stream()
+                  .flatMapToLong(Container::writeOps)
+                  .noneMatch(
+                      write ->
+                          causality.fingerprint(write) == visible
+                              && causality.isPast(log.incrementOf(op), write));
+            });
+  }
+
+  /** Returns true unless an increment or a cancellation is cancelled. */
+  public boolean isInEffect(long op) {
+    return logs().allMatch(log -> log.isInEffect(op));
+  }
+
+  /** Returns true if an op is a cancellation that concerns a matching increment. */
+  public boolean cancelsAny(long op, LongPredicate increments) {
+    return logs()
+        .mapToLong(log -> log.incrementOf(op))
+        .anyMatch(increment -> increment != op && increments.test(increment));
+  }
+
+  /** Returns true if the slot has a matching increment, even a cancelled one. */
+  public boolean hasIncrement(LongPredicate ops) {
+    return logs().anyMatch(log -> log.anyEntry(ops));
   }
 
   private @Nullable DecimalIncrements decimalIncrements() {
@@ -125,6 +187,16 @@ public final class Slot {
 
   void collectLive(LiveContent live) {
     containers.forEach(container -> container.collectLive(live));
+    for (Container container : containers) {
+      if (container.isVisible() && ReplacedText.isReplaced(container, containers)) {
+        ReplacedText.characterOps((TextContainer) container)
+            .forEach(
+                op -> {
+                  live.addOp(op);
+                  live.addPurged(container.causality.purges().isBlank(op));
+                });
+      }
+    }
   }
 
   boolean isEmpty() {
@@ -156,6 +228,7 @@ public final class Slot {
     List<Container> visible =
         new ArrayList<>(containers.stream().filter(Container::isVisible).toList());
     visible.sort((left, right) -> compare(left, right, causality));
+    visible.sort(Comparator.comparing(container -> ReplacedText.isReplaced(container, containers)));
     visible.sort(Comparator.comparing(container -> container instanceof DecimalIncrements));
     if (causality.purges().omitsValues() && visible.stream().anyMatch(Slot::isCompleteValue)) {
       visible.sort(Comparator.comparing(Container::hasPurgedCharacters));

@@ -14,6 +14,7 @@ import dev.pleach.crdt.internal.sequence.TextIds;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,11 @@ public final class TextContainer extends SequenceContainer {
 
   private @Nullable Marks marks;
 
+  /**
+   * The latest clears under the current rules that dominate some run, or null if there are none.
+   */
+  private @Nullable Antichain<Boolean> clears;
+
   /** The op of the last entry, or -1 if there is no entry. */
   private long last = -1;
 
@@ -107,6 +113,7 @@ public final class TextContainer extends SequenceContainer {
   private TextContainer(TextContainer original, Causality causality) {
     super(original, causality);
     rope = original.rope.copy();
+    clears = original.clears == null ? null : original.clears.copy();
     criticalEntries = original.criticalEntries.copy();
     criticalLengths = original.criticalLengths.copy();
     firstPending = original.firstPending;
@@ -148,6 +155,27 @@ public final class TextContainer extends SequenceContainer {
       marks().add(first, run);
     }
     return isTextEdit(run.kind());
+  }
+
+  @Override
+  void onCleared(long op) {
+    if (causality.followsCurrentRules(op)
+        && IntStream.range(0, log.size())
+            .anyMatch(
+                entry -> log.kind(entry) == SequenceLog.Kind.INSERT && log.isPast(entry, op))) {
+      if (clears == null) {
+        clears = new Antichain<>();
+      }
+      clears.add(op, true, causality);
+    }
+  }
+
+  /** Returns true if the text has remaining edits, and all of them are concurrent with a clear. */
+  boolean isClearedConcurrently() {
+    Antichain<Boolean> all = clears;
+    return all != null
+        && !touches.isEmpty()
+        && IntStream.range(0, all.size()).anyMatch(i -> !ReplacedText.isSeen(this, all.op(i)));
   }
 
   private Marks marks() {

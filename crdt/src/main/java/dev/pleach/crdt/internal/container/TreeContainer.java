@@ -217,4 +217,11 @@ final class TreeContainer extends Container {
         ? new TreeItem(node.id, node.key(), !isLive, (Node.OfMap) node.fields.node(), children)
         : TreeItem.NONE;
   }
+
+  @Override
+  public Optional<Container> existingChild(ContainerRef ref, long op) {
+    return ref.key().orElse(Value.NULL) instanceof Value.Text id
+        ? visibleChild(id.value())
+        : Optional.empty();
+  }
 }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,11 @@ public final class Causality {
   private final SkipTracker skips;
   private final EventTimes times;
   private final PurgeTracker purges = new PurgeTracker(this);
+  private final MergeRules rules = new MergeRules();
+
+  /** Null until the document has a delete and follows the current rules. */
+  private @Nullable Incarnations incarnations;
+
   private Events<?> events;
 
   /**
@@ -61,6 +67,8 @@ public final class Causality {
   public Causality copy() {
     Causality copy = new Causality(events, deletes.copy(), skips.copy(), times.copy());
     copy.vectors = vectors;
+    copy.rules.copyFrom(rules);
+    copy.incarnations = incarnations == null ? null : incarnations.copy();
     copy.purges.copyFrom(purges);
     copy.firstNumbers.putAll(firstNumbers);
     return copy;
@@ -110,6 +118,34 @@ public final class Causality {
   /** Returns the tracker of the events that each author had skipped. */
   public SkipTracker skips() {
     return skips;
+  }
+
+  public MergeRules rules() {
+    return rules;
+  }
+
+  /** Returns false for the ops of blocks that follow the former merge rules, and for -1. */
+  public boolean followsCurrentRules(long op) {
+    return op >= 0 && rules.isCurrent(event(op));
+  }
+
+  /**
+   * Evaluates the deletes after the events from a number on. Returns true if the earlier events
+   * must be merged again.
+   */
+  public boolean advanceDeletes(Events<Payload> all, int from, Predicate<Payload> isDelete) {
+    boolean mustReplay = deletes.advance(all, skips, from, isDelete);
+    if (deletes.hasAny() && rules.anyCurrent()) {
+      if (incarnations == null) {
+        incarnations = new Incarnations();
+      }
+      mustReplay |=
+          incarnations
+              .advance(this, mustReplay)
+              .map(hidden -> skips.hide(hidden) < from)
+              .orElse(false);
+    }
+    return mustReplay;
   }
 
   /** Returns the times of the events. */
@@ -218,7 +254,7 @@ public final class Causality {
 
   /** Returns false if the op belongs to a skipped event. */
   public boolean takesEffect(long op) {
-    return events.counts(event(op));
+    return events.counts(event(op)) && !skips.isHidden(event(op));
   }
 
   /**

@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * not take effect is <em>overridden</em>: another author wrote concurrently, and the document stays
  * intact until a delete that has seen both. A skipped event is considered only for the authors who
  * had seen it.
+ *
+ * <p>Under the current merge rules, {@link Incarnations} then hides the content that no concurrent
+ * writer had seen.
  *
  * <p><b>Representation.</b> If a delete takes effect, so do the earlier deletes in its chain. The
  * overridden deletes are therefore a suffix of the deletes of each chain, and only the first one is
@@ -110,7 +114,8 @@ public final class DocumentDeletes {
     if (deletesByChain.isEmpty() && !isDelete) {
       return;
     }
-    List<Integer> seen = newestParents(events, skipped, event);
+    List<Integer> seen =
+        newestParents(events, parent -> skipped != null && skipped.contains(events, parent), event);
     Map<Integer, Integer> atVersion = findOverridden(events, seen);
     if (!atVersion.isEmpty()) {
       overriddenAt.put(event, atVersion);
@@ -159,8 +164,10 @@ public final class DocumentDeletes {
    * Returns the heads of the version at which the event was written, excluding the events that its
    * author had skipped.
    */
-  private static List<Integer> newestParents(
-      Events<?> events, SkipTracker.@Nullable SkipSet skipped, int event) {
+  static List<Integer> newestParents(Events<?> events, IntPredicate isSkipped, int event) {
+    if (events.parentCount(event) == 1 && !isSkipped.test(events.parent(event, 0))) {
+      return List.of(events.parent(event, 0));
+    }
     Set<Integer> parents = new LinkedHashSet<>();
     Deque<Integer> queue = new ArrayDeque<>(List.of(event));
     Set<Integer> visited = new HashSet<>();
@@ -168,7 +175,7 @@ public final class DocumentDeletes {
       int at = queue.remove();
       for (int i = 0; i < events.parentCount(at); i++) {
         int parent = events.parent(at, i);
-        if (skipped == null || !skipped.contains(events, parent)) {
+        if (!isSkipped.test(parent)) {
           parents.add(parent);
         } else if (visited.add(parent)) {
           queue.add(parent);
@@ -315,5 +322,10 @@ public final class DocumentDeletes {
   private boolean isFrom(Map<Integer, Integer> firsts, int chain, int event) {
     Integer first = firsts.get(chain);
     return first != null && event >= first && empty.get(event);
+  }
+
+  /** Returns true for a delete, and for a block without ops that merges only deletes. */
+  boolean isEmptyAfter(int event) {
+    return empty.get(event);
   }
 }

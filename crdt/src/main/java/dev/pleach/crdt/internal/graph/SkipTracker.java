@@ -27,8 +27,13 @@ import org.jspecify.annotations.Nullable;
  * makes them take effect again.
  */
 public final class SkipTracker {
+  private static final BitSet NONE = new BitSet(0);
+
   /** The events that are currently skipped. */
   private final BitSet skipped = new BitSet(0);
+
+  /** The events that {@link Incarnations} hides. The set is never modified. */
+  private BitSet hidden = NONE;
 
   /**
    * For each event, the events that its author had skipped. Null until the first declaration
@@ -94,6 +99,7 @@ public final class SkipTracker {
       copy.skipSetByEvent = copies;
     }
     copy.size = size;
+    copy.hidden = hidden;
     copy.heads.or(heads);
     copy.headsEnd = headsEnd;
     return copy;
@@ -129,7 +135,7 @@ public final class SkipTracker {
 
   /** Returns true if no event is skipped, and no author has declared a skipped event. */
   boolean isEmpty() {
-    return skipSetByEvent == null && skipped.isEmpty();
+    return skipSetByEvent == null && skipped.isEmpty() && hidden.isEmpty();
   }
 
   private static List<Integer> parents(Events<?> events, int event) {
@@ -191,7 +197,7 @@ public final class SkipTracker {
    * declaration is correct.
    */
   public Optional<Op> declarationForNextBlock(Events<?> events) {
-    if (skipSetByEvent == null && skipped.isEmpty()) {
+    if (isEmpty()) {
       return Optional.empty();
     }
     for (; headsEnd < size; headsEnd++) {
@@ -201,16 +207,35 @@ public final class SkipTracker {
     SkipSet inherited = inherited(heads.stream().boxed().toList());
     BitSet known =
         inherited == null ? new BitSet() : inherited.computeUntil(events, size).get(0, size);
-    if (known.equals(skipped)) {
+    BitSet excluded = new BitSet();
+    excluded.or(skipped);
+    excluded.or(hidden);
+    if (known.equals(excluded)) {
       return Optional.empty();
     }
     List<Value> toggles = new ArrayList<>();
     for (int event = 0; event < size; event++) {
       int back = back(events, event);
-      if ((back >= 0 && skipped.get(back)) != skipped.get(event)) {
+      if ((back >= 0 && excluded.get(back)) != excluded.get(event)) {
         toggles.add(Value.of(events.id(event)));
       }
     }
     return Optional.of(Op.value(OpKind.SKIP, ContainerRef.ROOT, Value.of(toggles)));
+  }
+
+  boolean isHidden(int event) {
+    return hidden.get(event);
+  }
+
+  /**
+   * Replaces the hidden events, and returns the first event whose state has changed, or the
+   * greatest int.
+   */
+  int hide(BitSet events) {
+    BitSet changed = new BitSet();
+    changed.or(events);
+    changed.xor(hidden);
+    hidden = events;
+    return changed.isEmpty() ? Integer.MAX_VALUE : changed.nextSetBit(0);
   }
 }

@@ -35,7 +35,8 @@ public final class Marks {
    * A mark that starts at the character {@code from}. An expanding mark ends before the character
    * {@code to}, and any other mark includes that character.
    */
-  private record Mark(long op, String name, Value value, int from, int to, boolean isPurged) {}
+  private record Mark(
+      long op, String name, Value value, int from, int to, boolean expands, boolean isPurged) {}
 
   private final Causality causality;
   private final TextIds ids;
@@ -67,11 +68,15 @@ public final class Marks {
       List<Value> pair = ((Value.ListValue) run.values().get(0)).values();
       String name = ((Value.Text) pair.get(0)).value();
       int next = end < length ? ids.idAt(op, end) : END;
-      int to = Span.expands(name) ? next : ids.idAt(op, end - 1);
       boolean isPurged = causality.purges().isBlank(op);
+      // Adjacent removals must also cover a character that is typed between them.
+      boolean expands =
+          Span.expands(name)
+              || (!isPurged && pair.get(1).equals(Value.NULL) && causality.followsCurrentRules(op));
+      int to = expands ? next : ids.idAt(op, end - 1);
       Value value =
           isPurged && causality.purges().marksValues() ? DocumentState.PURGED_VALUE : pair.get(1);
-      marks.add(new Mark(op, name, value, ids.idAt(op, run.position()), to, isPurged));
+      marks.add(new Mark(op, name, value, ids.idAt(op, run.position()), to, expands, isPurged));
     }
   }
 
@@ -138,9 +143,7 @@ public final class Marks {
    * inserted before the deleted character is covered by the mark.
    */
   private int end(Mark mark, boolean isForInsertion) {
-    return Span.expands(mark.name) || isForInsertion
-        ? ids.indexOf(mark.to)
-        : ids.indexAfter(mark.to);
+    return mark.expands || isForInsertion ? ids.indexOf(mark.to) : ids.indexAfter(mark.to);
   }
 
   /** Assigns a value to a range. Each map entry applies from its key up to the next key. */

@@ -421,7 +421,7 @@ public final class SequenceLog {
 
   /** Returns true if the event that wrote the initial content is skipped. */
   public boolean isStartSkipped() {
-    return startedBy >= 0 && !causality.events().counts(startedBy);
+    return startedBy >= 0 && !causality.takesEffect(Causality.op(startedBy, 0));
   }
 
   /**

@@ -128,6 +128,7 @@ final class CommitFormatter {
             .orElse(false);
     return switch (op.kind()) {
       case OpKind.MAKE, OpKind.AT_LEAST, OpKind.AT_MOST, OpKind.SKIP, OpKind.TIME -> false;
+      case OpKind.RULES, OpKind.PASSIVE, OpKind.CANCEL -> false;
       case OpKind.CLEAR -> !isInTreeNode;
       default -> !isNonce;
     };

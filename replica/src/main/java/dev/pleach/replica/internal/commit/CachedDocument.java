@@ -340,7 +340,7 @@ public final class CachedDocument {
     List<Block> created = new ArrayList<>();
     Consumer<DocumentEditor> appendBlock =
         full -> append(type, finish(full, created.isEmpty() ? marker : Optional.empty()), created);
-    DocumentEditor editor = DocumentEditor.on(state, appendBlock);
+    DocumentEditor editor = DocumentEditor.on(state, appendBlock).useCurrentRules();
     long seconds = Math.floorDiv(clock.millis(), 1_000);
     edit.apply(editor.writtenAt(Math.max(0, Math.min(seconds, SECONDS_MAX))), state.snapshot());
     if (!editor.isEmpty()) {

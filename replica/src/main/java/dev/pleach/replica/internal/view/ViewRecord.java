@@ -32,7 +32,7 @@ public record ViewRecord(
    * The version of the read semantics. Increment it whenever a release interprets stored documents
    * differently, so that views are rebuilt.
    */
-  public static final int SEMANTICS_VERSION = 5;
+  public static final int SEMANTICS_VERSION = 6;
 
   private static final int STAGE_BITS = 2;
   private static final int REBUILDS_MAX = 63;
