@@ -3,6 +3,7 @@ package dev.pleach.crdt;
 import dev.pleach.crdt.internal.container.ClearedContainers;
 import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.container.Numbers;
+import dev.pleach.crdt.internal.container.Slot;
 import dev.pleach.crdt.internal.container.TreeItem;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
@@ -99,6 +100,20 @@ final class BlockDraft {
   private static boolean isOfNewElement(ContainerRef container) {
     return container.element().map(element -> element.block().isEmpty()).orElse(false)
         || container.parent().map(BlockDraft::isOfNewElement).orElse(false);
+  }
+
+  boolean hasCancelledDecimalIncrements(Path path, Draft.Location place) {
+    return followsCurrentRules
+        && exists
+        && place instanceof Draft.Key key
+        && !path.isRoot()
+        && key.key.equals(path.last())
+        && state.causality().rules().anyPassive()
+        && state
+            .visibleContainer(path.parent())
+            .flatMap(map -> map.existingSlot(key.ref(ContainerType.NUMBER), -1))
+            .filter(Slot::hasCancelledDecimalIncrements)
+            .isPresent();
   }
 
   void requireOneRun(Path path, int elements) {

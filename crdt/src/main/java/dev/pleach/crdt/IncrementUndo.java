@@ -28,9 +28,6 @@ final class IncrementUndo {
    */
   private final Set<ContainerRef> handled = new HashSet<>();
 
-  /** The handled numbers that also have an increment of another step. */
-  private final Set<ContainerRef> shared = new HashSet<>();
-
   IncrementUndo(DocumentState state, OpWriter out) {
     this.state = state;
     this.out = out;
@@ -70,9 +67,7 @@ final class IncrementUndo {
       return Optional.empty();
     }
     ContainerRef container = absolute(add.container(), op);
-    if (handled.add(container.decimalIncrements()) && slot.hasIncrement(isOfStep.negate())) {
-      shared.add(container.decimalIncrements());
-    }
+    handled.add(container.decimalIncrements());
     // A cancellation of the step's own increment must stay, because the increment is reverted too.
     if (!slot.isInEffect(op) || slot.cancelsAny(op, isOfStep)) {
       return Optional.empty();
@@ -121,18 +116,16 @@ final class IncrementUndo {
 
   /** Returns true if the step's increments at a location are cancelled. */
   boolean isCancelled(ThreeWayMerge.Location place) {
-    return contains(handled, place);
-  }
-
-  /** Returns true if removing a location would also remove an increment of another step. */
-  boolean isShared(ThreeWayMerge.Location place) {
-    return contains(shared, place);
-  }
-
-  private static boolean contains(Set<ContainerRef> numbers, ThreeWayMerge.Location place) {
     OpWriter.Target number = place.target(ContainerType.NUMBER);
-    return !numbers.isEmpty()
+    return !handled.isEmpty()
         && number.depth > 0
-        && numbers.contains(number.ref().decimalIncrements());
+        && handled.contains(number.ref().decimalIncrements());
+  }
+
+  /** Lets a list or map that the step has created vanish while it is empty. */
+  void cancelMakes(OpWriter.Target container, int step) {
+    container.emit(
+        ref ->
+            new Op(OpKind.CANCEL, ref, 0, 1, List.of(refOf(Causality.op(step, 0))), List.of(), ""));
   }
 }

@@ -93,8 +93,8 @@ public final class OpKind {
   public static final int KEEP = 0x07;
 
   /**
-   * The next op is an add to the same container, which cancels the referenced add instead of adding
-   * its value.
+   * Cancels the makes of the container in its past. If the next op is an add to the same container,
+   * that add cancels the referenced add instead of adding its value.
    */
   public static final int CANCEL = 0x20;
 

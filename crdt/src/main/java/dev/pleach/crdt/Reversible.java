@@ -159,7 +159,11 @@ public final class Reversible {
       return start;
     }
     OpWriter out = new OpWriter(editor);
-    newMerge(editor, out, new UndoContext(editor.state(), from, to, new Copies(), false), false)
+    newMerge(
+            editor,
+            out,
+            new UndoContext(editor.state(), from, to, new Copies(), false),
+            events.op(from) instanceof Payload step && step.isPassive())
         .mergeDocument(after, before, start.before);
     mark(RevertMarker.REVERT, editor, out);
     return start;

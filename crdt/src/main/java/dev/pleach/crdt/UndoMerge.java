@@ -127,12 +127,14 @@ final class UndoMerge extends ThreeWayMerge {
   private void revertCreatedKey(Location place, Node after, Runnable remove) {
     Node current = place.nodes().get(0);
     boolean isUntouched = isUntouched(after, current);
-    if (isSumOfIncrements(after)
-        && increments.isCancelled(place)
-        && (!isUntouched || increments.isShared(place) || containsSumWithHiddenOps(current))) {
+    if (isSumOfIncrements(after) && increments.isCancelled(place)) {
       return;
     }
-    if (isUntouched && !containsSumWithHiddenOps(current)) {
+    if (isUntouched && isAdditive(after) && after.type() == current.type()) {
+      // A remove would also delete the content that this device does not show now.
+      revertContent(place, after, Node.empty(after.type()), current);
+      increments.cancelMakes(place.target(after.type()), context.last);
+    } else if (isUntouched && !containsSumWithHiddenOps(current)) {
       runnerUp(place).ifPresentOrElse(other -> replace(place, other), remove);
     } else if (isUntouched && current.isDecimal()) {
       place.addDecimal(decimal(current).negate());
@@ -174,7 +176,14 @@ final class UndoMerge extends ThreeWayMerge {
               ? place.addDecimal(decimal(before))
               : SnapshotWriter.add(place.target(ContainerType.NUMBER), exact(before), false));
     } else if (current == null) {
-      if (after == null) {
+      if (after == null && isRedo && isAdditive(before)) {
+        place.target(before.type()).emitPlain(OpKind.MAKE);
+        mergeContent(
+            place.target(before.type()),
+            Node.empty(before.type()),
+            before,
+            Node.empty(before.type()));
+      } else if (after == null) {
         replace(place, before);
       }
     } else if (after == null) {
@@ -221,6 +230,18 @@ final class UndoMerge extends ThreeWayMerge {
 
   private static boolean isSumOfIncrements(Node node) {
     return node instanceof Node.OfNumber number && number.write() == 0;
+  }
+
+  /**
+   * Returns true for a list that pushes have created, and for a map with such a list or with a sum.
+   */
+  private boolean isAdditive(Node node) {
+    return followsCurrentRules
+        && (node instanceof Node.OfMap map
+            ? map.slots().values().stream()
+                .map(Node.Slot::visible)
+                .anyMatch(field -> isSumOfIncrements(field) || isAdditive(field))
+            : node instanceof Node.OfList list && list.hasOnlyIndividualElements());
   }
 
   private static boolean hasParts(Node node) {

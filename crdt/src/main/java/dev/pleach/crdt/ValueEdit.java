@@ -35,6 +35,12 @@ final class ValueEdit {
    * @param kind the kind of bound, or {@link OpKind#SET} for a plain write
    */
   void writeBound(Path path, Draft.Location location, Value value, int kind) {
+    if (!location.hasDecimalIncrements && block.hasCancelledDecimalIncrements(path, location)) {
+      // A redo may bring these increments back, but this value has replaced them.
+      ContainerRef increments = location.ref(ContainerType.NUMBER).decimalIncrements();
+      block.emit(path, Op.plain(OpKind.KEEP, increments));
+      block.emit(path, Op.plain(OpKind.CLEAR, increments));
+    }
     boolean replacesDecimal = location.candidates.stream().anyMatch(ValueEdit::isDecimal);
     boolean changesType =
         replacesDecimal

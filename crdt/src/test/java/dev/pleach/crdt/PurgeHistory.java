@@ -42,6 +42,7 @@ final class PurgeHistory {
       boolean lacksContent) {}
 
   final Random random;
+  private final boolean usesCurrentRules;
   final DocumentCrdt crdt;
   final boolean hasBounds;
 
@@ -65,6 +66,7 @@ final class PurgeHistory {
    */
   PurgeHistory(long seed, boolean isLinear) {
     random = new Random(seed);
+    usesCurrentRules = seed % 2 == 0;
     ContainerType[] types = ContainerType.values();
     crdt =
         new DocumentCrdt(
@@ -278,6 +280,9 @@ final class PurgeHistory {
 
     void commit(Consumer<DocumentEditor> edit) {
       DocumentEditor editor = DocumentEditor.on(state);
+      if (usesCurrentRules) {
+        editor.useCurrentRules();
+      }
       edit.accept(editor);
       byte[] nonce = new byte[8];
       random.nextBytes(nonce);

@@ -37,6 +37,9 @@ final class Replica {
   /** The time of the replica's clock in seconds, or 0 if the replica writes no timestamps. */
   long clock;
 
+  /** False for a replica that writes like an earlier release. */
+  boolean usesCurrentRules;
+
   private Optional<Block> tip = Optional.empty();
 
   public Replica(int name, ContainerType rootType) {
@@ -53,7 +56,7 @@ final class Replica {
 
   Block edit(Consumer<DocumentEditor> edit) {
     DocumentEditor editor = DocumentEditor.on(state).writtenAt(clock);
-    edit.accept(editor);
+    edit.accept(usesCurrentRules ? editor.useCurrentRules() : editor);
     return commit(editor.finish());
   }
 
@@ -61,7 +64,7 @@ final class Replica {
   int editInBlocks(Consumer<DocumentEditor> edit) {
     int before = blocks.size();
     DocumentEditor editor = DocumentEditor.on(state, full -> commit(full.finish()));
-    edit.accept(editor.writtenAt(clock));
+    edit.accept((usesCurrentRules ? editor.useCurrentRules() : editor).writtenAt(clock));
     if (!editor.isEmpty()) {
       commit(editor.finish());
     }

@@ -17,6 +17,8 @@ import dev.pleach.replica.SyncResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -118,8 +120,12 @@ class SyncStateTest {
   void syncState_removedMember_namesTheReasonAndTheUnsentEdit() {
     try (Team team = new Team(true)) {
       TestDevice bob = team.join("bob");
+      team.connect();
+      List<SyncState> states = new ArrayList<>();
+      team.database(bob).watchSyncState(states::add);
       team.collection(bob, "till").insertOne(Document.of("_id", "sent"));
-      team.network.meet(team.ann, bob);
+      team.network.pass(Duration.ofMillis(500));
+      team.network.disconnectAll();
       team.collection(bob, "till").insertOne(Document.of("_id", "late"));
       team.database(team.ann).members().revoke("bob");
       team.network.heal();
@@ -128,7 +134,10 @@ class SyncStateTest {
       SyncState state = team.database(bob).syncState();
       assertThat(state.reason()).contains(SyncReason.REMOVED);
       assertThat(state.isSaved()).isFalse();
-      assertThat(state.unsentDocuments()).isOne();
+      assertThat(team.database(bob).members().revokedLocalWrites().get("till")).hasSize(1);
+      assertThat(state.unsentDocuments()).as("after %s", states).isOne();
+      team.network.settle();
+      assertThat(states).allMatch(one -> one.unsentDocuments() <= 1);
     }
   }
 

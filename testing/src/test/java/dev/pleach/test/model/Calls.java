@@ -100,6 +100,16 @@ final class Calls {
                               : intent.kind();
                       edit.write = intent.write();
                       edit.target = intent.target();
+                      if (edit.kind == Edit.Kind.DELETE
+                          && edit.origin().isUpsert()
+                          && view.expected().edits.stream()
+                              .anyMatch(
+                                  other ->
+                                      other.write.isPresent()
+                                          && !other.equals(edit.origin())
+                                          && view.expected().isInEffect(other))) {
+                        edit.kind = Edit.Kind.UPDATE; // The other writes keep the document.
+                      }
                       edit.call = edits;
                       edits.add(edit);
                       run.check(

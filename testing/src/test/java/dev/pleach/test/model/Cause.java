@@ -7,35 +7,14 @@ import java.util.Optional;
  * situation. {@code known-failures.txt} lists the invariants that each cause may violate.
  */
 enum Cause {
-  /** A write overrides the concurrent delete of a document that its author never saw. */
-  BLIND_WRITE,
-  /**
-   * An overridden delete takes effect again when a later delete is overridden, which leaves a part
-   * of the document.
-   */
-  EARLIER_DELETE,
-  /** An insert or upsert is undone, and a concurrent insert or upsert brings the write back. */
-  UNDONE_CREATION,
-  /** An undo subtracts an increment that a delete has removed too. */
-  UNDONE_AND_DELETED,
-  /** An undo or redo takes effect although an edit that it depends on is revoked. */
-  UNDONE_AND_REVOKED,
-  /** Two devices undo or revert one write, and both subtractions count. */
-  UNDONE_TWICE,
-  /** Undoing the first visible write of a field removes the hidden writes too. */
-  UNDO_OF_CREATED_FIELD,
-  /**
-   * Undoing the increment that has created a counter leaves 0, if a deleted version had the
-   * counter.
-   */
-  UNDO_LEAVES_ZERO,
-  /**
-   * A redo loses content in a field that one device has created or removed beside another device's
-   * edit.
-   */
-  REDO_OF_CREATED_FIELD,
+
   /** Undoing a delete writes a copy, which doubles or hides content beside concurrent edits. */
   RESTORED_COPY,
+  /**
+   * A redo inserts a copy of an element, which stays beside a concurrent undo or redo, or after a
+   * revocation.
+   */
+  REDONE_COPY,
   /** An undo does nothing if its collection was closed and opened again after the write. */
   REOPENED_COLLECTION,
   /**

@@ -149,7 +149,7 @@ final class ConflictHandlers {
                                             && one.write
                                                 .filter(run.model.replacements::contains)
                                                 .isPresent())))
-                .or(() -> new MergeCauses(expected, run.rights).ofLoss(adder));
+                .or(() -> new MergeCauses(expected, run.rights).of(adder));
         run.fail(
             removers.isEmpty() ? Invariant.DURABILITY : Invariant.STAYS_REMOVED,
             cause,

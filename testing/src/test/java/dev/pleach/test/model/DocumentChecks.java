@@ -73,11 +73,11 @@ final class DocumentChecks {
     int count = Collections.frequency(shown, write);
     boolean isExpected = expected.isInEffect(edit);
     if (count > 1) {
-      fail(Invariant.EXACTLY_ONCE, causes.ofLoss(edit), write + " is there " + count + " times");
+      fail(Invariant.EXACTLY_ONCE, causes.of(edit), write + " is there " + count + " times");
     } else if (count == 0 && isExpected) {
-      fail(Invariant.DURABILITY, causes.ofLoss(edit), write + " is missing");
+      fail(Invariant.DURABILITY, causes.of(edit), write + " is missing");
     } else if (count == 1 && !isExpected) {
-      fail(Invariant.STAYS_REMOVED, causes.ofSurplus(edit), write + " was removed, but is visible");
+      fail(Invariant.STAYS_REMOVED, causes.of(edit), write + " was removed, but is visible");
     } else if (count == 1) {
       checkOverwritten(edit, write);
       if (model.added.containsKey(write)) {
@@ -100,7 +100,7 @@ final class DocumentChecks {
                           && other.write.filter(model.replacements::contains).isPresent());
       fail(
           Invariant.CAUSALITY,
-          Cause.UNCHANGED_FIELD_REPLACED.when(isBesideReplacement).or(() -> causes.ofLoss(edit)),
+          Cause.UNCHANGED_FIELD_REPLACED.when(isBesideReplacement).or(() -> causes.of(edit)),
           "the value that " + write + " has replaced is back");
     }
   }
@@ -121,7 +121,7 @@ final class DocumentChecks {
     boolean isDeleted = deleters.stream().anyMatch(one -> shown.contains(one.write.orElseThrow()));
     Optional<Cause> cause =
         Stream.concat(Stream.of(edit), deleters.stream())
-            .flatMap(one -> causes.ofLoss(one).stream())
+            .flatMap(one -> causes.of(one).stream())
             .findFirst();
     if (content.indexOf(added) != content.lastIndexOf(added)) {
       fail(Invariant.EXACTLY_ONCE, cause, added + " of " + write + " is there twice");

@@ -76,4 +76,13 @@ final class Edit {
                     .map(one -> "the undo by " + author + " of " + one)
                     .orElse("the " + kind + " of " + author + " in " + location()));
   }
+
+  /** Returns true for an edit that does not preserve a concurrently deleted document. */
+  boolean isPassive() {
+    return kind == Kind.UPDATE && target.isPresent();
+  }
+
+  boolean isUpsert() {
+    return kind == Kind.CREATE && write.filter(one -> one.amount().signum() != 0).isPresent();
+  }
 }

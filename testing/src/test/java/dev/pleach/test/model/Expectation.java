@@ -2,7 +2,6 @@ package dev.pleach.test.model;
 
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +15,8 @@ import java.util.stream.Stream;
  *   <li>A delete removes the edits that its author had received.
  *   <li>An edit that no delete has removed preserves the document that its author saw. If a
  *       concurrent delete has removed that document, the document returns whole.
- *   <li>An undo cancels its target, and a redo cancels the undo.
+ *   <li>An undo cancels its target, and a redo cancels the undo. Neither preserves a deleted
+ *       document.
  *   <li>A revoked edit has no effect.
  * </ol>
  */
@@ -41,13 +41,18 @@ final class Expectation {
 
   /** Returns true if an edit is neither deleted, undone nor revoked. */
   boolean isInEffect(Edit edit) {
-    return content.contains(edit)
-        && content.stream()
-            .noneMatch(
-                undo ->
-                    undo.target.equals(Optional.of(edit))
-                        && seenBy(undo).contains(edit)
-                        && isInEffect(undo));
+    return content.contains(edit) && !isUndone(edit);
+  }
+
+  /** The undo of an upsert cancels its increment and its push, even if the document stays. */
+  private boolean isUndone(Edit edit) {
+    return edits.stream()
+        .filter(undo -> undo.target.equals(Optional.of(edit)) && !revoked.contains(undo))
+        .anyMatch(
+            undo ->
+                (undo.kind == Edit.Kind.DELETE ? undo.origin().isUpsert() : content.contains(undo))
+                    && (edit.kind == Edit.Kind.DELETE || seenBy(undo).contains(edit))
+                    && !isUndone(undo));
   }
 
   Stream<Edit> ofKind(Edit.Kind kind) {
@@ -57,11 +62,6 @@ final class Expectation {
   /** Returns the undos and redos of an edit. */
   List<Edit> undosOf(Edit edit) {
     return edits.stream().filter(one -> !one.equals(edit) && one.origin().equals(edit)).toList();
-  }
-
-  /** Returns true if the authors of two edits saw the same document. */
-  boolean haveSameDocument(Edit one, Edit other) {
-    return !Collections.disjoint(seenBy(one), seenBy(other));
   }
 
   /** Returns the edits in the document that an author has changed, deleted or restored. */
@@ -85,13 +85,17 @@ final class Expectation {
     }
     remaining.removeAll(deletes);
     deletes.forEach(delete -> remaining.removeAll(delete.past));
-    Set<Edit> result = new LinkedHashSet<>(remaining);
-    for (Edit edit : remaining) {
-      result.addAll(seenBy(edit));
-      deletes.stream()
-          .filter(delete -> delete.isConcurrentWith(edit) && haveSameDocument(delete, edit))
-          .forEach(delete -> result.addAll(seenBy(delete)));
+    Set<Edit> result = Ledger.select(remaining, edit -> !edit.isPassive());
+    for (int size = 0; size < result.size(); ) {
+      size = result.size();
+      for (Edit edit : Ledger.select(version, one -> !revoked.contains(one))) {
+        if (result.contains(edit) || !Collections.disjoint(result, seenBy(edit))) {
+          result.add(edit);
+          result.addAll(seenBy(edit));
+        }
+      }
     }
+    result.removeAll(deletes);
     return result;
   }
 }

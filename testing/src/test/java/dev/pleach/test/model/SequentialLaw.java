@@ -2,7 +2,6 @@ package dev.pleach.test.model;
 
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Document;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -121,21 +120,11 @@ final class SequentialLaw {
     }
     run.fail(
         Invariant.SEQUENTIAL,
-        causeFor(location)
-            .or(
-                () ->
-                    Cause.UNDO_LEAVES_ZERO.when(
-                        shown.equals(get(location).map(SequentialLaw::withCounter)))),
+        causeFor(location),
         peer + " shows " + shown + " for " + location + ", and a plain map has " + get(location));
     // The map continues from the wrong result, so that a known failure hides no later failure.
     put(location, run.owner().read(location).map(PlainDocument::of));
     recent.remove(location);
-  }
-
-  private static PlainDocument withCounter(PlainDocument document) {
-    PlainDocument copy = document.copy();
-    copy.fields().putIfAbsent("sum", BigDecimal.ZERO);
-    return copy;
   }
 
   private boolean isSelected(Peer peer, DocumentLocation location) {

@@ -105,7 +105,8 @@ final class PeerProcess implements AutoCloseable {
         .untilAsserted(() -> assertThat(documents()).containsExactlyInAnyOrderElementsOf(expected));
   }
 
-  private String request(String command, String... arguments) throws IOException {
+  /** Runs a command of {@link PeerProgram}, and returns its response. */
+  String request(String command, String... arguments) throws IOException {
     commands.print(command + "\t" + String.join("\t", arguments) + "\n");
     commands.flush();
     await("the build " + build + " responds to " + command)

@@ -2,6 +2,7 @@ package dev.pleach.verification.compatibility;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -9,6 +10,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.docdb.UpdateOptions;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,9 +76,27 @@ final class PeerProgram {
           pleach.sync(JOIN_TIMEOUT).outcome() + " " + database().collectionState(COLLECTION);
       case "evict" -> database().evictCollection(COLLECTION, UnsentChanges.KEEP);
       case "pendingRemovals" -> pleach.pendingRemovals().size();
+      case "upsert" ->
+          collection()
+              .updateOne(
+                  byId(arguments.get(0)), Document.parse(arguments.get(1)), UpdateOptions.upsert())
+              .commits()
+              .get(0);
+      case "revert" -> database().revert(List.of(Cid.parse(arguments.get(0)))).outcome();
+      case "purge" -> collection().purgeHistory(Document.EMPTY);
+      case "syncState" -> syncState();
       case "documents" -> documents();
       default -> throw new IllegalArgumentException("unknown command: " + command);
     };
+  }
+
+  /** Uses reflection, because only the current build has the method. */
+  private Object syncState() {
+    try {
+      return Database.class.getMethod("syncState").invoke(database());
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   private String inviteWriter() {

@@ -106,6 +106,12 @@ public abstract class Container {
   public final void apply(long first, Op run) {
     switch (run.kind()) {
       case OpKind.CLEAR -> clear(first);
+      case OpKind.CANCEL -> {
+        if (causality.takesEffect(first) && causality.followsCurrentRules(first)) {
+          makes.removePast(first, causality);
+          invalidate();
+        }
+      }
       case OpKind.KEEP ->
           keptBy =
               (type == ContainerType.NUMBER || type == ContainerType.REGISTER)

@@ -43,7 +43,7 @@ final class DecimalSums {
    * Returns the nodes of a slot, or empty if the former rules apply or no written number needs
    * decimal arithmetic.
    *
-   * @param ranked at least two visible containers, with the winner first
+   * @param ranked the visible containers, with the winner first
    */
   static Optional<List<Node>> read(List<Container> ranked) {
     DecimalSums sums = new DecimalSums(ranked);
@@ -51,8 +51,7 @@ final class DecimalSums {
   }
 
   private boolean applies() {
-    return (decimals.isPresent() || numbers.isPresent())
-        && !(causality.purges().marksValues()
+    return !(causality.purges().marksValues()
             && ranked.stream().anyMatch(DecimalSums::lacksPurgedContent))
         && ranked.stream().anyMatch(one -> causality.followsCurrentRules(one.greatest()))
         && ranked.stream()

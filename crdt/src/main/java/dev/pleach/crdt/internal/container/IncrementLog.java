@@ -47,6 +47,10 @@ final class IncrementLog {
     return !byChain.isEmpty();
   }
 
+  boolean hasCancellations() {
+    return cancellations != null;
+  }
+
   long incrementOf(long op) {
     return cancellations == null ? op : cancellations.incrementOf(op);
   }

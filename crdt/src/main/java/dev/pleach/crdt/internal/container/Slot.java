@@ -68,7 +68,9 @@ public final class Slot {
     DecimalIncrements increments = decimalIncrements();
     if (ranked.isEmpty()) {
       cachedSnapshot = null;
-    } else if (increments != null || ranked.size() > 1) {
+    } else if (increments != null
+        || ranked.size() > 1
+        || (ranked.get(0) instanceof RegisterContainer register && register.writes().size() > 1)) {
       List<Node> nodes = nodesOf(ranked, increments);
       if (cachedSnapshot == null || !cachedSnapshot.candidates().equals(nodes)) {
         cachedSnapshot = new Node.Slot(nodes);
@@ -125,6 +127,12 @@ public final class Slot {
                           causality.fingerprint(write) == visible
                               && causality.isPast(log.incrementOf(op), write));
             });
+  }
+
+  public boolean hasCancelledDecimalIncrements() {
+    return find(DecimalIncrements.TYPE).stream()
+        .flatMap(one -> one.incrementLogs().stream())
+        .anyMatch(IncrementLog::hasCancellations);
   }
 
   /** Returns true unless an increment or a cancellation is cancelled. */

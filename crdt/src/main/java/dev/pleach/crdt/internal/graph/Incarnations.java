@@ -63,7 +63,7 @@ final class Incarnations {
             .filter(head -> !causality.deletes().isEmptyAfter(head))
             .map(this::find)
             .collect(Collectors.toSet());
-    return Optional.of(wouldReappear(causality) ? deadEvents(causality) : new BitSet(0));
+    return Optional.of(needsHiding(causality) ? deadEvents(causality) : new BitSet(0));
   }
 
   private static boolean isIgnored(Events<?> events, int event) {
@@ -141,12 +141,18 @@ final class Incarnations {
     return !live.contains(find(event));
   }
 
-  /** Returns false in the usual case, in which the deletes themselves remove all dead content. */
-  private boolean wouldReappear(Causality causality) {
+  /**
+   * Returns false in the usual case, in which the deletes themselves remove exactly the dead
+   * content.
+   */
+  private boolean needsHiding(Causality causality) {
     Events<?> events = causality.events();
     if (causality.deletes().anyOverridden()
         && deletes.anyMatch(
-            delete -> isDead(delete) && causality.deletes().isOverridden(events, delete))) {
+            delete ->
+                isDead(delete)
+                    ? causality.deletes().isOverridden(events, delete)
+                    : isEffectiveAndCurrent(causality, delete))) {
       return true;
     }
     if (!passives.anyMatch(this::isDead)) {
@@ -171,6 +177,8 @@ final class Incarnations {
   private BitSet deadEvents(Causality causality) {
     Events<?> events = causality.events();
     BitSet hidden = new BitSet();
+    // These deletes are not needed, and may remove a part of a live incarnation.
+    deletes.forEach(delete -> hidden.set(delete, isEffectiveAndCurrent(causality, delete)));
     for (int event = 0; event < events.size(); event++) {
       if (!isIgnored(events, event) && !causality.deletes().isEmptyAfter(event) && isDead(event)) {
         hidden.set(event);
@@ -182,5 +190,10 @@ final class Incarnations {
       }
     }
     return hidden;
+  }
+
+  private static boolean isEffectiveAndCurrent(Causality causality, int delete) {
+    return causality.rules().isCurrent(delete)
+        && !causality.deletes().isOverridden(causality.events(), delete);
   }
 }

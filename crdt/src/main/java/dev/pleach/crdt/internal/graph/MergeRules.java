@@ -59,4 +59,8 @@ public final class MergeRules {
   boolean isPassive(int event) {
     return passive.get(event);
   }
+
+  public boolean anyPassive() {
+    return !passive.isEmpty();
+  }
 }

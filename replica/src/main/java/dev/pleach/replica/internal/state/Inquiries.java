@@ -8,6 +8,7 @@ import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,7 @@ final class Inquiries implements ReplicaEvents.Listener {
   private final PeerLinks links;
   private final Questions questions;
   private final Map<ScopeId, Set<Inquiry>> open = new HashMap<>();
+  private final Set<ScopeId> unconfirmed = new HashSet<>();
 
   Inquiries(Scheduler scheduler, PeerLinks links, Questions questions) {
     this.scheduler = scheduler;
@@ -50,6 +52,22 @@ final class Inquiries implements ReplicaEvents.Listener {
   @Override
   public void peerInSync(PeerId peer, ScopeId scope) {
     open.getOrDefault(scope, Set.of()).forEach(inquiry -> inquiry.ask(peer, FIRST_DELAY));
+  }
+
+  /** Asks the peers to confirm recent edits, because a peer does not acknowledge a pushed block. */
+  void confirmSoon(ScopeId scope) {
+    if (!links.peersSharing(scope).isEmpty() && unconfirmed.add(scope)) {
+      scheduler.runAfter(
+          FIRST_DELAY,
+          () -> {
+            unconfirmed.remove(scope);
+            for (PeerId peer : links.peersSharing(scope)) {
+              if (links.sendsReports(peer) && questions.hasCapacity(peer)) {
+                var unused = questions.ask(peer, scope, Set.of());
+              }
+            }
+          });
+    }
   }
 
   /** Repeats all inquiries, because other peers may be selected now. */

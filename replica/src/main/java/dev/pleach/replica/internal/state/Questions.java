@@ -95,6 +95,13 @@ final class Questions implements ReplicaEvents.Listener {
     return result;
   }
 
+  /** Returns false while a further question would have to wait for earlier answers. */
+  boolean hasCapacity(PeerId peer) {
+    return Optional.ofNullable(queues.get(peer))
+        .map(queue -> queue.sent.size() < SENT_MAX)
+        .orElse(true);
+  }
+
   private void sendWaiting(PeerId peer, PeerQueue queue) {
     while (queue.sent.size() < SENT_MAX && !queue.waiting.isEmpty()) {
       Question question = queue.waiting.remove();

@@ -118,6 +118,7 @@ final class ScopeReporter implements ReplicaEvents.Listener {
     }
     boolean hasAll = state.listsAll() && (isEqual || state.flow().sends());
     stored.recordSync(peer, scope, sequence, hasAll && state.flow().sends());
+    stored.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged);
     return new Answer(peer, theirs.flags(), OptionalLong.of(sequence), hasAll);
   }
 

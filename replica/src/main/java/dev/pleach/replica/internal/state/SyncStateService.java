@@ -78,7 +78,7 @@ public final class SyncStateService implements Acceptance.Requester {
     attachments =
         new AttachmentDelivery(executor, stored.events(), links, questions, policy, collector);
     waits = new InSyncWaits(ports, stored, links, questions, work, waitingScopes);
-    var unsent = new UnsentDocuments(jobs, local, stored, policy);
+    var unsent = new UnsentDocuments(jobs, local, stored, policy, inquiries);
     diagnosis =
         new SyncDiagnosis(
             scopes, stored, links, replicators, partial, reporter, policy, unsent, attachments);

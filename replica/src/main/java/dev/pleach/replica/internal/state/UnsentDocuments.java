@@ -52,9 +52,16 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
   private final LocalStore local;
   private final StoredReplica stored;
   private final DeletionPolicy policy;
+  private final Inquiries inquiries;
   private final Map<ScopeId, Tracked> scopes = new HashMap<>();
 
-  UnsentDocuments(JobRunner jobs, LocalStore local, StoredReplica stored, DeletionPolicy policy) {
+  UnsentDocuments(
+      JobRunner jobs,
+      LocalStore local,
+      StoredReplica stored,
+      DeletionPolicy policy,
+      Inquiries inquiries) {
+    this.inquiries = inquiries;
     this.jobs = jobs;
     this.local = local;
     this.stored = stored;
@@ -120,6 +127,7 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
         && change.cause() == ChangeCause.COMMITTED
         && change.from().isEmpty()) {
       add(tracked, change.document());
+      inquiries.confirmSoon(change.scope());
     }
   }
 

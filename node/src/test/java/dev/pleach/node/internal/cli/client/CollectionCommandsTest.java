@@ -122,7 +122,8 @@ class CollectionCommandsTest {
               folder.resolve("phone.log"),
               link,
               List.of("--collection", "h5/*"))) {
-        await("the collection names arrive").until(() -> states(phone).size() == 3);
+        await("the selected collection arrives")
+            .until(() -> states(phone).size() == 3 && states(phone).contains("h5/a here"));
         assertThat(states(phone)).containsExactly("h5/a here", "h6/a elsewhere", "jobs elsewhere");
         assertThat(run(phone, "doc", "find", "jobs", "--wait", "60").values()).hasSize(1);
         await("the server is known to have it")
