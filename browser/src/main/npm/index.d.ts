@@ -591,6 +591,8 @@ export interface SyncState {
   missingAttachments: number
   /** The collections that no peer has delivered completely, or whose subscriptions no connected peer has served completely. */
   incompleteCollections: string[]
+  /** The ids of the connected peers that share the database and still merge by the rules of an earlier release. */
+  peersWithFormerRules: string[]
   /** The time at which the least recently synced collection was last in sync with a peer. */
   lastSync: Date | null
   /** Why the database does not sync now, or null if no cause is known. */

@@ -117,7 +117,8 @@ test('the sync state reports unsent documents and attachments, and a removal', {
   const { remedy, ...alone } = await owned.syncState()
   assert.match(remedy, /Check the network/)
   assert.deepEqual(alone, {
-    isSaved: false, isComplete: true, unsentDocuments: 1, unsentAttachments: 0, missingAttachments: 0, incompleteCollections: [], lastSync: null, reason: 'no_route'
+    isSaved: false, isComplete: true, unsentDocuments: 1, unsentAttachments: 0, missingAttachments: 0, incompleteCollections: [], lastSync: null, reason: 'no_route',
+    peersWithFormerRules: []
   })
 
   const joined = await bob.join(await owned.invite({ role: 'write', name: 'Bob' }))

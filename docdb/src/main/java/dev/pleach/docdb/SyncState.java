@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.port.PeerId;
 import dev.pleach.replica.SyncReason;
 import java.time.Instant;
 import java.util.List;
@@ -23,6 +24,9 @@ import java.util.Optional;
  * @param lastSync the time at which the least recently synced collection was last in sync with a
  *     peer or remote storage
  * @param reason why the database does not sync now
+ * @param peersWithFormerRules the connected peers that share the database and still merge by the
+ *     rules of an earlier release, sorted. These peers may show other values until they are
+ *     upgraded.
  */
 public record SyncState(
     long unsentDocuments,
@@ -32,9 +36,33 @@ public record SyncState(
     boolean isSaved,
     boolean isComplete,
     Optional<Instant> lastSync,
-    Optional<SyncReason> reason) {
-  /** Copies the list. */
+    Optional<SyncReason> reason,
+    List<PeerId> peersWithFormerRules) {
+  /** Copies the lists. */
   public SyncState {
     incompleteCollections = List.copyOf(incompleteCollections);
+    peersWithFormerRules = List.copyOf(peersWithFormerRules);
+  }
+
+  /** Creates a state in which no peer merges by the former rules. */
+  public SyncState(
+      long unsentDocuments,
+      long unsentAttachments,
+      long missingAttachments,
+      List<String> incompleteCollections,
+      boolean isSaved,
+      boolean isComplete,
+      Optional<Instant> lastSync,
+      Optional<SyncReason> reason) {
+    this(
+        unsentDocuments,
+        unsentAttachments,
+        missingAttachments,
+        incompleteCollections,
+        isSaved,
+        isComplete,
+        lastSync,
+        reason,
+        List.of());
   }
 }

@@ -48,13 +48,16 @@ public final class SyncStates {
    * @param incomplete the joined scopes that lack documents which this device has requested
    * @param lastSync the oldest of the last syncs of the scopes
    * @param reason why the database does not sync
+   * @param peersWithFormerRules the connected peers that share a scope and merge by the former
+   *     rules
    */
   public record Summary(
       Map<ScopeId, Long> unsentDocuments,
       long unsentAttachments,
       Set<ScopeId> incomplete,
       Optional<Instant> lastSync,
-      Optional<SyncReason> reason) {}
+      Optional<SyncReason> reason,
+      List<PeerId> peersWithFormerRules) {}
 
   SyncStates(EngineExecutor executor, Engine engine, List<StorageWorker> storages) {
     this.executor = executor;

@@ -140,6 +140,9 @@ final class SyncCalls {
         .put("missingAttachments", state.missingAttachments())
         .put("incompleteCollections", state.incompleteCollections())
         .put(
+            "peersWithFormerRules",
+            state.peersWithFormerRules().stream().map(PeerId::toString).toList())
+        .put(
             "lastSync",
             state.lastSync().<Value>map(time -> Value.of(time.toEpochMilli())).orElse(Value.NULL))
         .put("reason", state.reason().map(CallResults::nameOf).orElse(Value.NULL))

@@ -106,6 +106,9 @@ public sealed interface Message {
    */
   long CAP_REPORTS = 2_048;
 
+  /** A bit of {@code caps} in HELLO: the sender merges new blocks by the current rules. */
+  long CAP_CURRENT_RULES = 4_096;
+
   /** Returns the number of the message type on the wire. */
   int type();
 

@@ -428,6 +428,11 @@ public final class PeerSession {
     return context.peerHas(Message.CAP_REPORTS);
   }
 
+  /** Returns true if the peer has announced that it merges by the current rules. */
+  public boolean isPeerUsingCurrentRules() {
+    return context.peerHas(Message.CAP_CURRENT_RULES);
+  }
+
   /** Returns true if the peer has announced that it accepts stubs. */
   public boolean isPeerAcceptingStubs() {
     return context.peerHas(Message.CAP_STUBS);

@@ -109,4 +109,9 @@ public interface ReplicaView {
   default boolean sendsReports() {
     return false;
   }
+
+  /** Returns true if the driver merges new blocks by the current rules. The default is false. */
+  default boolean usesCurrentRules() {
+    return false;
+  }
 }

@@ -104,7 +104,8 @@ public final class DatabaseSyncState {
             && incomplete.isEmpty()
             && missing == 0,
         summary.lastSync(),
-        summary.reason());
+        summary.reason(),
+        summary.peersWithFormerRules());
   }
 
   /** Describes the given devices, or all known peers if the set is empty. */

@@ -100,15 +100,26 @@ final class SyncStateApi {
 
   static ObjectNode toJson(SyncState state) {
     return Json.node(
-        "saved", state.isSaved(),
-        "complete", state.isComplete(),
-        "unsentDocuments", state.unsentDocuments(),
-        "unsentAttachments", state.unsentAttachments(),
-        "missingAttachments", state.missingAttachments(),
-        "incompleteCollections", state.incompleteCollections(),
-        "lastSync", state.lastSync().map(Instant::toString),
-        "reason", state.reason().map(reason -> reason.name().toLowerCase(Locale.ROOT)),
-        "remedy", state.reason().map(SyncReason::remedy));
+        "saved",
+        state.isSaved(),
+        "complete",
+        state.isComplete(),
+        "unsentDocuments",
+        state.unsentDocuments(),
+        "unsentAttachments",
+        state.unsentAttachments(),
+        "missingAttachments",
+        state.missingAttachments(),
+        "incompleteCollections",
+        state.incompleteCollections(),
+        "lastSync",
+        state.lastSync().map(Instant::toString),
+        "reason",
+        state.reason().map(reason -> reason.name().toLowerCase(Locale.ROOT)),
+        "remedy",
+        state.reason().map(SyncReason::remedy),
+        "peersWithFormerRules",
+        state.peersWithFormerRules().stream().map(PeerId::toString).toList());
   }
 
   private static ObjectNode toJson(PeerSyncState state) {

@@ -21,11 +21,18 @@ class SyncStateFormatterTest {
   void formatState_pendingWork_listsCountsAndWholeRemedy(SyncReason reason) {
     JsonNode state =
         Json.node(
-            "unsentDocuments", 1,
-            "unsentAttachments", 2,
-            "missingAttachments", 3,
-            "incompleteCollections", List.of("a\nb"),
-            "remedy", reason.remedy());
+            "unsentDocuments",
+            1,
+            "unsentAttachments",
+            2,
+            "missingAttachments",
+            3,
+            "incompleteCollections",
+            List.of("a\nb"),
+            "peersWithFormerRules",
+            List.of("A", "B"),
+            "remedy",
+            reason.remedy());
     assertThat(SyncStateFormatter.formatState(state, NOW, ZoneOffset.UTC))
         .containsExactly(
             "Unsent changes, incomplete, never synced",
@@ -33,6 +40,7 @@ class SyncStateFormatterTest {
             "  2 unsent attachments",
             "  3 missing attachments",
             "  incomplete collections: a b",
+            "  peers with former merge rules: A, B",
             "  → " + reason.remedy());
   }
 

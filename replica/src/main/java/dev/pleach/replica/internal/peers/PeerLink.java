@@ -482,6 +482,10 @@ public final class PeerLink {
     return session.isPeerSendingReports() && readsNotices() && session.isPeerServingChunks();
   }
 
+  boolean usesCurrentRules() {
+    return session.isPeerUsingCurrentRules();
+  }
+
   /**
    * Returns true if all shared scopes belong to private databases in which one of the two sides is
    * no member.

@@ -163,6 +163,10 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     return find(peer).filter(PeerLink::sendsReports).isPresent();
   }
 
+  public boolean usesCurrentRules(PeerId peer) {
+    return find(peer).filter(PeerLink::usesCurrentRules).isPresent();
+  }
+
   /** Returns true if a connected peer exchanges only member logs, because one side is no member. */
   public boolean isExcluded(PeerId peer) {
     return find(peer).filter(PeerLink::isExcluded).isPresent();

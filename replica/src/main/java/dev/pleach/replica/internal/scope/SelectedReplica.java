@@ -148,4 +148,9 @@ public final class SelectedReplica implements ReplicaView {
   public boolean sendsReports() {
     return true;
   }
+
+  @Override
+  public boolean usesCurrentRules() {
+    return true;
+  }
 }

@@ -118,8 +118,22 @@ public final class SyncDiagnosis {
                       .filter(scope -> !hasEverything(scope))
                       .collect(Collectors.toSet());
               return new SyncStates.Summary(
-                  documents, unsentAttachments, incomplete, lastSync, reason);
+                  documents,
+                  unsentAttachments,
+                  incomplete,
+                  lastSync,
+                  reason,
+                  peersWithFormerRules(joined));
             });
+  }
+
+  private List<PeerId> peersWithFormerRules(List<ScopeId> joined) {
+    return joined.stream()
+        .flatMap(scope -> links.peersSharing(scope).stream())
+        .distinct()
+        .filter(peer -> !links.usesCurrentRules(peer))
+        .sorted()
+        .toList();
   }
 
   private boolean hasEverything(ScopeId scope) {

@@ -199,6 +199,7 @@ public final class SessionContext {
         | (replica().erases() ? Message.CAP_ERASES : 0)
         | (replica().acceptsStubs() ? Message.CAP_STUBS : 0)
         | (replica().sendsReports() ? Message.CAP_REPORTS : 0)
+        | (replica().usesCurrentRules() ? Message.CAP_CURRENT_RULES : 0)
         | (replica().servesSubscriptions() ? Message.CAP_SUBSCRIPTIONS : 0)
         | replica().flow().map(SessionContext::capsOf).orElse(0L);
   }
