@@ -59,7 +59,43 @@ public final class Purges {
    * number of devices may have a retention for the same scope; the shortest period then applies.
    */
   public CompletionStage<Void> setRetention(ScopeId scope, Optional<Retention> retention) {
-    return executor.call(() -> service.setRetention(scope, retention)).thenAccept(isChanged -> {});
+    return executor
+        .call(() -> service.setRetention(scope, retention, Optional.empty()))
+        .thenAccept(isChanged -> {});
+  }
+
+  /**
+   * Sets or removes a retention on behalf of an owner whose scope can change, such as a collection.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<Void> setRetention(
+      ScopeId scope, Optional<Retention> retention, String owner) {
+    return executor
+        .call(() -> service.setRetention(scope, retention, Optional.of(owner)))
+        .thenAccept(isChanged -> {});
+  }
+
+  /**
+   * Durably moves the retention of an owner, if there is one, to the owner's current scope. Must be
+   * called on the engine thread.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void continueRetentionOnEngineThread(String owner, ScopeId scope) {
+    service.continueRetention(owner, scope);
+  }
+
+  /**
+   * Durably removes the retentions of all owners whose names have a prefix.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<Void> removeRetentions(String ownerPrefix) {
+    return executor.call(() -> service.removeRetentions(ownerPrefix)).thenAccept(isChanged -> {});
   }
 
   /**

@@ -4,7 +4,9 @@ import java.time.Duration;
 
 /**
  * The time for which former values stay in the history of documents. A value is purged once it has
- * been overwritten or removed for longer than the period, according to the times of the commits.
+ * been overwritten or removed on this device for longer than the period. The period begins when the
+ * replacing commit arrives, so the clocks of other devices have no effect. Values that were
+ * replaced before a retention was set may stay for one more period. See docs/how-to/purge.md.
  *
  * @param period at least one second
  * @param includesSmallValues whether values are purged even if that makes their document larger. A

@@ -11,18 +11,23 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Revision;
+import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.Retention;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the retention of a collection in virtual time. */
 @Tag("long")
@@ -102,6 +107,141 @@ class RetentionTest {
     passDays(20);
     assertThat(purged(ann, "a")).containsExactly(true, true, false);
     assertThat(notes(ann).findById("a")).contains(Document.of("_id", "a", "value", "third"));
+  }
+
+  private void shareWithFirstValue() {
+    share();
+    notes(ann).setRetention(HALF_HOUR.includingSmallValues());
+    save(ann, "a", "first value");
+    network.meet(ann, bob);
+  }
+
+  private boolean hasFirstValue() {
+    return notes(ann)
+        .at("a", List.of(notes(ann).history("a").get(0).commit()))
+        .toString()
+        .contains("first value");
+  }
+
+  private void assertPurgedAfterOnePeriod() {
+    passMinutes(28);
+    assertThat(hasFirstValue()).isTrue();
+    passMinutes(7);
+    assertThat(hasFirstValue()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-365, 0, 365})
+  void offlineEdit_anyClockOfTheWriter_expiresOnePeriodAfterItsArrival(int days) {
+    shareWithFirstValue();
+    bob.setClockOffset(Duration.ofDays(days));
+    bob.restart();
+    save(bob, "a", "second");
+    passMinutes(40);
+    network.meet(ann, bob);
+    assertPurgedAfterOnePeriod();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-365, 365})
+  void ownClock_setWhileRunning_doesNotChangeTheAge(int days) {
+    shareWithFirstValue();
+    save(ann, "a", "second");
+    passMinutes(1);
+    ann.setClockOffset(Duration.ofDays(days));
+    ann.restart();
+    assertPurgedAfterOnePeriod();
+  }
+
+  @Test
+  void deletedValue_restoredByAConcurrentEditAndReplaced_staysForAWholePeriod() {
+    shareWithFirstValue();
+    notes(ann).deleteOne(Filter.eq("_id", "a"));
+    notes(bob).updateOne(Filter.eq("_id", "a"), Update.set("seen", true));
+    passMinutes(20);
+    network.meet(ann, bob);
+    assertThat(notes(ann).findById("a").orElseThrow().text("value")).contains("first value");
+    save(ann, "a", "second");
+    assertPurgedAfterOnePeriod();
+  }
+
+  @Test
+  void revokedEdit_takesEffectLater_expiresOnePeriodAfterThat() {
+    shareWithFirstValue();
+    save(bob, "a", "second");
+    Database database = ann.pleach().databases().get(0);
+    database.members().grant("bob", Role.READ, List.of());
+    network.meet(ann, bob);
+    passMinutes(20);
+    assertThat(notes(ann).findById("a").orElseThrow().text("value")).contains("first value");
+    database.members().grant("bob", Role.WRITE, List.of());
+    assertPurgedAfterOnePeriod();
+  }
+
+  @Test
+  void arrivalTimes_constantEdits_areBoundedAndEndWithTheDocumentOrRetention() {
+    shareWithFirstValue();
+    for (int i = 0; i < 40; i++) {
+      save(ann, "a", i);
+      save(ann, "b", i);
+      passMinutes(3);
+    }
+    int count = countArrivalTimes();
+    assertThat(count).isBetween(2, 24);
+    assertThat(hasFirstValue()).isFalse();
+    notes(ann).erase(Filter.eq("_id", "a"));
+    assertThat(countArrivalTimes()).isEqualTo(count / 2);
+    notes(ann).removeRetention();
+    assertThat(countArrivalTimes()).isZero();
+  }
+
+  private int countArrivalTimes() {
+    List<byte[]> keys = new ArrayList<>();
+    NetworkInspector.disk(ann)
+        .copy()
+        .open()
+        .indexes()
+        .scan(
+            StoreSchema.Tables.ARRIVAL_TIMES,
+            new byte[0],
+            new byte[0],
+            (key, value) -> keys.add(key));
+    return keys.size();
+  }
+
+  @Test
+  void retention_peerErasesAndCreatesTheCollectionTwice_continuesUntilRemoved() {
+    shareWithFirstValue();
+    ann.pleach().databases().get(0).members().grant("bob", Role.ADMIN, List.of());
+    network.meet(ann, bob);
+    createAgain(bob);
+    createAgain(bob);
+    ann.restart();
+    network.meet(ann, bob);
+    save(ann, "a", "first value");
+    save(ann, "a", "second");
+    assertPurgedAfterOnePeriod();
+
+    notes(ann).removeRetention();
+    ann.restart();
+    createAgain(ann);
+    assertThat(notes(ann).retention()).isEmpty();
+  }
+
+  private static void createAgain(TestDevice device) {
+    Database database = device.pleach().databases().get(0);
+    database.eraseCollection("notes");
+    database.createCollection("notes");
+  }
+
+  @Test
+  void deleteDatabase_collectionIsErased_removesItsRetention() {
+    Database database = ann.pleach().createDatabase();
+    database.createCollection("notes").setRetention(MONTH);
+    database.eraseCollection("notes");
+    ann.pleach().deleteDatabase(database.id(), UnsentChanges.DISCARD);
+    assertThat(ann.pleach().joinDatabase(database.id()).createCollection("notes").retention())
+        .isEmpty();
   }
 
   @Test

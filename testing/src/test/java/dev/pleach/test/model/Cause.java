@@ -46,9 +46,7 @@ enum Cause {
   /**
    * After a disk was full for long, an open connection waits for many minutes before it retries.
    */
-  BACKOFF_AFTER_FULL_DISK,
-  /** A retention takes the age of a commit from a wrong clock. */
-  WRONG_CLOCK;
+  BACKOFF_AFTER_FULL_DISK;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

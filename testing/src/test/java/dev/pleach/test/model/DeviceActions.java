@@ -117,7 +117,6 @@ final class DeviceActions {
     } else {
       int hours = random.pick(List.of(0, 1, -1, 100, -100_000));
       run.log("the clock of " + peer + " is off by " + hours + " hours");
-      run.model.hasWrongClock |= hours != 0;
       peer.device.setClockOffset(Duration.ofHours(hours));
     }
   }

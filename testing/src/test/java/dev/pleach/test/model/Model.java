@@ -67,9 +67,6 @@ final class Model {
   /** The devices that have discarded unsent work, by a restore or with {@code DISCARD}. */
   final Set<String> restored = new HashSet<>();
 
-  /** True if the clock of some device has been wrong. */
-  boolean hasWrongClock;
-
   /** Describes a call that erases the incarnations of a document that its device knows. */
   record Erasure(String author, Set<TrackedDocument> documents, boolean isAcknowledged) {}
 

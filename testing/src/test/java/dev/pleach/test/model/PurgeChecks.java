@@ -156,13 +156,9 @@ final class PurgeChecks {
     if (!run.has(Feature.PURGE) && age.plusSeconds(1).compareTo(PurgeActions.RETENTION_MIN) < 0) {
       run.fail(
           Invariant.PURGES_ONLY_DEAD_VALUES,
-          wrongClock(),
+          Optional.empty(),
           "the retention purges a commit of " + copy.location() + " at the age of " + age);
     }
-  }
-
-  private Optional<Cause> wrongClock() {
-    return Cause.WRONG_CLOCK.when(run.has(Feature.RETENTION) && run.model.hasWrongClock);
   }
 
   static List<Block> ancestors(List<Block> causalOrder, List<Cid> heads) {
@@ -228,10 +224,7 @@ final class PurgeChecks {
       List<String> secrets, Predicate<String> isPresent, String place, Optional<Cause> cause) {
     for (String secret : secrets) {
       if (isPresent.test(secret)) {
-        run.fail(
-            Invariant.PURGED_IS_GONE,
-            cause.or(this::wrongClock),
-            "the purged " + secret + " is on " + place);
+        run.fail(Invariant.PURGED_IS_GONE, cause, "the purged " + secret + " is on " + place);
       }
     }
   }

@@ -168,6 +168,7 @@ final class JoinedCollections {
     CollectionScope scope = collection.scope();
     erasureCounts.put(scope.name(), secrets.timesErased().applyAsInt(scope.name()));
     setLimits(scope);
+    replica.purges().continueRetentionOnEngineThread(scope.retentionOwner(), scope.id());
     return scope
         .join()
         .thenAccept(

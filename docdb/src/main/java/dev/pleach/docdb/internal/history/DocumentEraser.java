@@ -162,7 +162,8 @@ public final class DocumentEraser {
   }
 
   public void setRetention(Optional<Retention> retention) {
-    executor.awaitWrite(() -> replica.purges().setRetention(scope.id(), retention));
+    executor.awaitWrite(
+        () -> replica.purges().setRetention(scope.id(), retention, scope.retentionOwner()));
   }
 
   public Optional<Retention> retention() {

@@ -207,6 +207,9 @@ public final class DatabaseDeleter {
                                       .purges()
                                       .setRetention(scope, Optional.empty())
                                       .thenAccept(removed -> {})))
+                  .thenCompose(
+                      done ->
+                          replica.purges().removeRetentions(MetadataRecords.retentionOwners(id)))
                   .thenCompose(done -> removeReplicators(id, scopes.keySet()))
                   .thenCompose(done -> deleteSettings(id))
                   .thenCompose(done -> deleteRecords(id))

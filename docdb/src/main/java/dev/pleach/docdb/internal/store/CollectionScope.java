@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.store;
 
 import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
@@ -25,6 +26,7 @@ public final class CollectionScope {
   private final EngineInvoker executor;
   private final OpenResources resources;
   private final WriteRules rules;
+  private final DatabaseId database;
   private final String name;
   private final ScopeMembership membership;
   private final DocumentIdMapper idMapper;
@@ -46,6 +48,7 @@ public final class CollectionScope {
     this.resources = resources;
     this.rules = rules;
     this.name = name;
+    database = secrets.database();
     membership = secrets.membership(name);
     idMapper =
         new DocumentIdMapper(
@@ -57,6 +60,11 @@ public final class CollectionScope {
 
   public String name() {
     return name;
+  }
+
+  /** Returns the name under which the collection owns its retention. An erasure keeps this name. */
+  public String retentionOwner() {
+    return MetadataRecords.retentionOwner(database, name);
   }
 
   public DocumentIdMapper idMapper() {

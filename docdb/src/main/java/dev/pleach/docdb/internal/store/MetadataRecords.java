@@ -322,6 +322,15 @@ public final class MetadataRecords {
         .orElseThrow(() -> new CorruptDataException("state record " + name + " is corrupt"));
   }
 
+  /** Returns the prefix of the names under which a database's collections own their retentions. */
+  public static String retentionOwners(DatabaseId database) {
+    return hash(database) + "/";
+  }
+
+  static String retentionOwner(DatabaseId database, String collection) {
+    return retentionOwners(database) + hash(collection);
+  }
+
   public static String collectionRecordName(String prefix, DatabaseId database, String collection) {
     return prefix + hash(database) + "/" + hash(collection);
   }

@@ -86,6 +86,8 @@ public final class DocumentRemoval {
     if (local.rows().entry(name.documentId()).isPresent()) {
       removed.put(name.documentId(), name);
       publisher.beforeRemoval(name);
+      rows.addAll(
+          local.arrivals().deletions(new PurgeIndex.Target(name.scope(), name.documentId())));
     }
     removePurgeRecords(name);
   }

@@ -8,6 +8,7 @@ import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeIndex;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -55,6 +56,11 @@ public final class Reevaluator {
       List<IndexRow> rows =
           new ArrayList<>(new ChangeLog(local.store().indexes()).listAgain(changed));
       changed.forEach(document -> rows.addAll(derived.snapshotDeletions(document)));
+      // A value may have been visible until now, so its retention period begins again.
+      changed.stream()
+          .flatMap(document -> local.name(document).stream())
+          .map(name -> new PurgeIndex.Target(name.scope(), name.documentId()))
+          .forEach(target -> rows.addAll(local.arrivals().deletions(target)));
       return new Batch(List.of(), List.of(), rows, List.of());
     }
 

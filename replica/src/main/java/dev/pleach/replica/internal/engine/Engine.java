@@ -202,7 +202,7 @@ public final class Engine {
     syncState = newSyncState();
 
     // Members, erasure and purging.
-    purges = newPurgeService(clocks);
+    purges = newPurgeService();
     authorization =
         new AuthorizationReevaluator(
             jobs, local, scopes, events, reevaluator::reevaluate, purges::reauthorize);
@@ -309,9 +309,9 @@ public final class Engine {
     return partial;
   }
 
-  private PurgeService newPurgeService(WallClock clocks) {
+  private PurgeService newPurgeService() {
     return new PurgeService(
-        ports, executor, jobs, clocks, local, scopes, documents, gate, compactor, author, committer,
+        ports, executor, jobs, local, scopes, documents, gate, compactor, author, committer,
         commits, links);
   }
 

@@ -10,12 +10,13 @@ import dev.pleach.dag.Cid;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Presents the events of a document with the same numbers, but at another version: up to a time or
- * some heads, or with the skipped events taking effect. A later event is presented as skipped and
- * empty. Not thread-safe.
+ * Presents the events of a document with the same numbers, but at another version: up to some
+ * heads, or with the skipped events taking effect. A later event is presented as skipped and empty.
+ * Not thread-safe.
  */
 final class EventVersion implements Events<Payload> {
   /** The estimated memory of the payloads that are merged in one step, in bytes. */
@@ -24,7 +25,6 @@ final class EventVersion implements Events<Payload> {
   private static final int EVENT_WEIGHT = 1_024;
 
   private final Events<Payload> all;
-  private final long beforeSeconds;
   private final boolean ignoresSkips;
 
   /** The events that are not part of the version. */
@@ -35,21 +35,9 @@ final class EventVersion implements Events<Payload> {
 
   private int size;
 
-  /**
-   * Creates a version.
-   *
-   * @param beforeSeconds the exclusive limit of the events' times, in seconds since 1970
-   * @param ignoresSkips whether the skipped events take effect
-   */
-  EventVersion(Events<Payload> all, long beforeSeconds, boolean ignoresSkips) {
-    this(all, beforeSeconds, ignoresSkips, new BitSet());
-  }
-
-  private EventVersion(
-      Events<Payload> all, long beforeSeconds, boolean ignoresSkips, BitSet later) {
+  private EventVersion(Events<Payload> all, boolean ignoresSkips, BitSet later) {
     this.later = later;
     this.all = all;
-    this.beforeSeconds = beforeSeconds;
     this.ignoresSkips = ignoresSkips;
   }
 
@@ -65,7 +53,30 @@ final class EventVersion implements Events<Payload> {
         later.clear(all.parent(event, i));
       }
     }
-    return new EventVersion(all, Long.MAX_VALUE, false, later);
+    return new EventVersion(all, false, later);
+  }
+
+  /** Returns the version in which the skipped events take effect. */
+  static EventVersion withoutSkips(Events<Payload> all) {
+    return new EventVersion(all, true, new BitSet());
+  }
+
+  /**
+   * Returns this version plus the events that are concurrent with one of its heads, or empty if
+   * there are no such events.
+   */
+  Optional<EventVersion> withConcurrentEvents(List<Cid> heads) {
+    BitSet descendants = new BitSet();
+    descendants.or(later);
+    for (Cid head : heads) {
+      OptionalInt found = all.find(head);
+      later.stream()
+          .filter(event -> found.isPresent() && !all.isAncestor(found.getAsInt(), event))
+          .forEach(descendants::clear);
+    }
+    return descendants.cardinality() == later.cardinality()
+        ? Optional.empty()
+        : Optional.of(new EventVersion(all, false, descendants));
   }
 
   /** Merges the version. */
@@ -84,16 +95,8 @@ final class EventVersion implements Events<Payload> {
     return state;
   }
 
-  /** An event is never earlier than its parents, whatever time the event states. */
   private Payload read(int event) {
-    for (int i = 0; i < all.parentCount(event); i++) {
-      later.set(event, later.get(event) || later.get(all.parent(event, i)));
-    }
-    Payload payload = later.get(event) ? Payload.EMPTY : all.op(event);
-    if (payload.time().orElse(0) >= beforeSeconds) {
-      later.set(event);
-    }
-    return later.get(event) ? Payload.EMPTY : payload;
+    return later.get(event) ? Payload.EMPTY : all.op(event);
   }
 
   /** Returns the events that the merged version excludes. */
@@ -112,7 +115,7 @@ final class EventVersion implements Events<Payload> {
     if (index >= 0) {
       return step.get(index);
     }
-    return later.get(event) ? Payload.EMPTY : all.op(event);
+    return read(event);
   }
 
   @Override

@@ -8,9 +8,9 @@ sealed interface PurgeGoal {
   /**
    * Blanks the values that were already dead at a time.
    *
-   * @param beforeSeconds the time, in seconds since 1970
+   * @param limitMillis the time on the {@link RetentionClock}
    */
-  record Expired(long beforeSeconds, boolean includesSmallValues) implements PurgeGoal {}
+  record Expired(long limitMillis, boolean includesSmallValues) implements PurgeGoal {}
 
   /**
    * Repeats this device's last purge of a document: blanks the values that were already dead at the

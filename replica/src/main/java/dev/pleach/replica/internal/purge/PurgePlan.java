@@ -125,10 +125,14 @@ final class PurgePlan {
     Events<Payload> events = document.events();
     dead.retain(document.state());
     if (IntStream.range(0, events.size()).anyMatch(event -> !events.counts(event))) {
-      dead.retain(new EventVersion(events, Long.MAX_VALUE, true).merge(rootType));
+      dead.retain(EventVersion.withoutSkips(events).merge(rootType));
     }
     if (goal instanceof PurgeGoal.Expired expired) {
-      retainEarlier(new EventVersion(events, expired.beforeSeconds(), false), rootType);
+      List<Cid> expiredHeads = local.arrivals().headsAt(target(), expired.limitMillis());
+      EventVersion version = EventVersion.at(events, expiredHeads);
+      retainEarlier(version, rootType);
+      // A concurrent edit that has arrived since may have made a removed value visible again.
+      version.withConcurrentEvents(expiredHeads).ifPresent(one -> dead.retain(one.merge(rootType)));
     } else if (goal instanceof PurgeGoal.Repetition) {
       retainEarlier(EventVersion.at(events, local.ownPurges().heads(target())), rootType);
     }

@@ -8,7 +8,6 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
-import dev.pleach.port.WallClock;
 import dev.pleach.replica.PurgeProblem;
 import dev.pleach.replica.PurgeProblem.Kind;
 import dev.pleach.replica.PurgeResult;
@@ -70,16 +69,10 @@ public final class PurgeService implements ReplicaEvents.Listener {
   private final RecordCatalog catalog;
   private Scheduler.Cancellation consolidation = () -> {};
 
-  /**
-   * Creates the components.
-   *
-   * @param clock provides the time that edits record
-   */
   public PurgeService(
       ReplicaPorts ports,
       EngineExecutor executor,
       JobRunner jobs,
-      WallClock clock,
       LocalStore local,
       Scopes scopes,
       DocumentCache documents,
@@ -104,8 +97,7 @@ public final class PurgeService implements ReplicaEvents.Listener {
             executor, jobs, local, scopes, committer, gate, compactor, this::onExamined);
     fetcher = new OriginalFetcher(executor, local, histories, links, applier::isQueued);
     missingValues = new MissingValueTracker(executor, jobs, local, scopes, histories, documents);
-    retentions =
-        new RetentionScheduler(executor, clock, entropy, local, scopes, this::writeAndApply);
+    retentions = new RetentionScheduler(ports, executor, local, scopes, gate, this::writeAndApply);
     catalog = new RecordCatalog(jobs, local, applier);
   }
 
@@ -138,8 +130,11 @@ public final class PurgeService implements ReplicaEvents.Listener {
 
   /** Returns the records to write at a clean shutdown, when no document changes any more. */
   public List<StateRecord> shutdownRecords() {
-    return Stream.concat(
-            catalog.shutdownRecords().stream(), missingValues.shutdownRecords().stream())
+    return Stream.of(
+            catalog.shutdownRecords(),
+            missingValues.shutdownRecords(),
+            retentions.shutdownRecords())
+        .flatMap(List::stream)
         .toList();
   }
 
@@ -189,8 +184,17 @@ public final class PurgeService implements ReplicaEvents.Listener {
         .thenCompose(outcome -> applier.whenIdle().thenApply(idle -> outcome));
   }
 
-  public boolean setRetention(ScopeId scope, Optional<Retention> retention) {
-    return retentions.set(scope, retention);
+  public boolean setRetention(
+      ScopeId scope, Optional<Retention> retention, Optional<String> owner) {
+    return retentions.set(scope, retention, owner);
+  }
+
+  public void continueRetention(String owner, ScopeId scope) {
+    retentions.continueIn(owner, scope);
+  }
+
+  public boolean removeRetentions(String ownerPrefix) {
+    return retentions.removeAll(ownerPrefix);
   }
 
   public Optional<Retention> retention(ScopeId scope) {

@@ -22,6 +22,7 @@ public final class LocalStore {
   private final Tombstones tombstones;
   private final BlockReader blocks;
   private final PurgeIndex purges;
+  private final ArrivalTimes arrivals;
 
   /** Opens the documents of a store. Corruption and repairs are reported to {@code events}. */
   public LocalStore(Store source, ReplicaEvents events) {
@@ -32,6 +33,7 @@ public final class LocalStore {
     this.tombstones = new Tombstones(store);
     this.blocks = new BlockReader(store, rows, signatureBlocks, corruption, thresholds());
     this.purges = new PurgeIndex(store, rows, corruption);
+    this.arrivals = new ArrivalTimes(store.indexes());
   }
 
   /** Returns false if the store has never contained a stub. */
@@ -41,6 +43,10 @@ public final class LocalStore {
 
   public Thresholds thresholds() {
     return store.thresholds();
+  }
+
+  public ArrivalTimes arrivals() {
+    return arrivals;
   }
 
   public OwnPurges ownPurges() {

@@ -46,11 +46,13 @@ public final class OwnPurges {
    * repetition purges less.
    */
   public static IndexRow put(Target target, Frontier heads) {
+    return IndexRow.put(TABLE, key(HEADS, target), encodeHeads(heads));
+  }
+
+  /** Returns the digests of as many heads as fit into a row. */
+  static byte[] encodeHeads(Frontier heads) {
     byte[] digests = heads.digests();
-    return IndexRow.put(
-        TABLE,
-        key(HEADS, target),
-        Arrays.copyOf(digests, Math.min(digests.length, IndexRow.VALUE_BYTES_MAX)));
+    return Arrays.copyOf(digests, Math.min(digests.length, IndexRow.VALUE_BYTES_MAX));
   }
 
   /** Returns the row that sets or clears the mark of a purge that must be repeated. */
@@ -69,7 +71,10 @@ public final class OwnPurges {
    * document.
    */
   public List<Cid> heads(Target target) {
-    byte[] digests = index.get(TABLE, key(HEADS, target)).orElse(new byte[0]);
+    return decodeHeads(index.get(TABLE, key(HEADS, target)).orElse(new byte[0]));
+  }
+
+  static List<Cid> decodeHeads(byte[] digests) {
     List<Cid> heads = new ArrayList<>();
     for (int at = 0; at < digests.length; at += DIGEST_BYTES) {
       heads.add(Cid.ofBlock(Digest.of(Arrays.copyOfRange(digests, at, at + DIGEST_BYTES))));

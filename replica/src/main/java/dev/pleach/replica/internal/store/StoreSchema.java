@@ -81,6 +81,9 @@ public final class StoreSchema {
     /** The latest purge that this device has requested for each document of a private database. */
     public static final String OWN_PURGES = "purge-own";
 
+    /** The times by which the heads of documents with a retention had arrived. */
+    public static final String ARRIVAL_TIMES = "arrival";
+
     /** The documents that would show a purged value. */
     public static final String MISSING_VALUES = "purge-missed";
 
@@ -222,6 +225,12 @@ public final class StoreSchema {
 
     /** The retention period of each scope, and the progress of its purges. */
     public static final String RETENTION = "retention/";
+
+    /** The last reading of the clock that measures the age of commits. */
+    public static final String RETENTION_CLOCK = "retention-clock";
+
+    /** The current scope of each collection that has a retention. */
+    public static final String RETENTION_OWNERS = "retention-of/";
 
     /** The addresses at which each peer has answered. */
     public static final String PEER_ADDRESSES = "known/";
