@@ -3,12 +3,14 @@ package dev.pleach.crdt;
 import dev.pleach.crdt.internal.container.BlockApplier;
 import dev.pleach.crdt.internal.container.Container;
 import dev.pleach.crdt.internal.container.LiveContent;
+import dev.pleach.crdt.internal.container.PurgedFields;
 import dev.pleach.crdt.internal.container.TextContainer;
 import dev.pleach.crdt.internal.graph.BranchOrder;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.DocumentDeletes;
 import dev.pleach.crdt.internal.payload.FieldRunReader;
 import dev.pleach.crdt.internal.payload.ShortFormRun;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +85,22 @@ public final class DocumentState {
     LiveContent live = new LiveContent();
     root.collectLive(live);
     return live.lacksPurgedContent();
+  }
+
+  /**
+   * Works like {@link #lacksPurgedContent()}, but ignores the content outside a path.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean lacksPurgedContent(Path path) {
+    if (path.isRoot() || !causality.purges().hasPurged()) {
+      return lacksPurgedContent();
+    }
+    Optional<Container> parent = visibleContainer(path.parent());
+    return parent.isEmpty()
+        ? lacksPurgedContent(path.parent())
+        : parent.get().visibleSlot(path.last()).filter(PurgedFields::lacksContent).isPresent();
   }
 
   void collectLive(LiveContent live) {

@@ -638,10 +638,10 @@ public final class Database {
 
   /**
    * Registers a handler that resolves the existing and future conflicts of a field in the
-   * background. Each result is an ordinary write, which undo managers do not record. The
-   * conflicting values stay in the history. If the handler throws or the write is refused, the
-   * failure is logged, and the conflict stays until the document changes again. See
-   * docs/explanation/conflicts.md.
+   * background. A result overrides neither a later edit nor a delete, and undo managers do not
+   * record the result. The conflicting values stay in the history. If the handler throws or the
+   * write is refused, the failure is logged, and the conflict stays until the document changes
+   * again. See docs/explanation/conflicts.md.
    *
    * <p>The handler runs on its own thread until the result is closed, the collection is removed
    * from this device, or the node closes. Register the handler after each start. Each registration

@@ -13,6 +13,7 @@ import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.WriteResult;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code Database.resolveConflicts}. */
@@ -124,6 +126,155 @@ class ConflictHandlerTest {
         .containsExactly(List.of(Optional.of(written.get(0)), conflict.get(0), conflict.get(1)));
     assertThat(values(bob)).hasSize(1);
     assertThat(undo.canUndo()).isFalse();
+  }
+
+  private void update(TestDevice device, Update update) {
+    team.collection(device, "till").updateOne(Filter.all(), update);
+  }
+
+  /** Gives both disconnected devices a conflict in which the value of Ann is visible. */
+  private void createConflict(Object ofAnn, Object ofBob) {
+    set(bob, ofBob);
+    team.network.pass(Duration.ofSeconds(2));
+    set(ann, ofAnn);
+    team.network.meet(ann, bob);
+  }
+
+  private void resolveOn(TestDevice device, ConflictHandler handler) {
+    List<?> examples = List.of(List.of(), List.of(1), List.of(1, 2));
+    team.database(device).resolveConflicts("till", "tags", examples, handler);
+    team.network.pass(Duration.ofSeconds(2));
+  }
+
+  private void assertValuesAfterSync(List<Value> expected) {
+    team.connect();
+    team.network.assertConverged();
+    assertThat(values(ann)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "true  | 10    | 20    | $set   | 5",
+        "false | 10    | 20    | $set   | 5",
+        "true  | 10    | 20    | $inc   | 25",
+        "false | 10    | 20    | $inc   | 25",
+        "true  | 10    | 20    | $unset | ",
+        "false | 10    | 20    | $unset | ",
+        "true  | [5,1] | [5,2] | $pull  | [2]",
+        "false | [5,1] | [5,2] | $pull  | [1]",
+        "true  | [1]   | [2]   | $push  | [2,5]",
+        "false | [1]   | [2]   | $push  | [1,5]"
+      })
+  void edit_concurrentWithAResolution_stands(
+      boolean hasResolved, String ofAnn, String ofBob, String operator, String expected) {
+    createConflict(json(ofAnn), json(ofBob));
+    if (hasResolved) {
+      resolveOn(ann, MAX);
+    }
+    update(ann, Update.parse(Document.of(operator, Document.of("tags", 5))));
+    resolveOn(bob, MAX);
+
+    assertValuesAfterSync(Stream.ofNullable(expected).map(ConflictHandlerTest::json).toList());
+  }
+
+  @Test
+  void delete_concurrentWithAResolution_stands() {
+    createConflict(10, 20);
+    team.collection(ann, "till").deleteOne(Filter.all());
+    resolveOn(bob, MAX);
+
+    team.connect();
+
+    assertThat(team.collection(bob, "till").findById("x")).isEmpty();
+  }
+
+  @Test
+  void undo_concurrentWithAResolution_stands() {
+    createConflict(10, 20);
+    set(ann, 5);
+    UndoManager undo = team.database(ann).undoManager();
+    set(ann, 6);
+    undo.undo();
+    resolveOn(bob, MAX);
+
+    assertValuesAfterSync(List.of(json("5")));
+  }
+
+  @Test
+  void decimalIncrement_concurrentWithAResolution_countsOnce() {
+    createConflict(new BigDecimal("20.00"), new BigDecimal("10.00"));
+    update(ann, Update.inc("tags", -5));
+    resolveOn(ann, MAX);
+    resolveOn(bob, MAX);
+
+    assertValuesAfterSync(
+        List.of(Document.of("v", new BigDecimal("15.00")).get("v").orElseThrow()));
+  }
+
+  @Test
+  void pushes_afterSeparateResolutions_bothStand() {
+    createConflict(List.of(1), List.of(2));
+    for (TestDevice device : List.of(ann, bob)) {
+      resolveOn(
+          device, (base, ours, theirs) -> Collections.min(List.of(ours, theirs), Sort.ofValues()));
+      update(device, Update.push("tags", 5));
+    }
+
+    team.connect();
+
+    assertThat(values(ann)).hasSize(1);
+    assertThat(((Value.ListValue) values(ann).get(0)).values())
+        .containsExactlyInAnyOrder(json("1"), json("5"), json("5"));
+  }
+
+  @Test
+  void base_afterSeparateResolutions_isTheResolvedValue() {
+    createConflict(List.of(1, 3), List.of(2));
+    resolveOn(ann, ConflictHandlerTest::mergeTags);
+    resolveOn(bob, ConflictHandlerTest::mergeTags);
+    update(ann, Update.pull("tags", 1));
+    update(bob, Update.pull("tags", 2));
+
+    assertValuesAfterSync(List.of(json("[3]")));
+  }
+
+  @Test
+  void base_ofThreeWriters_isFoundForEachPair() {
+    TestDevice cat = team.join("cat");
+    set(ann, List.of(9));
+    team.network.meet(ann, bob);
+    set(ann, List.of(1));
+    set(bob, List.of(2, 9));
+    set(cat, List.of(3));
+    team.connect();
+    register(team.database(ann));
+
+    assertValuesAfterSync(List.of(json("[1, 2, 3]")));
+  }
+
+  @Test
+  void base_afterAPurgeOfAnotherField_isUnchanged() {
+    set(ann, List.of(9));
+    team.network.meet(ann, bob);
+    update(ann, Update.set("sum", 1));
+    team.collection(ann, "till").purgeHistory(Filter.all());
+    createConflict(List.of(1), List.of(2, 9));
+    register(team.database(ann));
+
+    assertValuesAfterSync(List.of(json("[1, 2]")));
+  }
+
+  @Test
+  void resolution_ofPurgedValues_isMergedWithAThirdValue() {
+    TestDevice cat = team.join("cat");
+    set(cat, 15);
+    createConflict(10, 20);
+    resolveOn(ann, MAX);
+    team.collection(ann, "till").purgeHistory(Filter.all());
+
+    assertValuesAfterSync(List.of(json("20")));
   }
 
   @Test

@@ -39,10 +39,6 @@ enum Cause {
    * A readmission does not restore the writes of a device that the member added during its removal.
    */
   DEVICE_OF_READMITTED_MEMBER,
-  /** The result of a conflict handler competes with a concurrent edit of a user. */
-  CONCURRENT_RESOLUTION,
-  /** A conflict handler gets a base that lacks a value which one of the writers has removed. */
-  HANDLER_BASE,
   /**
    * After a disk was full for long, an open connection waits for many minutes before it retries.
    */

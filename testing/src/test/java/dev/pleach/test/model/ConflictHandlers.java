@@ -131,24 +131,16 @@ final class ConflictHandlers {
       if (shown.contains(tag)
           ? removers.stream().anyMatch(expected::isInEffect)
           : removers.isEmpty()) {
-        List<Edit> resolutions =
-            expected.ofKind(Edit.Kind.BACKGROUND).filter(one -> one.past.contains(adder)).toList();
         Optional<Cause> cause =
-            Cause.CONCURRENT_RESOLUTION
+            Cause.UNCHANGED_FIELD_REPLACED
                 .when(
-                    resolutions.stream()
-                        .anyMatch(one -> removers.stream().anyMatch(one::isConcurrentWith)))
-                .or(() -> Cause.HANDLER_BASE.when(!resolutions.isEmpty() && !removers.isEmpty()))
-                .or(
-                    () ->
-                        Cause.UNCHANGED_FIELD_REPLACED.when(
-                            expected.edits.stream()
-                                .anyMatch(
-                                    one ->
-                                        one.past.contains(adder)
-                                            && one.write
-                                                .filter(run.model.replacements::contains)
-                                                .isPresent())))
+                    expected.edits.stream()
+                        .anyMatch(
+                            one ->
+                                one.past.contains(adder)
+                                    && one.write
+                                        .filter(run.model.replacements::contains)
+                                        .isPresent()))
                 .or(() -> new MergeCauses(expected, run.rights).of(adder));
         run.fail(
             removers.isEmpty() ? Invariant.DURABILITY : Invariant.STAYS_REMOVED,

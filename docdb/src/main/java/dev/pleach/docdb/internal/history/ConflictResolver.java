@@ -2,10 +2,8 @@ package dev.pleach.docdb.internal.history;
 
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.crdt.Path;
-import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.block.Block;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
@@ -28,21 +26,24 @@ import dev.pleach.replica.ReplicaClosedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Follows the change log of a collection, and resolves the conflicts of one field. A watch would
- * not suffice, because a losing value does not change the visible document. Thread-safe.
+ * not suffice, because a losing value does not change the visible document. Also corrects a
+ * resolution that was concurrent with an edit, which may leave no conflict. Thread-safe.
  */
 public final class ConflictResolver {
   private static final Logger LOG = LoggerFactory.getLogger(ConflictResolver.class);
   private static final int PAGE_SIZE = 256;
+  private static final int CACHE_SIZE = 256;
   private static final long DELAY_STEP_MILLIS = 4;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
@@ -54,6 +55,13 @@ public final class ConflictResolver {
   private final Path path;
   private final ValidatedConflictHandler handler;
   private final Scheduler worker;
+
+  /**
+   * The values that are known to come from users. While a document keeps such a value, changes of
+   * other fields do not require reading the history.
+   */
+  private final Map<DocumentId, Value> userValues = new ConcurrentHashMap<>();
+
   private volatile CompletableFuture<Changes> nextPage = new CompletableFuture<>();
   private volatile boolean isClosed;
 
@@ -119,7 +127,7 @@ public final class ConflictResolver {
             document ->
                 skipOnFailure(
                     document,
-                    readIfConflicted(document)
+                    readIfUnresolved(document)
                         .thenAccept(state -> state.ifPresent(any -> conflicted.add(document)))))
         .thenCompose(read -> conflicted.isEmpty() ? done() : waitRandomly())
         .thenCompose(
@@ -164,12 +172,57 @@ public final class ConflictResolver {
         });
   }
 
-  private CompletionStage<Optional<DocumentSnapshot>> readIfConflicted(DocumentId document) {
+  private CompletionStage<Optional<DocumentSnapshot>> readIfUnresolved(DocumentId document) {
     return replica
         .read(document)
+        .thenCompose(
+            found -> {
+              List<Value> values =
+                  found
+                      .filter(state -> isActive() && state.exists())
+                      .map(this::valuesIn)
+                      .orElse(List.of());
+              return needsResolution(document, values)
+                  .thenApply(isNeeded -> found.filter(any -> isNeeded));
+            });
+  }
+
+  private CompletionStage<Boolean> needsResolution(DocumentId document, List<Value> values) {
+    if (values.size() == 1 && values.get(0).equals(userValues.get(document))) {
+      return CompletableFuture.completedFuture(false);
+    }
+    userValues.remove(document);
+    if (values.size() != 1) {
+      return CompletableFuture.completedFuture(values.size() > 1);
+    }
+    return readHistory(document)
         .thenApply(
-            found ->
-                found.filter(state -> isActive() && state.exists() && valuesIn(state).size() > 1));
+            history -> {
+              if (history.uneditedResolutions(history.currentVersion()).isEmpty()) {
+                cacheUserValue(document, values.get(0));
+              }
+              return history.hasOutdatedResolution(history.currentVersion());
+            });
+  }
+
+  private void cacheUserValue(DocumentId document, Value value) {
+    if (userValues.size() >= CACHE_SIZE) {
+      userValues.clear();
+    }
+    userValues.put(document, value);
+  }
+
+  private CompletionStage<FieldHistory> readHistory(DocumentId document) {
+    return replica
+        .history(document)
+        .thenCompose(
+            blocks ->
+                replica
+                    .hidden(document)
+                    .thenCompose(
+                        excluded ->
+                            CompletableFuture.supplyAsync(
+                                () -> new FieldHistory(path, blocks, excluded), worker::run)));
   }
 
   private List<Value> valuesIn(DocumentSnapshot state) {
@@ -177,7 +230,7 @@ public final class ConflictResolver {
   }
 
   private CompletionStage<Void> resolve(DocumentId document) {
-    return readIfConflicted(document)
+    return readIfUnresolved(document)
         .thenCompose(
             found ->
                 found.map(state -> resolve(document, state)).orElseGet(ConflictResolver::done));
@@ -189,39 +242,48 @@ public final class ConflictResolver {
       return done();
     }
     List<Value> values = valuesIn(state);
-    return replica
-        .history(document)
+    return readHistory(document)
         .thenCompose(
             history ->
-                replica
-                    .hidden(document)
+                CompletableFuture.supplyAsync(
+                        new FieldMerger(path, history, handler)::merge, worker::run)
                     .thenCompose(
-                        excluded ->
-                            CompletableFuture.supplyAsync(
-                                () -> merge(values, history, excluded), worker::run)))
-        .thenCompose(merged -> write(document, id.get(), values, merged));
+                        merged -> write(document, id.get(), history, replacement(values, merged))));
   }
 
-  private Value merge(List<Value> values, List<Block> history, Set<Cid> excluded) {
-    Optional<Value> base = new MergeBaseFinder(path, excluded).find(history);
-    return values.stream()
-        .reduce((ours, theirs) -> handler.merge(base, ours, theirs))
-        .orElseThrow();
+  /** Returns the change that replaces the values, unless the field has other values by then. */
+  private CollectionWriter.Change replacement(List<Value> values, Optional<Value> merged) {
+    boolean isUnchanged = values.size() == 1 && merged.equals(Optional.of(values.get(0)));
+    return (editor, state, current) -> {
+      if (!isUnchanged && isActive() && valuesIn(state).equals(values)) {
+        // The resolution inherits the time of the conflict, so that later edits stay visible.
+        UpdateTarget target =
+            new UpdateTarget(editor.passive().writtenAt(0), state, current.toValue(), field);
+        if (merged.isPresent()) {
+          target.setValidated(merged.get());
+        } else {
+          target.unset();
+        }
+      }
+    };
   }
 
   /**
-   * Writes the result, unless the values have changed, or unless the edit would reveal a part of a
+   * Writes the result, unless the field has new writes, or unless the edit would reveal a part of a
    * transaction. The change log lists the document again in both cases.
    */
   private CompletionStage<Void> write(
-      DocumentId document, Value id, List<Value> values, Value merged) {
-    CollectionWriter.Change change =
-        (editor, state, current) -> {
-          if (isActive() && valuesIn(state).equals(values)) {
-            new UpdateTarget(editor, state, current.toValue(), field)
-                .resolveConflict(all -> merged);
-          }
-        };
+      DocumentId document, Value id, FieldHistory merged, CollectionWriter.Change change) {
+    return readHistory(document)
+        .thenCompose(
+            current ->
+                current.writeIds().equals(merged.writeIds())
+                    ? writeIfComplete(document, id, change)
+                    : done());
+  }
+
+  private CompletionStage<Void> writeIfComplete(
+      DocumentId document, Value id, CollectionWriter.Change change) {
     return replica
         .missingData(document)
         .thenCompose(

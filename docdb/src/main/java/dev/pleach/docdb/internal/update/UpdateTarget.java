@@ -146,10 +146,14 @@ public final class UpdateTarget {
   public void resolveConflict(Function<List<Value>, Value> resolver) {
     List<Value> conflicts = snapshot.conflicts(path).stream().distinct().toList();
     if (conflicts.size() > 1) {
-      Value chosen = resolver.apply(conflicts);
-      DocumentLimits.requireValue(chosen);
-      set(chosen);
+      setValidated(resolver.apply(conflicts));
     }
+  }
+
+  /** Checks the limits of a value that the application has computed, and writes the value. */
+  public void setValidated(Value value) {
+    DocumentLimits.requireValue(value);
+    set(value);
   }
 
   /** Writes a value as a lower bound (direction 1) or as an upper bound (direction -1). */
