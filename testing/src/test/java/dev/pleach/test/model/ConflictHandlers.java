@@ -91,9 +91,12 @@ final class ConflictHandlers {
   /** Sets the list of tags, with a new tag and often without the newest earlier tag. */
   static void editTags(Run run, SeededRandom random) {
     boolean removes = random.chance(0.5);
+    Peer peer = run.drawPeer(random);
+    DocumentLocation location = DocumentLocation.draw(random);
     EditActions.update(
         run,
-        random,
+        peer,
+        location,
         removes ? "replaces a tag" : "adds a tag",
         (write, seen) -> {
           List<Value> tags = new ArrayList<>(seen.list(TAGS).orElse(List.of()));
@@ -102,8 +105,21 @@ final class ConflictHandlers {
           }
           tags.add(tagOf(write));
           run.model.tags.put(write, tags);
+          run.model.replacedTags.put(
+              write, peer.find(location.collection()).orElseThrow().conflicts(location.id(), TAGS));
           return Change.set(TAGS, tags);
         });
+  }
+
+  /** Returns true if a user has kept a tag while the list without the tag was a losing value. */
+  private static boolean isOverwrittenAsConflict(Run run, Value tag, Edit remover, Set<Edit> sets) {
+    return Exemption.CONFLICT.covers(
+        sets.stream()
+            .filter(edit -> edit.past.contains(remover))
+            .flatMap(edit -> edit.write.stream())
+            .filter(write -> run.model.tags.get(write).contains(tag))
+            .flatMap(write -> run.model.replacedTags.get(write).stream().skip(1))
+            .anyMatch(losing -> !elements(losing).contains(tag)));
   }
 
   /** Checks that each tag is present unless a user has set a list without the tag. */
@@ -129,7 +145,9 @@ final class ConflictHandlers {
         continue; // An undo, or a handler that did not see the revoked tag, has set the whole list.
       }
       if (shown.contains(tag)
-          ? removers.stream().anyMatch(expected::isInEffect)
+          ? removers.stream()
+              .filter(expected::isInEffect)
+              .anyMatch(remover -> !isOverwrittenAsConflict(run, tag, remover, later))
           : removers.isEmpty()) {
         Optional<Cause> cause =
             Cause.UNCHANGED_FIELD_REPLACED

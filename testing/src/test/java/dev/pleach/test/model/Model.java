@@ -44,6 +44,9 @@ final class Model {
   /** The list of tags that each write has set. */
   final Map<Write, List<Value>> tags = new HashMap<>();
 
+  /** The conflicting lists of tags that each write has replaced, with the visible list first. */
+  final Map<Write, List<Value>> replacedTags = new HashMap<>();
+
   /** The member of each additional device. Every other device has the name of its member. */
   final Map<String, String> members = new HashMap<>();
 
