@@ -182,7 +182,8 @@ public final class Reversible {
   }
 
   private void mark(RevertMarker marker, DocumentEditor editor, OpWriter out) {
-    if (before.exists() && before.rootType() == ContainerType.MAP && !editor.isEmpty()) {
+    boolean keepsDocument = before.exists() || !DocumentDeletes.isDelete(editor.block().ops());
+    if (keepsDocument && before.rootType() == ContainerType.MAP && !editor.isEmpty()) {
       out.root().emitValue(OpKind.REMOVE, marker.of(first, last));
     }
   }

@@ -40,7 +40,7 @@ final class UndoContext {
   private final boolean areLaterEditsReverted;
 
   /** Computed on first use. */
-  private @Nullable Boolean mayHaveHiddenNumbers;
+  private @Nullable Boolean mayHaveHiddenContent;
 
   UndoContext(
       DocumentState state,
@@ -111,16 +111,16 @@ final class UndoContext {
             .isPresent();
   }
 
-  boolean mayHaveHiddenNumbers() {
-    if (mayHaveHiddenNumbers == null) {
-      mayHaveHiddenNumbers = HiddenNumbers.mayExist(state.causality());
+  boolean mayHaveHiddenContent() {
+    if (mayHaveHiddenContent == null) {
+      mayHaveHiddenContent = HiddenNumbers.mayExist(state.causality());
     }
-    return mayHaveHiddenNumbers;
+    return mayHaveHiddenContent;
   }
 
   /** Returns true if a currently visible number also has {@linkplain HiddenNumbers hidden ops}. */
   boolean hasHiddenOps(Node number) {
-    return mayHaveHiddenNumbers()
+    return mayHaveHiddenContent()
         && pathOf(number)
             .filter(path -> HiddenNumbers.existAt(state.causality(), path))
             .isPresent();

@@ -130,7 +130,9 @@ final class UndoMerge extends ThreeWayMerge {
     if (isSumOfIncrements(after) && increments.isCancelled(place)) {
       return;
     }
-    if (isUntouched && isAdditive(after) && after.type() == current.type()) {
+    if (isUntouched
+        && (isAdditive(after) || mayHaveHiddenParts(place, after))
+        && after.type() == current.type()) {
       // A remove would also delete the content that this device does not show now.
       revertContent(place, after, Node.empty(after.type()), current);
       increments.cancelMakes(place.target(after.type()), context.last);
@@ -160,7 +162,7 @@ final class UndoMerge extends ThreeWayMerge {
         : node.isNumber()
             && isSumOrCopyOfSum(node)
             && visibleDecimal(node).signum() == 0
-            && context.mayHaveHiddenNumbers();
+            && context.mayHaveHiddenContent();
   }
 
   @Override
@@ -242,6 +244,13 @@ final class UndoMerge extends ThreeWayMerge {
                 .map(Node.Slot::visible)
                 .anyMatch(field -> isSumOfIncrements(field) || isAdditive(field))
             : node instanceof Node.OfList list && list.hasOnlyIndividualElements());
+  }
+
+  private boolean mayHaveHiddenParts(Location place, Node node) {
+    return followsCurrentRules
+        && (node instanceof Node.OfText || node instanceof Node.OfTree)
+        && place.nodes().size() == 1
+        && context.mayHaveHiddenContent();
   }
 
   private static boolean hasParts(Node node) {

@@ -8,7 +8,10 @@ import java.util.Optional;
  */
 enum Cause {
 
-  /** Undoing a delete writes a copy, which doubles or hides content beside concurrent edits. */
+  /**
+   * Undoing a delete writes a copy, which doubles or hides content beside concurrent edits, and
+   * which a revert of an earlier write does not match.
+   */
   RESTORED_COPY,
   /**
    * A redo inserts a copy of an element, which stays beside a concurrent undo or redo, or after a
@@ -31,6 +34,8 @@ enum Cause {
 
   /** A demotion or a readmission affects only a part of a transaction. */
   REVOKED_PART,
+  /** A conflict handler keeps a removed tag, because a purge has removed the base value. */
+  PURGED_BASE,
   /**
    * A second demotion applies the cutoff of the first to a collection that is dropped at that time.
    */

@@ -159,7 +159,12 @@ final class ConflictHandlers {
                                     && one.write
                                         .filter(run.model.replacements::contains)
                                         .isPresent()))
-                .or(() -> new MergeCauses(expected, run.rights).of(adder));
+                .or(() -> new MergeCauses(expected, run).of(adder))
+                .or(
+                    () ->
+                        Cause.PURGED_BASE.when(
+                            !removers.isEmpty()
+                                && run.recorder.targets().contains(adder.document.id())));
         run.fail(
             removers.isEmpty() ? Invariant.DURABILITY : Invariant.STAYS_REMOVED,
             cause,

@@ -25,7 +25,7 @@ final class DocumentChecks {
     this.model = run.model;
     this.view = view;
     this.expected = view.expected();
-    this.causes = new MergeCauses(expected, run.rights);
+    this.causes = new MergeCauses(expected, run);
     Optional<Document> twin = run.twin.readIfIncomplete(view.peer(), view.location());
     this.lacksPurgedValue = Exemption.PURGED.covers(twin.isPresent());
     this.document = twin.or(view::shown).orElse(Document.EMPTY);

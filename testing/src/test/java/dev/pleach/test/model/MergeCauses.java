@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Finds the known fault that explains why one edit of a document has a wrong effect. */
 final class MergeCauses {
@@ -13,10 +14,12 @@ final class MergeCauses {
 
   private final Expectation expected;
   private final Rights rights;
+  private final Set<Edit> reverts;
 
-  MergeCauses(Expectation expected, Rights rights) {
+  MergeCauses(Expectation expected, Run run) {
+    this.reverts = run.model.reverts;
     this.expected = expected;
-    this.rights = rights;
+    this.rights = run.rights;
   }
 
   /** Explains a sum, if the difference consists of the amounts of edits that each have a cause. */
@@ -50,7 +53,18 @@ final class MergeCauses {
                     one ->
                         rights.isContested(one) || undos.stream().anyMatch(one::isConcurrentWith));
     return Cause.RESTORED_COPY
-        .when(expected.ofKind(Edit.Kind.RESTORE).anyMatch(this::isBesideOtherEdit))
+        .when(
+            expected
+                .ofKind(Edit.Kind.RESTORE)
+                .anyMatch(
+                    restore ->
+                        isBesideOtherEdit(restore)
+                            || (restore.past.contains(edit)
+                                && undos.stream()
+                                    .anyMatch(
+                                        undo ->
+                                            reverts.contains(undo)
+                                                && undo.past.contains(restore)))))
         .or(() -> Cause.REDONE_COPY.when(isRedone && isDisturbed));
   }
 
