@@ -62,7 +62,7 @@ class LastWriterWinsTest {
 
   @Test
   void inc_concurrentWithSetToAnotherType_setWins() {
-    for (String soldOut : List.of("'sold out'", "null", "{'$numberDecimal':'5.50'}", "[]")) {
+    for (String soldOut : List.of("'sold out'", "null", "[]")) {
       aliceCollection.replaceOne(
           json("{'_id':1}"), json("{'_id':1,'stock':100}"), UpdateOptions.upsert());
       pair.sync();

@@ -128,7 +128,10 @@ final class DocumentChecks {
     } else if (!content.contains(added)) {
       if (!(isCharacter ? isDeleted : Exemption.TREE_NODE.covers(!deleters.isEmpty()))
           && !hasConflictWith(field, added)) {
-        fail(Invariant.DURABILITY, cause, added + " of " + write + " is missing");
+        fail(
+            Invariant.DURABILITY,
+            cause.or(() -> ofReplacedConflict(edit)),
+            added + " of " + write + " is missing");
       }
     } else if (isCharacter && isDeleted) {
       fail(Invariant.STAYS_REMOVED, cause, "the deleted character " + added + " is back");
@@ -155,5 +158,15 @@ final class DocumentChecks {
     if (!Exemption.NO_KEY.covers(run.rights.lacksKey(view))) {
       run.fail(invariant, cause, view + ": " + message + "; the document is " + document);
     }
+  }
+
+  private Optional<Cause> ofReplacedConflict(Edit edit) {
+    return Cause.UNCHANGED_FIELD_REPLACED.when(
+        expected.ofKind(Edit.Kind.CREATE).count() > 1
+            && expected.edits.stream()
+                .anyMatch(
+                    later ->
+                        later.past.contains(edit)
+                            && later.write.filter(model.replacements::contains).isPresent()));
   }
 }

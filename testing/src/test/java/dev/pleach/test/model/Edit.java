@@ -79,7 +79,7 @@ final class Edit {
 
   /** Returns true for an edit that does not preserve a concurrently deleted document. */
   boolean isPassive() {
-    return kind == Kind.UPDATE && target.isPresent();
+    return kind == Kind.BACKGROUND || (kind == Kind.UPDATE && target.isPresent());
   }
 
   boolean isUpsert() {

@@ -148,7 +148,12 @@ final class FinalChecks {
    * device that joins afterwards must not wait again.
    */
   static void awaitLostParts(Run run, List<Peer> compared) {
-    if (run.ledger.edits(edit -> edit.call.size() > 1 && !run.copies.mustExist(edit)).isEmpty()) {
+    // The ledger does not track the fillers of large calls.
+    boolean mayLackFillers = run.has(Feature.LARGE_CALLS) && !run.model.restored.isEmpty();
+    if (!mayLackFillers
+        && run.ledger
+            .edits(edit -> edit.call.size() > 1 && !run.copies.mustExist(edit))
+            .isEmpty()) {
       return;
     }
     run.network.settle();

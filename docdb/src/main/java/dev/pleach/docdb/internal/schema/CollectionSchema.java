@@ -47,6 +47,10 @@ public final class CollectionSchema {
   private final Replica replica;
   private final Executor events;
   private CompletionStage<Void> lastChange = CompletableFuture.completedFuture(null);
+
+  /** True from the start of a change until its success. */
+  private volatile boolean isInterrupted;
+
   private volatile Optional<ActiveSchema> active = Optional.empty();
 
   public CollectionSchema(CollectionScope scope, Replica replica, Executor events) {
@@ -129,7 +133,7 @@ public final class CollectionSchema {
             .exceptionally(failure -> null)
             .thenCompose(
                 done ->
-                    source.equals(source())
+                    source.equals(source()) && !isInterrupted
                         ? CompletableFuture.completedFuture(null)
                         : change(source, schema, stored))
             .thenCompose(
@@ -140,18 +144,34 @@ public final class CollectionSchema {
     return lastChange;
   }
 
+  /**
+   * Retries after a store failure, because the stored schema and its view may then differ from the
+   * active schema.
+   */
   private CompletionStage<Void> change(Document source, DocumentSchema schema, StateRecord stored) {
-    return replica
-        .putState(stored)
-        .thenCompose(done -> replica.dropView(scope.id(), VIEW))
-        .thenAccept(
-            done -> {
-              if (source.isEmpty()) {
-                active = Optional.empty();
-              } else {
-                activate(source, schema);
-              }
-            });
+    isInterrupted = true;
+    CompletionStage<Void> changed =
+        replica
+            .putState(stored)
+            .thenCompose(done -> replica.dropView(scope.id(), VIEW))
+            .thenAccept(
+                done -> {
+                  if (source.isEmpty()) {
+                    active = Optional.empty();
+                  } else {
+                    activate(source, schema);
+                  }
+                  isInterrupted = false;
+                });
+    scope.retryOnStoreFailure(changed, this::restoreIfInterrupted);
+    return changed;
+  }
+
+  /** Stores the active schema again, because the caller was told that the change has failed. */
+  private synchronized void restoreIfInterrupted() {
+    if (isInterrupted && lastChange.toCompletableFuture().isDone()) {
+      var unused = set(source());
+    }
   }
 
   public CompletionStage<Void> delete() {

@@ -504,36 +504,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
           && scopeSync.reader().findings().isEmpty()) {
         engineThread.run(() -> onDownloaded(scope, discards));
       }
-      boolean isComplete = completeness.isComplete(scope);
-      // The first complete log is marked until its last part is written, and exists even for an
-      // empty scope.
-      boolean isFirstSource =
-          isComplete && !scopeSync.log().isFound() && !incomplete.hasSource(names.keySet());
-      if (isFirstSource || (!isComplete && !scopeSync.log().isFound())) {
-        incomplete.mark(scopeSync.log().recordName());
-      }
-      Set<Digest> missing = new HashSet<>(scopeSync.reader().missingObjects());
-      missing.addAll(chunks.missingChunks());
-      long sequence =
-          engineThread.call(() -> CommitSequence.read(local.store().indexes()).current());
-      out = scopeSync.log().writeAll(scopeSync.reader().logs(), missing);
-      if (isFirstSource && !scopeSync.log().isFound()) {
-        scopeSync.log().acknowledge(scopeSync.reader().logs());
-      }
-      if (isComplete) {
-        incomplete.unmark(scopeSync.log().recordName());
-      }
-      ports
-          .scheduler()
-          .run(
-              () -> {
-                // A scope that has just become complete must first lose its mark in the next sync.
-                if (isComplete == completeness.isComplete(scope)) {
-                  stored.recordUpload(scope, sequence);
-                } else {
-                  thread.run(() -> scheduleFullSync(JOIN_DELAY));
-                }
-              });
+      out = uploadAll(scope, scopeSync, incomplete, names.keySet());
       scopeSync.reader().discardProgress(scopeSync.sweep().finish(scopeSync.reader().logs()));
       if (membership.isMemberLog()) {
         acknowledgeMemberLog(scopeSync, membership.scopeId(), in > 0 && out == 0);
@@ -545,6 +516,41 @@ public final class StorageWorker implements ReplicaEvents.Listener {
               .write(scopeSync.reader().logs(), engineThread.call(this::authors), localWrites);
     }
     hadActivity |= in > 0 || out > 0;
+  }
+
+  /** Writes all that the storage lacks of a scope, and returns the number of blocks. */
+  private long uploadAll(
+      ScopeId scope, ScopeSync scopeSync, IncompleteLogs incomplete, Set<String> logs) {
+    ScopeCompleteness completeness = stored.completeness();
+    boolean isComplete = completeness.isComplete(scope);
+    // The first complete log is marked until its last part is written, and exists even for an
+    // empty scope.
+    boolean isFirstSource = isComplete && !scopeSync.log().isFound() && !incomplete.hasSource(logs);
+    if (isFirstSource || (!isComplete && !scopeSync.log().isFound())) {
+      incomplete.mark(scopeSync.log().recordName());
+    }
+    Set<Digest> missing = new HashSet<>(scopeSync.reader().missingObjects());
+    missing.addAll(chunks.missingChunks());
+    long sequence = engineThread.call(() -> CommitSequence.read(local.store().indexes()).current());
+    long out = scopeSync.log().writeAll(scopeSync.reader().logs(), missing);
+    if (isFirstSource && !scopeSync.log().isFound()) {
+      scopeSync.log().acknowledge(scopeSync.reader().logs());
+    }
+    if (isComplete) {
+      incomplete.unmark(scopeSync.log().recordName());
+    }
+    ports
+        .scheduler()
+        .run(
+            () -> {
+              // A scope that has just become complete must first lose its mark in the next sync.
+              if (isComplete == completeness.isComplete(scope)) {
+                stored.recordUpload(scope, sequence);
+              } else {
+                thread.run(() -> scheduleFullSync(JOIN_DELAY));
+              }
+            });
+    return out;
   }
 
   /**

@@ -415,11 +415,14 @@ public final class DocumentExchange implements Exchange, BulkSource {
 
   /**
    * Discards the blocks of a pack because this side accepts none. A pack that directly answers a
-   * DOC_OPEN proves that the peer has all local blocks, and more.
+   * DOC_OPEN indicates that the peer has all local blocks, and more.
    */
   private void discardPack(Message.Pack pack, long now) {
     if (pack.xid() == state.xid && state.phase == Phase.OPENED) {
-      state.confirmOfferedHeads();
+      // The pack may follow a lost DOC_DELTA. A peer that leads the sync confirms the scope itself.
+      if (state.local.oneWayState().isLeader()) {
+        state.confirmOfferedHeads();
+      }
       state.abortWithoutRetry();
     } else if (pack.xid() == state.xid) {
       acceptPack(pack, List.of(), now);
