@@ -134,7 +134,17 @@ final class DocumentChecks {
             added + " of " + write + " is missing");
       }
     } else if (isCharacter && isDeleted) {
-      fail(Invariant.STAYS_REMOVED, cause, "the deleted character " + added + " is back");
+      fail(
+          Invariant.STAYS_REMOVED,
+          cause.or(
+              () ->
+                  Cause.RESTORED_COPY.when(
+                      deleters.stream()
+                          .anyMatch(
+                              one ->
+                                  !expected.undosOf(one).isEmpty()
+                                      && deleters.stream().anyMatch(one::isConcurrentWith)))),
+          "the deleted character " + added + " is back");
     } else if (model.marks.containsKey(write)
         && !lacksPurgedValue
         && !hasMark(added, model.marks.get(write))) {

@@ -63,14 +63,13 @@ public final class DatabaseSyncState {
         .scopesOf(database.id())
         .thenCompose(
             leaving -> {
-              Map<ScopeId, String> names = collections();
               Set<ScopeId> scopes = new HashSet<>(database.metadataScopes());
-              scopes.addAll(names.keySet());
+              scopes.addAll(collections().keySet());
               scopes.addAll(leaving);
               return replica
                   .syncStates()
                   .summarize(database.id(), scopes)
-                  .thenApply(summary -> toState(summary, names, leaving));
+                  .thenApply(summary -> toState(summary, collections(), leaving));
             });
   }
 
