@@ -109,6 +109,28 @@ const awaitSyncState = (database, condition) => new Promise((resolve, reject) =>
   }, reject)
 })
 
+test('an upsert revives no deleted document that its peer never saw', { timeout: 120_000 }, async context => {
+  const network = createNetwork(context)
+  const [alice, bob] = await Promise.all([network.open(), network.open()])
+  const database = await alice.createDatabase()
+  const own = database.collection('counters')
+  await own.insertOne({ _id: 'other' })
+  const copy = await (await bob.join(await database.invite())).awaitCollection('counters')
+  const add = (counters, n) => counters.updateOne({ _id: 1 }, { $inc: { n } }, { upsert: true })
+
+  await network.disconnect(bob)
+  await add(own, 100)
+  await own.deleteOne({ _id: 1 })
+  await add(own, 5)
+  await add(copy, 1)
+  await network.reconnect(bob)
+  await network.awaitInSync()
+  await add(copy, 10)
+  await network.awaitInSync()
+
+  for (const counters of [own, copy]) assert.deepEqual(await counters.findOne({ _id: 1 }), { _id: 1, n: 16 })
+})
+
 test('the sync state reports unsent documents and attachments, and a removal', { timeout: 120_000 }, async context => {
   const network = createNetwork(context)
   const [alice, bob] = await Promise.all([network.open(), network.open()])

@@ -172,9 +172,7 @@ public final class Reversible {
   private UndoMerge newMerge(
       DocumentEditor editor, OpWriter out, UndoContext context, boolean isRedo) {
     IncrementUndo increments = new IncrementUndo(editor.state(), out);
-    if (editor.block().followsCurrentRules
-        && after.exists()
-        && editor.state().snapshot().exists()) {
+    if (editor.block().followsCurrentRules && editor.state().snapshot().exists()) {
       editor.passive();
       increments.cancel(context.first, context.last);
     }

@@ -50,6 +50,9 @@ final class UndoMerge extends ThreeWayMerge {
   @Override
   void mergeDocument(DocumentSnapshot after, DocumentSnapshot before, DocumentSnapshot current) {
     if (after.exists() != current.exists()) {
+      if (isRedo && followsCurrentRules && before.exists() && current.exists()) {
+        repeatAdditions(out.root(), (Node.OfMap) before.root(), (Node.OfMap) current.root());
+      }
       return;
     }
     if (!after.exists()) {
@@ -67,7 +70,9 @@ final class UndoMerge extends ThreeWayMerge {
       if (followsCurrentRules) {
         deleteInsertions(out.root(), (Node.OfMap) after.root(), (Node.OfMap) current.root());
       }
-      if (isUnchanged(after.root(), current.root()) && current.conflicts().isEmpty()) {
+      if (isUnchanged(after.root(), current.root())
+          && current.conflicts().isEmpty()
+          && current.conflicts(Path.of("_id")).size() < 2) {
         out.root().emitPlain(OpKind.CLEAR);
       }
     }
@@ -178,11 +183,14 @@ final class UndoMerge extends ThreeWayMerge {
               ? place.addDecimal(decimal(before))
               : SnapshotWriter.add(place.target(ContainerType.NUMBER), exact(before), false));
     } else if (current == null) {
-      if (after == null && isRedo && isAdditive(before)) {
+      if (isRedo
+          && isAdditive(before)
+          && (after == null
+              || (after.type() == before.type() && isAdditive(after) && !isSame(after, before)))) {
         place.target(before.type()).emitPlain(OpKind.MAKE);
         mergeContent(
             place.target(before.type()),
-            Node.empty(before.type()),
+            after == null ? Node.empty(before.type()) : after,
             before,
             Node.empty(before.type()));
       } else if (after == null) {
@@ -251,6 +259,34 @@ final class UndoMerge extends ThreeWayMerge {
         && (node instanceof Node.OfText || node instanceof Node.OfTree)
         && place.nodes().size() == 1
         && context.mayHaveHiddenContent();
+  }
+
+  /**
+   * Redoes the increments and pushes of an upsert in a document that other authors have kept or
+   * created.
+   */
+  private void repeatAdditions(Target map, Node.OfMap upserted, Node.OfMap current) {
+    upserted
+        .slots()
+        .forEach(
+            (key, slot) -> {
+              Location place = key(map, current, key);
+              Node added = slot.visible();
+              Node now = place.nodes().isEmpty() ? Node.empty(added.type()) : place.nodes().get(0);
+              if (added instanceof Node.OfMap fields && now instanceof Node.OfMap currentFields) {
+                repeatAdditions(place.target(ContainerType.MAP), fields, currentFields);
+              } else if (isAdditive(added)) {
+                mergeLocation(place, null, added);
+              } else if (isSumOfIncrements(added)
+                  && now.isNumber()
+                  && !increments.isCancelled(place)) {
+                OpWriter.OpId unused =
+                    added.isDecimal() || now.isDecimal()
+                        ? place.addDecimal(decimal(added))
+                        : SnapshotWriter.add(
+                            place.target(ContainerType.NUMBER), exact(added), false);
+              }
+            });
   }
 
   private static boolean hasParts(Node node) {

@@ -209,14 +209,36 @@ class UndoTest {
   }
 
   @Test
-  void undo_upsertThatCreatedDocument_isTreatedAsInsert() {
+  void undo_upsertThatCreatedDocument_cancelsItsIncrement() {
     UndoManager undo = database.undoManager();
     aliceCollection.updateOne(DOCUMENT_A, Update.inc("n", 5), UpdateOptions.upsert());
     pair.sync();
     bobCollection.updateOne(DOCUMENT_A, Update.inc("n", 7));
     pair.sync();
-    assertThat(undo.undo()).isFalse();
-    syncAndAssertFields("'n':12");
+    assertThat(undo.undo()).isTrue();
+    syncAndAssertFields("'n':7");
+  }
+
+  @Test
+  void redo_upsertWhoseDocumentAnotherDeviceHasKept_addsAgain() {
+    UndoManager undo = database.undoManager();
+    aliceCollection.updateOne(DOCUMENT_A, Update.inc("n", 5), UpdateOptions.upsert());
+    pair.sync();
+    undo.undo();
+    bobCollection.updateOne(DOCUMENT_A, Update.inc("n", 20));
+    syncAndAssertFields("'n':20");
+    assertThat(undo.redo()).isTrue();
+    syncAndAssertFields("'n':25");
+  }
+
+  @Test
+  void undo_insertBesideAnEqualInsert_keepsTheDocument() {
+    UndoManager undo = database.undoManager();
+    aliceCollection.updateOne(DOCUMENT_A, Update.set("n", 1), UpdateOptions.upsert());
+    bobCollection.updateOne(DOCUMENT_A, Update.set("n", 1), UpdateOptions.upsert());
+    pair.sync();
+    undo.undo();
+    syncAndAssertFields("'n':1");
   }
 
   /**

@@ -12,8 +12,8 @@ import java.util.Optional;
  * @param isConnected whether the peer is connected now, and syncs the database
  * @param lastContact the last time at which the peer synced a part of the database with this device
  * @param missingDocuments the documents that have changed here since the peer last confirmed their
- *     collections, up to {@link Replicator#BEHIND_MAX}; includes documents that the peer has not
- *     subscribed to
+ *     collections, up to {@link Replicator#BEHIND_MAX}; while the peer is absent, includes the
+ *     changes outside its subscriptions
  */
 public record PeerSyncState(
     PeerId peer, boolean isConnected, Optional<Instant> lastContact, long missingDocuments) {}

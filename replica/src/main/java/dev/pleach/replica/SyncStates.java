@@ -163,6 +163,18 @@ public final class SyncStates {
         });
   }
 
+  /**
+   * Returns the scopes that this device has left, although it has the only copy of some of their
+   * attachments.
+   */
+  public CompletionStage<Set<ScopeId>> leftScopesWithUnsentAttachments() {
+    return executor.call(
+        () ->
+            engine.syncState().attachments().scopesWithUnsent().stream()
+                .filter(scope -> engine.scopes().find(scope).isEmpty())
+                .collect(Collectors.toSet()));
+  }
+
   private Set<ScopeId> withJoined(DatabaseId database, Set<ScopeId> scopes) {
     Set<ScopeId> all = new TreeSet<>(scopes);
     all.addAll(engine.scopes().scopesOf(database));

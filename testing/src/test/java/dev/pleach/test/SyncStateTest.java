@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.HostTerms;
@@ -14,6 +15,8 @@ import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.SyncResult;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -223,6 +226,36 @@ class SyncStateTest {
       for (int i = 0; i < 200; i++) {
         assertThat(team.collection(bob, "c" + i).findById(i)).isPresent();
       }
+    }
+  }
+
+  @Test
+  void syncState_evictedCollectionWithTheOnlyPhoto_isNotSaved() throws IOException {
+    try (Team team = new Team(false)) {
+      team.join("bob");
+      team.addPhoto(team.ann);
+      team.connect();
+      assertThat(team.database(team.ann).evictCollection("till", UnsentChanges.KEEP)).isTrue();
+      team.ann.restart();
+      assertThat(team.database(team.ann).syncState().unsentAttachments()).isOne();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void syncState_afterARestore_countsAllDocumentsAsUnsent(boolean isPrivate) throws IOException {
+    try (Team team = new Team(isPrivate)) {
+      ByteArrayOutputStream archive = new ByteArrayOutputStream();
+      team.ann.pleach().backup(archive, BackupOptions.defaults());
+      team.ann.stop();
+      Database restored =
+          team.network
+              .device("new")
+              .pleach()
+              .restore(new ByteArrayInputStream(archive.toByteArray()))
+              .databases()
+              .get(0);
+      assertThat(restored.syncState().unsentDocuments()).isEqualTo(2);
     }
   }
 }

@@ -34,8 +34,7 @@ enum Cause {
 
   /** A demotion or a readmission affects only a part of a transaction. */
   REVOKED_PART,
-  /** A host with a full quota refuses edits that a purge depends on, and keeps the purged value. */
-  PURGE_ON_FULL_HOST,
+
   /** A conflict handler keeps a removed tag, because a purge has removed the base value. */
   PURGED_BASE,
   /**

@@ -196,12 +196,7 @@ final class PurgeChecks {
           secrets,
           secret -> text.contains(secret) || device.diskContains(secret),
           "the disk of " + device,
-          Cause.PURGE_ON_FULL_HOST.when(
-              run.has(Feature.HOSTING)
-                  && device.equals(run.host())
-                  && !run.ledger
-                      .editsOn(device)
-                      .containsAll(run.ledger.editsOn(copy.peer().device))));
+          Optional.empty());
     }
     if (run.has(Feature.FOLDER)) {
       List<Block> blocks =

@@ -343,6 +343,16 @@ public final class Catalogue {
     return !isLocalCollection(name) || selection.isAwaitingInitialSync(name);
   }
 
+  /** Reads all names unless the set is empty. */
+  Stream<ScopeId> ownScopesAmong(Set<ScopeId> scopes) {
+    return scopes.isEmpty()
+        ? Stream.empty()
+        : listedNames()
+            .filter(knownSecrets::has)
+            .map(name -> secrets.membership(name).scopeId())
+            .filter(scopes::contains);
+  }
+
   private Stream<String> listedNames() {
     Stream<String> listed =
         listing

@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +62,14 @@ public final class DatabaseSyncState {
   public CompletionStage<SyncState> read() {
     return new PendingRemovals(replica)
         .scopesOf(database.id())
+        .thenCombine(
+            replica.syncStates().leftScopesWithUnsentAttachments(),
+            (leaving, left) ->
+                Stream.concat(
+                        leaving.stream(),
+                        database.catalogueIfReadable().stream()
+                            .flatMap(list -> list.ownScopesAmong(left)))
+                    .toList())
         .thenCompose(
             leaving -> {
               Set<ScopeId> scopes = new HashSet<>(database.metadataScopes());

@@ -96,6 +96,15 @@ public final class DerivedRows {
     return pending.isEmpty() ? batch : Batch.of(List.of(batch, indexes.update(pending)));
   }
 
+  /**
+   * Returns the deletions of the outdated rows in views that are not open. The documents must be
+   * listed as changed in the same batch.
+   */
+  List<IndexRow> closedViewDeletions(Collection<DocumentName> changed) {
+    return indexes.delete(
+        changed.stream().filter(name -> !indexes.isIndexed(name.scope())).toList());
+  }
+
   List<IndexRow> snapshotDeletions(DocumentId document) {
     return snapshotDeletions.apply(document);
   }

@@ -131,6 +131,7 @@ public final class PurgeCommit {
       List<DocumentId> ids = reevaluated.keySet().stream().map(DocumentName::documentId).toList();
       List<IndexRow> rows = new ArrayList<>(new ChangeLog(local.store().indexes()).listAgain(ids));
       ids.forEach(id -> rows.addAll(derived.snapshotDeletions(id)));
+      rows.addAll(derived.closedViewDeletions(reevaluated.keySet()));
       List<Batch> parts =
           new ArrayList<>(
               List.of(new Batch(List.of(), List.of(), rows, List.of()), removalCommit.toBatch()));

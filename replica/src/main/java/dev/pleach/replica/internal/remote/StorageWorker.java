@@ -559,7 +559,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   private void onDownloaded(ScopeId scope, long discardsBefore) {
     if (scopes.find(scope).isPresent()
         && local.tombstones().removals(scope).discards() == discardsBefore) {
-      stored.completeness().set(scope, ScopeCompleteness.State.COMPLETE);
+      stored.completeness().markComplete(scope);
       events.notifyListeners(any -> any.scopeDownloaded(scope));
     }
   }

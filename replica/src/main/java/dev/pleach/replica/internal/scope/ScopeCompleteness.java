@@ -81,13 +81,20 @@ public final class ScopeCompleteness {
 
   /** Changes the state of a scope durably. */
   public void set(ScopeId scope, State state) {
-    if (stateOf(scope) == state) {
+    if (states.get(scope) == state) {
       return;
     }
     store.commit(Batch.ofStates(List.of(record(scope, state))));
     states.put(scope, state);
     events.notifyListeners(listener -> listener.completenessChanged(scope));
     events.notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+  }
+
+  /** Records that a complete source has delivered a scope. Writes nothing for a complete scope. */
+  public void markComplete(ScopeId scope) {
+    if (!isComplete(scope)) {
+      set(scope, State.COMPLETE);
+    }
   }
 
   private static StateRecord record(ScopeId scope, State state) {

@@ -81,6 +81,12 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
     return collector.get().orElseThrow().localAttachments();
   }
 
+  public List<ScopeId> scopesWithUnsent() {
+    return hasAny()
+        ? local().scopes().stream().filter(scope -> !unsent(scope).isEmpty()).toList()
+        : List.of();
+  }
+
   List<LocalAttachment> unsent(ScopeId scope) {
     return hasAny() ? local().unsent(scope) : List.of();
   }

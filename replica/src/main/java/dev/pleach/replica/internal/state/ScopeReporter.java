@@ -10,7 +10,6 @@ import dev.pleach.replica.internal.ingest.QuotaEnforcer;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
 import dev.pleach.replica.internal.peers.SharedScopeState;
-import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import dev.pleach.replica.internal.store.CommitSequence;
@@ -114,7 +113,7 @@ final class ScopeReporter implements ReplicaEvents.Listener {
     }
     boolean isSource = theirs.has(Flag.COMPLETE) || stored.completeness().acceptsAnySource(scope);
     if (isSource && state.requestsAll() && state.flow().takes()) {
-      stored.completeness().set(scope, ScopeCompleteness.State.COMPLETE);
+      stored.completeness().markComplete(scope);
     }
     boolean hasAll = state.listsAll() && (isEqual || state.flow().sends());
     stored.recordSync(peer, scope, sequence, hasAll && state.flow().sends());

@@ -28,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Describes what has not synced, and why. Must be used only on the engine thread. */
 public final class SyncDiagnosis {
@@ -87,17 +86,12 @@ public final class SyncDiagnosis {
               joined.forEach(
                   scope ->
                       documents.put(
-                          scope,
-                          Stream.concat(
-                                  unsent.in(scope).stream(),
-                                  revoked.getOrDefault(scope, List.of()).stream())
-                              .distinct()
-                              .count()));
+                          scope, countUnsent(scope, revoked.getOrDefault(scope, List.of()))));
               long unsentAttachments =
                   all.stream()
                       .flatMap(scope -> attachments.unsent(scope).stream())
-                      .distinct()
-                      .count();
+                      .collect(Collectors.toSet())
+                      .size();
               Optional<SyncReason> reason =
                   joined.stream()
                       .flatMap(scope -> membershipReason(scope).stream())
@@ -134,6 +128,12 @@ public final class SyncDiagnosis {
         .filter(peer -> !links.usesCurrentRules(peer))
         .sorted()
         .toList();
+  }
+
+  private long countUnsent(ScopeId scope, List<DocumentId> revoked) {
+    Set<DocumentId> unconfirmed = unsent.in(scope);
+    return unconfirmed.size()
+        + revoked.stream().filter(document -> !unconfirmed.contains(document)).count();
   }
 
   private boolean hasEverything(ScopeId scope) {

@@ -89,6 +89,11 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
     Position[] position = {
       stored.sentUpTo(scope).map(ChangeLog::positionAfter).orElse(Position.START)
     };
+    // The documents of a restored backup have other authors, but may exist nowhere else.
+    boolean isRestored =
+        stored.completeness().hasRecord(scope)
+            && stored.completeness().isComplete(scope)
+            && stored.lastSyncTime(scope).isEmpty();
     tracked.loaded =
         jobs.runNow(
             JobRunner.Policy.CONTINUOUS,
@@ -96,7 +101,7 @@ final class UnsentDocuments implements ReplicaEvents.Listener {
               Changes page = log.changes(scope, position[0], PAGE_SIZE);
               position[0] = page.next();
               page.documents().stream()
-                  .filter(policy::hasLocalEdits)
+                  .filter(document -> isRestored || policy.hasLocalEdits(document))
                   .forEach(document -> add(tracked, document));
               return !page.documents().isEmpty();
             });
