@@ -24,7 +24,7 @@ final class IncrementUndo {
 
   /**
    * The numbers whose increments need no subtraction, each identified by its container of decimal
-   * increments.
+   * increments, and the containers around them.
    */
   private final Set<ContainerRef> handled = new HashSet<>();
 
@@ -67,7 +67,9 @@ final class IncrementUndo {
       return Optional.empty();
     }
     ContainerRef container = absolute(add.container(), op);
-    handled.add(container.decimalIncrements());
+    for (ContainerRef at = container; at.parent().isPresent(); at = at.parent().get()) {
+      handled.add(at.equals(container) ? at.decimalIncrements() : at);
+    }
     // A cancellation of the step's own increment must stay, because the increment is reverted too.
     if (!slot.isInEffect(op) || slot.cancelsAny(op, isOfStep)) {
       return Optional.empty();
@@ -120,6 +122,11 @@ final class IncrementUndo {
     return !handled.isEmpty()
         && number.depth > 0
         && handled.contains(number.ref().decimalIncrements());
+  }
+
+  /** Returns true if the map at a location contains a cancelled increment of the step. */
+  boolean isCancelledInMap(ThreeWayMerge.Location place) {
+    return !handled.isEmpty() && handled.contains(place.target(ContainerType.MAP).ref());
   }
 
   /** Lets a list or map that the step has created vanish while it is empty. */

@@ -136,7 +136,9 @@ final class UndoMerge extends ThreeWayMerge {
       return;
     }
     if (isUntouched
-        && (isAdditive(after) || mayHaveHiddenParts(place, after))
+        && (isAdditive(after)
+            || mayHaveHiddenParts(place, after)
+            || (after instanceof Node.OfMap && increments.isCancelledInMap(place)))
         && after.type() == current.type()) {
       // A remove would also delete the content that this device does not show now.
       revertContent(place, after, Node.empty(after.type()), current);

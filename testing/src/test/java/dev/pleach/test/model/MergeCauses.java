@@ -63,7 +63,7 @@ final class MergeCauses {
                                 && undos.stream()
                                     .anyMatch(
                                         undo ->
-                                            reverts.contains(undo)
+                                            (reverts.contains(undo) || edit.isUpsert())
                                                 && undo.past.contains(restore)))))
         .or(() -> Cause.REDONE_COPY.when(isRedone && isDisturbed));
   }

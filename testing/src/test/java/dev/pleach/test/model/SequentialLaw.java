@@ -2,6 +2,7 @@ package dev.pleach.test.model;
 
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Document;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -92,6 +93,10 @@ final class SequentialLaw {
   void syncAndCompare() {
     if (!run.has(Feature.SEQUENTIAL) || run.ledger.initial.isEmpty()) {
       return;
+    }
+    if (run.has(Feature.IN_DOUBT_COMMITS)) {
+      run.network.pass(
+          Duration.ofSeconds(6)); // A device publishes an in-doubt commit after five seconds.
     }
     do {
       run.startCrashedDevices();
