@@ -77,6 +77,14 @@ public final class SyncStates {
     return completeness().isComplete(scope);
   }
 
+  /**
+   * Returns true for a joined scope, even while the scope is leaving. Must be called on the engine
+   * thread.
+   */
+  public boolean isSyncing(ScopeId scope) {
+    return engine.scopes().find(scope).isPresent();
+  }
+
   /** Returns true for a scope that has always been complete on this device. */
   public boolean isCreatedHere(ScopeId scope) {
     return !completeness().hasRecord(scope);

@@ -9,6 +9,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.replica.SyncResult;
 import java.time.Duration;
 import java.util.List;
@@ -145,6 +146,15 @@ class CompletenessTest {
 
       assertThat(team.database(cat).awaitInitialSync("till", TIMEOUT)).isTrue();
       assertThat(team.database(bob).collectionState("till")).isEqualTo(CollectionState.HERE);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void pendingDeletion_isCancelled_leavesTheDatabaseComplete(boolean isPrivate) {
+    try (Team team = new Team(isPrivate)) {
+      team.ann.pleach().deleteDatabase(team.id, UnsentChanges.KEEP);
+      assertThat(team.ann.pleach().joinDatabase(team.id).syncState().isComplete()).isTrue();
     }
   }
 }

@@ -118,6 +118,7 @@ class UnsentChangesTest {
       assertThat(database.createCollection("till").countDocuments()).isZero();
       assertThat(database.createCollection("bank").countDocuments()).isOne();
       assertThat(database.collectionState("till")).isEqualTo(CollectionState.ARRIVING);
+      assertThat(database.collectionState("bank")).isEqualTo(CollectionState.HERE);
       assertThat(team.ann.pleach().pendingRemovals()).isEmpty();
     }
   }

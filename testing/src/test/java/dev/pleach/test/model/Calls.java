@@ -61,6 +61,7 @@ final class Calls {
       } else if (!edits.isEmpty()) {
         peer.clearUndoSteps(); // The application cannot know whether the call is a step.
         run.sequential.apply(before, edits);
+        run.sequential.syncAndCompare();
       }
       throw e;
     }

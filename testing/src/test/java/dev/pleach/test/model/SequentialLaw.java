@@ -2,7 +2,6 @@ package dev.pleach.test.model;
 
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Document;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -94,10 +93,7 @@ final class SequentialLaw {
     if (!run.has(Feature.SEQUENTIAL) || run.ledger.initial.isEmpty()) {
       return;
     }
-    if (run.has(Feature.IN_DOUBT_COMMITS)) {
-      run.network.pass(
-          Duration.ofSeconds(6)); // A device publishes an in-doubt commit after five seconds.
-    }
+
     do {
       run.startCrashedDevices();
       sync();

@@ -208,7 +208,7 @@ public final class Catalogue {
 
   private CompletionStage<Void> openListing() {
     ScopeId own = secrets.membership(LISTING).scopeId();
-    if (!replica.hasJoined(own)
+    if (!replica.syncStates().isSyncing(own)
         && !replica.syncStates().isCreatedHere(JoinedDatabase.commonScopeOf(secrets.database()))) {
       replica.syncStates().expectData(own, false);
     }

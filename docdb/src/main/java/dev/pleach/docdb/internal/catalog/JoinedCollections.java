@@ -138,14 +138,13 @@ final class JoinedCollections {
   CompletionStage<Void> join(String name, boolean needsInitialSync, Origin origin) {
     ScopeId scope = secrets.membership(name).scopeId();
     // Earlier releases have recorded an incomplete collection only in the selection.
-    if (replica.hasJoined(scope)
-        ? selection.isAwaitingInitialSync(name)
-        : origin != Origin.CREATED) {
+    boolean isSyncing = replica.syncStates().isSyncing(scope);
+    if (isSyncing ? selection.isAwaitingInitialSync(name) : origin != Origin.CREATED) {
       replica.syncStates().expectData(scope, origin == Origin.TENTATIVE);
     }
     names.add(name);
     // A collection whose eviction is still pending has lost nothing.
-    boolean isWhole = replica.hasJoined(scope) && isDelivered(name);
+    boolean isWhole = isSyncing && (isDelivered(name) || replica.syncStates().isTentative(scope));
     return replica.syncStates().trackJoin(joinInOrder(name, needsInitialSync && !isWhole));
   }
 
