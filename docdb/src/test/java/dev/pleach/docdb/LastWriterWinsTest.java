@@ -61,6 +61,19 @@ class LastWriterWinsTest {
   }
 
   @Test
+  void inc_concurrentWithSetToADecimal_isAddedToTheDecimal() {
+    aliceCollection.replaceOne(
+        json("{'_id':1}"), json("{'_id':1,'stock':100}"), UpdateOptions.upsert());
+    pair.sync();
+    bobCollection.updateOne(
+        json("{'_id':1}"), json("{'$set':{'stock':{'$numberDecimal':'5.50'}}}"));
+    aliceCollection.updateOne(json("{'_id':1}"), json("{'$inc':{'stock':-1}}"));
+    pair.sync();
+    assertThat(aliceCollection.findById(1))
+        .hasValue(json("{'_id':1,'stock':{'$numberDecimal':'4.50'}}"));
+  }
+
+  @Test
   void inc_concurrentWithSetToAnotherType_setWins() {
     for (String soldOut : List.of("'sold out'", "null", "[]")) {
       aliceCollection.replaceOne(

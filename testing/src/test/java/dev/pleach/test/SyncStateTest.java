@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -212,6 +213,7 @@ class SyncStateTest {
     }
   }
 
+  @Tag("long")
   @Test
   void sync_hundredsOfNewCollectionsOnASlowLink_receivesAll() {
     try (Team team = new Team(false)) {
