@@ -303,4 +303,8 @@ public final class ApiBridge {
   public static Set<ScopeId> metadataScopes(Database database) {
     return database.metadataScopes();
   }
+
+  public static List<UpdateStep> steps(Update update) {
+    return update.steps();
+  }
 }

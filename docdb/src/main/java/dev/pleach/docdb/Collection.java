@@ -21,7 +21,6 @@ import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.write.BulkWrite;
 import dev.pleach.docdb.internal.write.CollectionWriter;
 import dev.pleach.docdb.internal.write.TypedWriter;
-import dev.pleach.docdb.internal.write.UpdateCall;
 import dev.pleach.docdb.internal.write.UpdateRunner;
 import dev.pleach.docdb.internal.write.WriteOperation;
 import dev.pleach.replica.Retention;
@@ -29,7 +28,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -229,19 +227,7 @@ public final class Collection {
    */
   public CompletionStage<UpdateResult> updateManyAsync(
       Filter filter, Update update, UpdateOptions options) {
-    return start(
-        () -> {
-          UpdateCall call = updates.newCall(filter, update, options);
-          return writer
-              .changeAll(filter, call)
-              .thenCompose(
-                  result ->
-                      result.matchedCount() > 0 || !options.isUpsert()
-                          ? CompletableFuture.completedFuture(result)
-                          : updates
-                              .upsert(filter, call)
-                              .thenApply(CollectionWriter.SingleResult::toUpdateResult));
-        });
+    return start(() -> updates.updateMany(filter, update, options));
   }
 
   /**

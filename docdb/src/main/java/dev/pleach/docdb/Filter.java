@@ -9,6 +9,7 @@ import dev.pleach.docdb.internal.filter.WordSearch;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.text.TextPattern;
 import dev.pleach.docdb.internal.value.Comparison;
+import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.QueryOrder;
@@ -288,7 +289,7 @@ public final class Filter implements FilterLike {
    * equality condition on {@code _id}.
    */
   Optional<Value> requiredId() {
-    return Optional.ofNullable(condition.equalities().get(ID_PATH));
+    return Optional.ofNullable(condition.equalities().get(ID_PATH)).map(DocumentIds::normalize);
   }
 
   /** Returns this filter with the collation and the variables of one run. */

@@ -334,7 +334,9 @@ public final class Update implements UpdateLike {
     return new Update(
         List.of(
             new UpdateStep(
-                at, place -> place.resolveConflict(resolver.andThen(ValueConverter::of)), false)));
+                at,
+                place -> place.resolveConflict(resolver.andThen(ValueConverter::of)),
+                UpdateStep.Kind.COMPUTATION)));
   }
 
   static Update of(UpdateLike update) {
@@ -406,5 +408,9 @@ public final class Update implements UpdateLike {
         .flatMap(step -> step.path().parts().stream())
         .flatMap(part -> PositionalResolver.name(part).stream())
         .collect(Collectors.toSet());
+  }
+
+  List<UpdateStep> steps() {
+    return steps;
   }
 }

@@ -1,11 +1,13 @@
 package dev.pleach.replica;
 
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -89,5 +91,54 @@ public final class PartialSync {
    */
   public CompletionStage<Answer> fetch(DocumentName name, CompletionStage<?> deadline) {
     return executor.startWait(result -> service.requests().fetch(name, deadline, result));
+  }
+
+  /** Whether this device has its own earlier writes of a document. */
+  public enum History {
+    /** The device has its writes, or has never written the document. */
+    AVAILABLE,
+    /** The document existed at its eviction, and no peer has sent the document again. */
+    EVICTED,
+    /**
+     * Like {@link #EVICTED}, but the document was deleted at its eviction, or has since been
+     * deleted or replaced here.
+     */
+    SUPERSEDED
+  }
+
+  /** Prevents the eviction of some documents. Thread-safe. */
+  public interface Lease {
+    /** Returns the state of a document at the start of the lease. */
+    History history(DocumentId document);
+
+    /**
+     * Records that a durable write has set or removed fields of a document with the state {@link
+     * History#EVICTED}.
+     *
+     * @param paths the keys of each field; the empty path stands for all fields
+     */
+    void recordAssignments(DocumentId document, List<List<String>> paths);
+
+    /** Ends the lease. Idempotent. */
+    void release();
+  }
+
+  /**
+   * Returns true if a scope may lack documents because of its limits, so that writes need a {@link
+   * #lease}.
+   */
+  public boolean needsLeases(ScopeId scope) {
+    return service.needsLeases(scope);
+  }
+
+  /**
+   * Makes documents local and visible, and prevents their eviction. Never waits without a connected
+   * peer that stores the whole scope.
+   *
+   * @param names the original names
+   * @param asksPeers false to use only the documents that are stored
+   */
+  public CompletionStage<Lease> lease(ScopeId scope, List<DocumentName> names, boolean asksPeers) {
+    return executor.startWait(result -> service.leases().acquire(scope, names, asksPeers, result));
   }
 }

@@ -96,4 +96,9 @@ public enum Thresholds {
   public int cachedResultsMax() {
     return this == SMALL ? 2 : 1_024;
   }
+
+  /** Returns the number of evicted documents of one scope whose history stays on the device. */
+  public int hiddenDocumentsMax(int cacheSize) {
+    return this == SMALL ? 1 : Math.max(100, cacheSize);
+  }
 }

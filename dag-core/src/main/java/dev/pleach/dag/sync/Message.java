@@ -109,6 +109,12 @@ public sealed interface Message {
   /** A bit of {@code caps} in HELLO: the sender merges new blocks by the current rules. */
   long CAP_CURRENT_RULES = 4_096;
 
+  /**
+   * A bit of {@code caps} in HELLO: the sender answers questions about single documents and parts
+   * of transactions.
+   */
+  long CAP_DOCUMENT_REPORTS = 8_192;
+
   /** Returns the number of the message type on the wire. */
   int type();
 

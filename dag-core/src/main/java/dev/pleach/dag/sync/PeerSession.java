@@ -433,6 +433,11 @@ public final class PeerSession {
     return context.peerHas(Message.CAP_CURRENT_RULES);
   }
 
+  /** Returns true if the peer has announced that it answers questions about single documents. */
+  public boolean isPeerReportingDocuments() {
+    return context.peerHas(Message.CAP_DOCUMENT_REPORTS);
+  }
+
   /** Returns true if the peer has announced that it accepts stubs. */
   public boolean isPeerAcceptingStubs() {
     return context.peerHas(Message.CAP_STUBS);

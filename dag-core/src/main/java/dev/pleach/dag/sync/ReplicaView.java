@@ -114,4 +114,9 @@ public interface ReplicaView {
   default boolean usesCurrentRules() {
     return false;
   }
+
+  /** Returns true if the driver answers questions about single documents. The default is false. */
+  default boolean reportsDocuments() {
+    return false;
+  }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -93,8 +94,21 @@ final class Calls {
                 .findFirst()
                 .ifPresent(
                     edit -> {
+                      // A subscriber may have fetched the document during the call.
+                      Expectation found =
+                          view.expected().edits.containsAll(edit.past)
+                              ? view.expected()
+                              : new Expectation(
+                                  edit.past,
+                                  Optional.of(peer)
+                                      .filter(one -> one.device.isRunning())
+                                      .flatMap(one -> DocumentView.read(run, one, view.location()))
+                                      .map(now -> now.expected().revoked)
+                                      .orElse(Set.of()));
                       boolean exists =
-                          view.isWaiting() ? view.expected().exists() : view.shown().isPresent();
+                          view.isWaiting() || found != view.expected()
+                              ? found.exists()
+                              : view.shown().isPresent();
                       edit.kind =
                           intent.kind() == Edit.Kind.CREATE && exists
                               ? Edit.Kind.UPDATE
@@ -103,12 +117,12 @@ final class Calls {
                       edit.target = intent.target();
                       if (edit.kind == Edit.Kind.DELETE
                           && edit.origin().isUpsert()
-                          && view.expected().edits.stream()
+                          && found.edits.stream()
                               .anyMatch(
                                   other ->
                                       other.write.isPresent()
                                           && !other.equals(edit.origin())
-                                          && view.expected().isInEffect(other))) {
+                                          && found.isInEffect(other))) {
                         edit.kind = Edit.Kind.UPDATE; // The other writes keep the document.
                       }
                       edit.call = edits;

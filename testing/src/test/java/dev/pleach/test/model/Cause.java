@@ -26,9 +26,6 @@ enum Cause {
    */
   UNCHANGED_FIELD_REPLACED,
 
-  /** A subscriber inserts, upserts or undoes without the history of the document. */
-  EVICTED_DOCUMENT,
-
   /** The only remaining copy of an evicted write belongs to a removed member. */
   EVICTED_TO_REMOVED_MEMBER,
 

@@ -108,12 +108,10 @@ final class ConservationChecks {
                 split.contains(part.call)
                     || wasSentWithout(part, other)
                     || run.model.mayBeErased(other.document))) {
-          boolean isAfterEviction = part.call.stream().anyMatch(run.copies::followsEviction);
+
           run.fail(
               Invariant.ATOMICITY,
-              Cause.EVICTED_DOCUMENT
-                  .when(isAfterEviction)
-                  .or(() -> Cause.REVOKED_PART.when(run.rights.isContested(part))),
+              Cause.REVOKED_PART.when(run.rights.isContested(part)),
               peer + " shows " + part + " without " + other);
         }
       }

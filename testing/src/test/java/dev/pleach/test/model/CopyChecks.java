@@ -41,19 +41,6 @@ final class CopyChecks {
     return !lost.contains(edit) && !Exemption.ERASED.covers(run.model.mayBeErased(edit.document));
   }
 
-  /**
-   * Returns true if the author of an edit no longer had one of its own earlier edits of the
-   * document.
-   */
-  boolean followsEviction(Edit edit) {
-    return run.ledger.edits().stream()
-        .anyMatch(
-            other ->
-                other.document.equals(edit.document)
-                    && other.author.equals(edit.author)
-                    && other.isConcurrentWith(edit));
-  }
-
   void check() {
     Set<Edit> droppedOnPurpose = new HashSet<>();
     for (Peer peer : run.peers) {

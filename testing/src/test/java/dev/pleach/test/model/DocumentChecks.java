@@ -40,6 +40,15 @@ final class DocumentChecks {
           () -> view + " waits without a transaction");
       return;
     }
+    run.check(
+        !view.isHidden()
+            || view.shown()
+                .filter(
+                    SubscriptionActions.filterOf(view.peer(), view.location().collection())
+                        ::matches)
+                .isEmpty(),
+        Invariant.SUBSCRIBED_EXACTLY,
+        () -> view + " matches a subscription, but is hidden");
     checkSum();
     for (Edit edit : expected.edits) {
       edit.write.ifPresent(write -> checkWrite(edit, write));
@@ -80,7 +89,7 @@ final class DocumentChecks {
       fail(Invariant.STAYS_REMOVED, causes.of(edit), write + " was removed, but is visible");
     } else if (count == 1) {
       checkOverwritten(edit, write);
-      if (model.added.containsKey(write)) {
+      if (model.added.containsKey(write) && !view.isHidden()) {
         checkAddition(edit, write, model.added.get(write));
       }
     }

@@ -1,7 +1,10 @@
 package dev.pleach.test.model;
 
+import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Document;
 import java.util.Optional;
 import java.util.Set;
@@ -10,13 +13,16 @@ import java.util.Set;
  * A document as one device shows it, and the expectation for the edits on the device's disk.
  *
  * @param isWaiting true if the device reports that the document waits for a transaction
+ * @param isHidden true if a subscriber has evicted the document and keeps its history; {@code
+ *     shown} is then the state that a write finds
  */
 record DocumentView(
     Peer peer,
     TrackedDocument document,
     Optional<Document> shown,
     Expectation expected,
-    boolean isWaiting) {
+    boolean isWaiting,
+    boolean isHidden) {
   /**
    * Returns empty if the device lacks the collection. {@link Rights} checks the revocations that
    * the device reports.
@@ -34,13 +40,51 @@ record DocumentView(
               Set<Edit> edits =
                   Ledger.select(
                       run.ledger.editsOn(peer.device), edit -> edit.document.equals(document));
+              Optional<Document> shown = peer.read(location);
+              boolean isHidden =
+                  shown.isEmpty()
+                      && !edits.isEmpty()
+                      && peer.subscribed.contains(location.collection())
+                      && peer.database().collectionState(location.collection())
+                          == CollectionState.PARTIAL
+                      && run.ask(peer, replica -> replica.read(document.id()))
+                          .filter(DocumentSnapshot::exists)
+                          .isEmpty()
+                      && !isWaiting;
               return new DocumentView(
                   peer,
                   document,
-                  peer.read(location),
+                  isHidden ? merge(run, peer, document, hidden) : shown,
                   new Expectation(edits, Ledger.select(edits, edit -> hidden.contains(edit.cid))),
-                  isWaiting);
+                  isWaiting,
+                  isHidden);
             });
+  }
+
+  private static Optional<Document> merge(
+      Run run, Peer peer, TrackedDocument document, Set<Cid> revoked) {
+    DocumentSnapshot state =
+        MergedHistory.of(run.ask(peer, replica -> replica.history(document.id())), revoked)
+            .state()
+            .snapshot();
+    return Optional.of(state)
+        .filter(DocumentSnapshot::exists)
+        .map(
+            any ->
+                Document.of(((Value.MapValue) state.toValue()).entries())
+                    .with("_id", document.location().id()));
+  }
+
+  /** Returns true if the device has written the document, and has evicted that write since. */
+  boolean lacksOwnEdits(Run run) {
+    return peer.subscribed.contains(location().collection())
+        && !run.ledger
+            .edits(
+                edit ->
+                    edit.document.equals(document)
+                        && edit.author.equals(peer.name())
+                        && !expected.edits.contains(edit))
+            .isEmpty();
   }
 
   DocumentLocation location() {

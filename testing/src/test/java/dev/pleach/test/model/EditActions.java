@@ -223,7 +223,14 @@ final class EditActions {
       DocumentLocation location,
       String description,
       BiFunction<Write, Document, Change> change) {
-    Optional<Document> seen = peer.read(location);
+    // The user of a subscriber may have read the document just before its eviction.
+    Optional<Document> seen =
+        peer.read(location)
+            .or(
+                () ->
+                    run.has(Feature.SEQUENTIAL) && peer.find(location.collection()).isPresent()
+                        ? run.owner().read(location)
+                        : Optional.empty());
     if (seen.isEmpty()) {
       insert(run, peer, location, Document.EMPTY);
       return;

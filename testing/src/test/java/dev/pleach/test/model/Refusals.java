@@ -26,8 +26,14 @@ final class Refusals {
     }
     return isAboutRights(thrown)
         || isAboutContent(thrown)
+        || isAboutEviction(thrown)
         || thrown instanceof PurgeIncompleteException
         || thrown instanceof UnknownCollectionException;
+  }
+
+  private static boolean isAboutEviction(Throwable thrown) {
+    return thrown instanceof IllegalStateException
+        && String.valueOf(thrown.getMessage()).contains("was evicted from this device");
   }
 
   private static boolean isAboutRights(Throwable thrown) {
@@ -52,9 +58,24 @@ final class Refusals {
               && String.valueOf(thrown.getMessage()).contains("write rule");
       return !roles.stream().allMatch(isAboutRule ? Role::mayInvite : Role::mayWrite);
     }
+    if ((isAboutEviction(thrown) || thrown instanceof DuplicateIdException)
+        && !run.has(Feature.SEQUENTIAL)
+        && before.values().stream().anyMatch(view -> view.lacksOwnEdits(run))) {
+      return true;
+    }
     return isAboutContent(thrown)
         && before.entrySet().stream()
-            .anyMatch(entry -> isInvalid(entry.getKey(), entry.getValue()));
+            .anyMatch(
+                entry ->
+                    isInvalid(entry.getKey(), entry.getValue())
+                        || isInvalidAfterFetch(run, entry.getKey(), entry.getValue().peer()));
+  }
+
+  private static boolean isInvalidAfterFetch(Run run, Intent intent, Peer peer) {
+    return peer.subscribed.contains(intent.location().collection())
+        && DocumentView.read(run, peer, intent.location())
+            .filter(view -> isInvalid(intent, view))
+            .isPresent();
   }
 
   private static boolean isInvalid(Intent intent, DocumentView view) {

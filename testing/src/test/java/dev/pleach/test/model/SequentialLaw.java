@@ -4,11 +4,9 @@ import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Document;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -21,14 +19,8 @@ final class SequentialLaw {
   private final Map<DocumentLocation, PlainDocument> map = new HashMap<>();
   private final Map<Edit, Optional<PlainDocument>> statesBefore = new HashMap<>();
 
-  /** For each document, the edits since the last erasure or known failure. */
+  /** For each document, the edits since the last erasure . */
   private final Map<DocumentLocation, List<Edit>> recent = new HashMap<>();
-
-  /**
-   * The documents that a subscriber has written since the last comparison, without having their
-   * history.
-   */
-  private final Set<DocumentLocation> writtenAfterEviction = new HashSet<>();
 
   SequentialLaw(Run run) {
     this.run = run;
@@ -43,19 +35,13 @@ final class SequentialLaw {
       statesBefore.put(edit, get(edit.location()));
       recent.computeIfAbsent(edit.location(), any -> new ArrayList<>()).add(edit);
     }
-    if (before.values().stream()
-        .anyMatch(
-            view ->
-                view.expected().edits.isEmpty()
-                    && view.peer().subscribed.contains(view.location().collection()))) {
-      before.keySet().forEach(intent -> writtenAfterEviction.add(intent.location()));
-    }
+
     for (Intent intent : before.keySet()) {
       DocumentLocation location = intent.location();
       if (intent.isRejectedBy(get(location))) {
         run.fail(
             Invariant.SEQUENTIAL,
-            causeFor(location),
+            Optional.empty(),
             "a plain map rejects the call for " + get(location));
       } else {
         put(location, intent.effect().apply(get(location)));
@@ -101,7 +87,6 @@ final class SequentialLaw {
     for (DocumentLocation location : DocumentLocation.ALL_AND_ACCOUNTS) {
       run.peers.forEach(peer -> compare(peer, location));
     }
-    writtenAfterEviction.clear();
   }
 
   private void sync() {
@@ -121,11 +106,8 @@ final class SequentialLaw {
     }
     run.fail(
         Invariant.SEQUENTIAL,
-        causeFor(location),
+        Optional.empty(),
         peer + " shows " + shown + " for " + location + ", and a plain map has " + get(location));
-    // The map continues from the wrong result, so that a known failure hides no later failure.
-    put(location, run.owner().read(location).map(PlainDocument::of));
-    recent.remove(location);
   }
 
   private boolean isSelected(Peer peer, DocumentLocation location) {
@@ -136,10 +118,6 @@ final class SequentialLaw {
     Document document = Document.of(get(location).orElseThrow().fields());
     return peer.database().collectionState(name) != CollectionState.PARTIAL
         || SubscriptionActions.filterOf(peer, name).matches(document);
-  }
-
-  private Optional<Cause> causeFor(DocumentLocation location) {
-    return Cause.EVICTED_DOCUMENT.when(writtenAfterEviction.contains(location));
   }
 
   private Optional<PlainDocument> get(DocumentLocation location) {

@@ -70,6 +70,16 @@ public interface CollectionAccess {
   /** Groups all writes of a call into one step for the undo managers. */
   <T> CompletionStage<T> asOneUndoStep(Supplier<CompletionStage<T>> call);
 
+  /** Runs an action once the completed writes are durable, and never if their transaction fails. */
+  default void afterCommit(Runnable action) {
+    action.run();
+  }
+
+  /** Runs an action once the completed writes are durable or discarded. */
+  default void afterEnd(Runnable action) {
+    action.run();
+  }
+
   /** Returns the document with an id to the application, and records the read. */
   default Optional<Document> read(Value id) {
     Optional<Document> found = get(id);

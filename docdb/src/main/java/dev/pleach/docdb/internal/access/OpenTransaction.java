@@ -10,6 +10,7 @@ import dev.pleach.replica.Replica;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,6 +26,7 @@ public final class OpenTransaction {
   private final AtomicInteger pendingWrites = new AtomicInteger();
   private final AtomicLong documentCount = new AtomicLong();
   private final UndoRecording recording = new UndoRecording();
+  private final CompletableFuture<Boolean> isCommitted = new CompletableFuture<>();
   private volatile boolean hasEnded;
 
   OpenTransaction(Replica replica, UndoManagers undoManagers) {
@@ -74,6 +76,17 @@ public final class OpenTransaction {
     return recording;
   }
 
+  /** Runs an action after {@link #close} or the commit, with true after the commit. */
+  void afterEnd(Consumer<Boolean> action) {
+    var unused = isCommitted.thenAccept(action);
+  }
+
+  /** Must be called last, whether or not the transaction has committed. */
+  void close() {
+    end();
+    isCommitted.complete(false);
+  }
+
   void end() {
     hasEnded = true;
   }
@@ -95,6 +108,7 @@ public final class OpenTransaction {
         .thenApply(
             commits -> {
               commits.ifPresent(any -> undoManagers.onCommit(recording.parts(), true));
+              isCommitted.complete(commits.isPresent());
               return commits;
             });
   }

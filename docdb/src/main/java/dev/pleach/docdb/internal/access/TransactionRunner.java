@@ -68,12 +68,13 @@ public final class TransactionRunner {
         OpenTransaction transaction = new OpenTransaction(replica, undoManagers);
         try {
           function.accept(transaction);
-        } finally {
           transaction.end();
-        }
-        Optional<List<Cid>> commits = executor.awaitWrite(() -> commitAfterQueries(transaction));
-        if (commits.isPresent()) {
-          return commits.orElseThrow();
+          Optional<List<Cid>> commits = executor.awaitWrite(() -> commitAfterQueries(transaction));
+          if (commits.isPresent()) {
+            return commits.orElseThrow();
+          }
+        } finally {
+          transaction.close();
         }
       }
       throw ApiBridge.newTransactionConflictException();
@@ -104,7 +105,8 @@ public final class TransactionRunner {
                               ? commitAsync(call, result, attemptsLeft - 1)
                               : CompletableFuture.completedFuture(
                                   result.apply(callResult, commits.orElseThrow()));
-                        }));
+                        }))
+        .whenComplete((done, failure) -> transaction.close());
   }
 
   private CompletionStage<Optional<List<Cid>>> commitAfterQueries(OpenTransaction transaction) {

@@ -184,4 +184,19 @@ final class TransactionalAccess implements CollectionAccess {
         && readSet.entrySet().stream()
             .allMatch(item -> scope.get(item.getKey()).equals(item.getValue()));
   }
+
+  @Override
+  public void afterCommit(Runnable action) {
+    transaction.afterEnd(
+        isCommitted -> {
+          if (isCommitted) {
+            action.run();
+          }
+        });
+  }
+
+  @Override
+  public void afterEnd(Runnable action) {
+    transaction.afterEnd(isCommitted -> action.run());
+  }
 }

@@ -110,7 +110,7 @@ public final class LocalCollection {
   }
 
   public CollectionWriter writer(CollectionAccess target) {
-    return new CollectionWriter(scope, target, indexes, schema, entropy);
+    return new CollectionWriter(scope, target, indexes, schema, entropy, orderedIds::takeIfFresh);
   }
 
   public UpdateRunner updates(CollectionWriter writer) {

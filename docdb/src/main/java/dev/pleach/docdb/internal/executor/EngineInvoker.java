@@ -85,7 +85,8 @@ public final class EngineInvoker {
   /**
    * Runs a call that changes data, so that an interrupt cannot hide the outcome from the caller.
    * Once the call has begun, {@link #await} ignores interrupts, and the interrupt status is set
-   * again when the call ends. The call must therefore not wait for peers. Calls may be nested.
+   * again when the call ends. The call must therefore wait for peers only with a deadline. Calls
+   * may be nested.
    *
    * @throws IllegalStateException if the thread is already interrupted; the call is not run
    */

@@ -83,7 +83,7 @@ public final class DocumentEraser {
     Stream<Value> deleted =
         requiredId == null
             ? deletedIds().stream()
-            : Stream.of(requiredId)
+            : Stream.of(DocumentIds.normalize(requiredId))
                 .filter(DocumentIds::isValid)
                 .filter(id -> scope.get(id).isEmpty());
     return deleted

@@ -9,6 +9,8 @@ import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.WallClock;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -21,6 +23,7 @@ public final class OrderedIdGenerator {
   private static final String PREFIX = "t-";
   private static final int DIGITS = 2 * Long.BYTES;
   private static final int COUNTER_BITS = 12;
+  private static final int FRESH_IDS_MAX = 1_024;
 
   /**
    * A time in the year 10889. Ids after this time do not advance the clock, so that no writer can
@@ -30,6 +33,9 @@ public final class OrderedIdGenerator {
 
   /** The clock value of the last generated id, which may not be inserted yet. */
   private final AtomicLong lastClock = new AtomicLong();
+
+  /** The latest generated ids that no write has used. */
+  private final Set<Value> fresh = new LinkedHashSet<>();
 
   private final CollectionScope scope;
   private final CollectionIndexes indexes;
@@ -50,10 +56,27 @@ public final class OrderedIdGenerator {
     long clock = lastClock.updateAndGet(before -> Math.max(before + 1, minimum));
     byte[] random = new byte[Long.BYTES];
     entropy.fill(random);
-    return PREFIX
-        + Hex.format(ByteBuffer.allocate(Long.BYTES).putLong(clock).array())
-        + "-"
-        + Hex.format(random);
+    String id =
+        PREFIX
+            + Hex.format(ByteBuffer.allocate(Long.BYTES).putLong(clock).array())
+            + "-"
+            + Hex.format(random);
+    if (scope.needsLeases()) {
+      addFresh(Value.of(id));
+    }
+    return id;
+  }
+
+  private synchronized void addFresh(Value id) {
+    fresh.add(id);
+    if (fresh.size() > FRESH_IDS_MAX) {
+      fresh.remove(fresh.iterator().next());
+    }
+  }
+
+  /** Returns true at the first call for a recently generated id. */
+  public synchronized boolean takeIfFresh(Value id) {
+    return fresh.remove(id);
   }
 
   private long greatestStoredClock() {

@@ -10,10 +10,12 @@ import dev.pleach.docdb.internal.access.CommitLimit;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.schema.SchemaValidation;
+import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.EditHooks;
 import dev.pleach.docdb.internal.undo.UndoRecording;
 import dev.pleach.docdb.internal.undo.UndoStep;
 import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.Transaction;
 import java.util.ArrayList;
@@ -49,7 +51,13 @@ public record StepReverter(
       return Result.NOTHING;
     }
     UndoRecording recording = new UndoRecording();
+    List<PartialSync.Lease> leases = new ArrayList<>();
     try {
+      parts.stream()
+          .map(UndoStep.Part::scope)
+          .distinct()
+          .filter(CollectionScope::needsLeases)
+          .forEach(scope -> lease(scope, parts, leases));
       List<Cid> commits = executor.runWrite(() -> commit(parts, isAllOrNone, recording));
       List<UndoStep.Part> written = recording.parts();
       return written.isEmpty()
@@ -60,6 +68,25 @@ public record StepReverter(
               commits);
     } catch (PartialUndoException e) {
       return Result.NOTHING;
+    } finally {
+      leases.forEach(PartialSync.Lease::release);
+    }
+  }
+
+  private void lease(
+      CollectionScope scope, List<UndoStep.Part> all, List<PartialSync.Lease> leases) {
+    List<UndoStep.Part> parts = all.stream().filter(part -> part.scope().equals(scope)).toList();
+    PartialSync.Lease lease =
+        executor.awaitWrite(
+            () -> scope.lease(parts.stream().map(UndoStep.Part::originalName).toList()));
+    leases.add(lease);
+    if (parts.stream()
+        .anyMatch(
+            part -> lease.history(part.name().documentId()) != PartialSync.History.AVAILABLE)) {
+      throw new IllegalStateException(
+          "nothing was reverted, because a document of '"
+              + scope.name()
+              + "' was evicted from this device; connect to a peer with the whole collection, and repeat the call");
     }
   }
 

@@ -55,7 +55,7 @@ public final class SchemaVersion {
     this.schema = schema;
     this.replica = replica;
     this.events = events;
-    this.name = scope.idMapper().originalName(Value.NULL);
+    this.name = scope.idMapper().schemaVersionName();
     this.document = scope.idMapper().resolve(name).documentId();
   }
 

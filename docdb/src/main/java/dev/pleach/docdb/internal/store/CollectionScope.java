@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.store;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
@@ -10,9 +11,11 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.replica.DocumentListener;
+import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.ViewFunction;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -165,6 +168,16 @@ public final class CollectionScope {
   /** Returns the number of documents that were added to the view since startup. */
   public long derivedCount() {
     return primaryIndex.indexedCount();
+  }
+
+  /** Returns true if a write must {@link #lease} its documents first. */
+  public boolean needsLeases() {
+    return replica.partialSync().needsLeases(id());
+  }
+
+  /** Calls {@link PartialSync#lease}. */
+  public CompletionStage<PartialSync.Lease> lease(List<DocumentName> originalNames) {
+    return replica.partialSync().lease(id(), originalNames, true);
   }
 
   public DocumentMaterializer materializer() {

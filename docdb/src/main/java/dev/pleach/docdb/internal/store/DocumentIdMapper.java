@@ -55,6 +55,11 @@ public final class DocumentIdMapper {
     return resolve(originalName(id));
   }
 
+  /** Returns the original name of the document that contains the schema version. */
+  public DocumentName schemaVersionName() {
+    return originalName(Value.NULL);
+  }
+
   public DocumentName resolve(DocumentName originalName) {
     return erasures.current(originalName);
   }

@@ -68,7 +68,8 @@ public final class PrimaryIndex implements ViewFunction {
   }
 
   /** Returns the document with an {@code _id}. */
-  Optional<Document> get(CollectionView view, Value id) {
+  Optional<Document> get(CollectionView view, Value requested) {
+    Value id = DocumentIds.normalize(requested);
     if (!DocumentIds.isValid(id)) {
       return Optional.empty();
     }

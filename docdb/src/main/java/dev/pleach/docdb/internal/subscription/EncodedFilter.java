@@ -11,6 +11,7 @@ import dev.pleach.docdb.internal.filter.FilterParser;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.replica.DocumentSelection;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -86,5 +87,30 @@ public final class EncodedFilter {
     return value instanceof Value.MapValue map && map.entries().size() == 1
         ? Optional.ofNullable(map.entries().get(key))
         : Optional.empty();
+  }
+
+  /** Returns the ids that a filter requires by equality or by {@code $in}. */
+  public static List<Value> namedIds(Filter filter) {
+    try {
+      return ApiBridge.requiredId(filter)
+          .map(List::of)
+          .orElseGet(() -> idsIn(ApiBridge.filterValue(filter)));
+    } catch (InvalidQueryException e) {
+      return List.of(); // The filter has no document form.
+    }
+  }
+
+  private static List<Value> idsIn(Value filter) {
+    List<Value> ids = new ArrayList<>();
+    if (filter instanceof Value.MapValue map) {
+      if (map.entries().get(Document.ID) instanceof Value.MapValue operand
+          && operand.entries().get("$in") instanceof Value.ListValue list) {
+        list.values().forEach(id -> ids.add(DocumentIds.normalize(id)));
+      }
+      if (map.entries().get("$and") instanceof Value.ListValue parts) {
+        parts.values().forEach(part -> ids.addAll(idsIn(part)));
+      }
+    }
+    return ids;
   }
 }

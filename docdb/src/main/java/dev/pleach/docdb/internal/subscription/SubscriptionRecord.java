@@ -13,6 +13,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StateStore;
+import dev.pleach.replica.DocumentSelection;
 import dev.pleach.replica.PartialSync;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,11 +92,9 @@ public record SubscriptionRecord(
 
   public PartialSync.Limits toLimits(DocumentIdMapper idMapper) {
     return new PartialSync.Limits(
-        isPartial
-            ? Optional.of(EncodedFilter.selection(filters.values(), idMapper))
-            : Optional.empty(),
+        isPartial ? Optional.of(selection(filters.values(), idMapper)) : Optional.empty(),
         isPartial ? cacheSize : 0,
-        peerFilters(filter -> EncodedFilter.selection(List.of(filter), idMapper)));
+        peerFilters(filter -> selection(List.of(filter), idMapper)));
   }
 
   /** Returns the write that stores this record, which is a deletion for {@link #none}. */
@@ -162,5 +161,14 @@ public record SubscriptionRecord(
         .entries()
         .forEach((key, filter) -> filters.put(key, (Value.ByteString) filter));
     return filters;
+  }
+
+  /** Also selects the schema version, which no filter matches. */
+  private static DocumentSelection selection(
+      java.util.Collection<Value.ByteString> filters, DocumentIdMapper idMapper) {
+    DocumentSelection selected = EncodedFilter.selection(filters, idMapper);
+    return selected.names().size() == DocumentSelection.NAMES_MAX
+        ? selected
+        : selected.union(new DocumentSelection(List.of(), List.of(idMapper.schemaVersionName())));
   }
 }

@@ -1,6 +1,45 @@
 package dev.pleach.docdb.internal.update;
 
+import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.FieldPath;
 
 /** One validated operator of an update, together with the path that the operator applies to. */
-public record UpdateStep(FieldPath path, UpdateAction action, boolean isForInsertOnly) {}
+public record UpdateStep(FieldPath path, UpdateAction action, Kind kind) {
+  /** How a step depends on the current value. */
+  public enum Kind {
+    /** The step applies only to a new document. */
+    INSERT_ONLY,
+    /** The step sets or removes the value. */
+    ASSIGNMENT,
+    /** The step adds to whatever value exists. */
+    ADDITION,
+    /** The step reads the value. */
+    COMPUTATION;
+
+    static Kind of(String operator, Value operand) {
+      return switch (operator) {
+        case "$setOnInsert" -> INSERT_ONLY;
+        case "$set", "$unset", "$currentDate" -> ASSIGNMENT;
+        case "$inc" -> ADDITION;
+        case "$push" ->
+            operand instanceof Value.MapValue map
+                    && map.entries().containsKey("$each")
+                    && map.entries().size() > 1
+                ? COMPUTATION
+                : ADDITION;
+        default -> COMPUTATION;
+      };
+    }
+  }
+
+  public boolean isForInsertOnly() {
+    return kind == Kind.INSERT_ONLY;
+  }
+
+  /** Returns true if the result depends on the current value, or on the elements of a list. */
+  public boolean readsDocument() {
+    return kind == Kind.COMPUTATION
+        || path.hasPositions()
+        || path.parts().stream().anyMatch(part -> FieldPath.index(part).isPresent());
+  }
+}

@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.value;
 
 import dev.pleach.dag.Multibase;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.port.Entropy;
 
@@ -39,6 +40,24 @@ public final class DocumentIds {
           };
       default -> false;
     };
+  }
+
+  /**
+   * Converts a whole number of another type to the integer id that the number equals in a filter.
+   */
+  public static Value normalize(Value id) {
+    if (isValid(id)
+        || !(id.kind() == Value.Kind.FLOAT || TypedValue.type(id) == TypedValue.Type.DECIMAL)) {
+      return id;
+    }
+    try {
+      return Document.of(Document.ID, id)
+          .decimal(Document.ID)
+          .<Value>map(number -> Value.of(number.longValueExact()))
+          .orElse(id);
+    } catch (ArithmeticException e) {
+      return id;
+    }
   }
 
   private static boolean isInRange(int length) {

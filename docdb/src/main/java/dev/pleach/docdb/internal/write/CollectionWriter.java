@@ -25,6 +25,7 @@ import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
+import dev.pleach.docdb.internal.subscription.EncodedFilter;
 import dev.pleach.docdb.internal.update.DocumentLimits;
 import dev.pleach.docdb.internal.update.UpdateTarget;
 import dev.pleach.docdb.internal.value.DocumentIds;
@@ -35,6 +36,7 @@ import dev.pleach.docdb.internal.value.TypedValue;
 import dev.pleach.port.Entropy;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.EditResult;
+import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.UnknownScopeException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -46,7 +48,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Translates the write calls of a collection into edits. The documents to edit are looked up in the
@@ -59,18 +64,71 @@ public final class CollectionWriter {
   private final CollectionIndexes indexes;
   private final CollectionSchema schema;
   private final Entropy entropy;
+  private final Predicate<Value> isFreshId;
+  private final Optional<WriteLease> lease;
 
+  /**
+   * Creates a writer.
+   *
+   * @param isFreshId true for an id that this device has just generated, and that no peer can have
+   */
   public CollectionWriter(
       CollectionScope scope,
       CollectionAccess access,
       CollectionIndexes indexes,
       CollectionSchema schema,
-      Entropy entropy) {
+      Entropy entropy,
+      Predicate<Value> isFreshId) {
+    this.isFreshId = isFreshId;
+    this.lease = Optional.empty();
     this.scope = scope;
     this.access = access;
     this.indexes = indexes;
     this.schema = schema;
     this.entropy = entropy;
+  }
+
+  private CollectionWriter(CollectionWriter base, PartialSync.Lease lease) {
+    this.scope = base.scope;
+    this.access = base.access;
+    this.indexes = base.indexes;
+    this.schema = base.schema;
+    this.entropy = base.entropy;
+    this.isFreshId = base.isFreshId;
+    this.lease = Optional.of(new WriteLease(scope, access, lease));
+  }
+
+  /**
+   * Runs a call with a writer for which the documents that a filter names by {@code _id} are local.
+   */
+  <T> CompletionStage<T> withDocuments(
+      Filter filter, Function<CollectionWriter, CompletionStage<T>> call) {
+    return withDocuments(() -> EncodedFilter.namedIds(filter).stream(), call);
+  }
+
+  <T> CompletionStage<T> withDocuments(
+      Supplier<Stream<Value>> ids, Function<CollectionWriter, CompletionStage<T>> call) {
+    List<Value> named =
+        lease.isEmpty() && scope.needsLeases()
+            ? ids.get().filter(DocumentIds::isValid).filter(isFreshId.negate()).toList()
+            : List.of();
+    if (named.isEmpty()) {
+      return call.apply(this);
+    }
+    return scope
+        .lease(named.stream().map(scope.idMapper()::originalName).toList())
+        .thenCompose(
+            granted ->
+                Tasks.start(() -> call.apply(new CollectionWriter(this, granted)))
+                    .whenComplete((result, failure) -> access.afterEnd(granted::release)));
+  }
+
+  private boolean lacksContent(Value id) {
+    return lease.filter(one -> one.lacksContent(id)).isPresent();
+  }
+
+  private void onApplied(Value id, Change change, boolean isApplied) {
+    lease.filter(any -> isApplied).ifPresent(one -> one.onApplied(id, change));
   }
 
   /** The outcome of one edit. Must be used only on the engine thread. */
@@ -99,6 +157,22 @@ public final class CollectionWriter {
   /** Changes a matching document. Called on the engine thread. */
   public interface Change {
     void apply(DocumentEditor editor, DocumentSnapshot state, Document current);
+
+    /**
+     * Returns the keys of the fields that the change sets or removes, or empty if the change
+     * depends on current values.
+     */
+    default Optional<List<List<String>>> assignedPaths() {
+      return Optional.empty();
+    }
+  }
+
+  /** A change that determines all fields. */
+  interface Overwrite extends Change {
+    @Override
+    default Optional<List<List<String>>> assignedPaths() {
+      return Optional.of(List.of(List.of()));
+    }
   }
 
   /** The result of a write to a single document, with the states before and after the write. */
@@ -135,6 +209,13 @@ public final class CollectionWriter {
    * {@code _id}.
    */
   CompletionStage<InsertManyResult> insert(List<Document> documents, Change writeDocument) {
+    return withDocuments(
+        () -> documents.stream().flatMap(one -> one.id().stream()),
+        writer -> writer.insertLocally(documents, writeDocument));
+  }
+
+  private CompletionStage<InsertManyResult> insertLocally(
+      List<Document> documents, Change writeDocument) {
     List<Value> ids = new ArrayList<>(documents.size());
     InsertBatches<DocumentEdit> batches = new InsertBatches<>();
     Set<Value> seenIds = new HashSet<>();
@@ -142,7 +223,7 @@ public final class CollectionWriter {
       Value id = document.id().map(DocumentIds::require).orElseGet(this::newId);
       Document full = document.id().isPresent() ? document : document.with(Document.ID, id);
       int bytes = DocumentLimits.requireDocument(full);
-      if (!seenIds.add(id)) {
+      if (!seenIds.add(id) || lacksContent(id)) {
         throw ApiBridge.newDuplicateIdException(scope.name(), id);
       }
       ids.add(id);
@@ -216,6 +297,10 @@ public final class CollectionWriter {
 
   /** Changes the first matching document in sort order. */
   public CompletionStage<SingleResult> changeOne(Filter filter, Sort sort, Change change) {
+    return withDocuments(filter, writer -> writer.changeOneLocally(filter, sort, change));
+  }
+
+  private CompletionStage<SingleResult> changeOneLocally(Filter filter, Sort sort, Change change) {
     Optional<Value> id = access.firstId(indexes.bind(filter), sort);
     if (id.isEmpty()) {
       return CompletableFuture.completedFuture(SingleResult.NO_MATCH);
@@ -225,12 +310,14 @@ public final class CollectionWriter {
         .thenCompose(
             done ->
                 outcome.matched
-                    ? CompletableFuture.completedFuture(toResult(id.get(), outcome, done.get(0)))
-                    : changeOne(
+                    ? CompletableFuture.completedFuture(
+                        toResult(id.get(), change, outcome, done.get(0)))
+                    : changeOneLocally(
                         filter, sort, change)); // The document no longer matches, so search again.
   }
 
-  private static SingleResult toResult(Value id, Outcome outcome, EditResult done) {
+  private SingleResult toResult(Value id, Change change, Outcome outcome, EditResult done) {
+    onApplied(id, change, true);
     Optional<Document> after =
         done.after().exists()
             ? Optional.of(DocumentIdMapper.materialize(id, done.after()))
@@ -240,7 +327,11 @@ public final class CollectionWriter {
   }
 
   /** Changes every document that matches, in one atomic batch. */
-  public CompletionStage<UpdateResult> changeAll(Filter unboundFilter, Change change) {
+  public CompletionStage<UpdateResult> changeAll(Filter filter, Change change) {
+    return withDocuments(filter, writer -> writer.changeAllLocally(filter, change));
+  }
+
+  private CompletionStage<UpdateResult> changeAllLocally(Filter unboundFilter, Change change) {
     Filter filter = indexes.bind(unboundFilter);
     List<DocumentEdit> edits = new ArrayList<>();
     List<Outcome> outcomes = new ArrayList<>();
@@ -253,12 +344,16 @@ public final class CollectionWriter {
     }
     return commitMany(edits)
         .thenApply(
-            commits ->
-                new UpdateResult(
-                    outcomes.stream().filter(outcome -> outcome.matched).count(),
-                    outcomes.stream().filter(outcome -> outcome.modified).count(),
-                    Optional.empty(),
-                    commits));
+            commits -> {
+              for (int i = 0; i < ids.size(); i++) {
+                onApplied(ids.get(i), change, outcomes.get(i).matched);
+              }
+              return new UpdateResult(
+                  outcomes.stream().filter(outcome -> outcome.matched).count(),
+                  outcomes.stream().filter(outcome -> outcome.modified).count(),
+                  Optional.empty(),
+                  commits);
+            });
   }
 
   /** A change to apply to the document with an {@code _id}, if the document matches the filter. */
@@ -266,6 +361,11 @@ public final class CollectionWriter {
 
   /** Applies a separate change to each of several documents, in one atomic batch. */
   CompletionStage<List<SingleResult>> changeEach(List<Target> targets) {
+    return withDocuments(
+        () -> targets.stream().map(Target::id), writer -> writer.changeEachLocally(targets));
+  }
+
+  private CompletionStage<List<SingleResult>> changeEachLocally(List<Target> targets) {
     List<Outcome> outcomes = targets.stream().map(target -> new Outcome(true)).toList();
     List<DocumentEdit> edits = new ArrayList<>();
     for (int i = 0; i < targets.size(); i++) {
@@ -279,12 +379,17 @@ public final class CollectionWriter {
                     .mapToObj(
                         i ->
                             outcomes.get(i).matched
-                                ? toResult(targets.get(i).id(), outcomes.get(i), done.get(i))
+                                ? toResult(
+                                    targets.get(i).id(),
+                                    targets.get(i).change(),
+                                    outcomes.get(i),
+                                    done.get(i))
                                 : SingleResult.NO_MATCH)
                     .toList());
   }
 
   private DocumentEdit edit(Value id, Filter filter, Change change, Outcome outcome) {
+    lease.ifPresent(one -> one.requireApplicable(id, change));
     Target target = new Target(id, indexes.bind(filter), change);
     return editOf(id, (editor, state) -> changeIfMatched(editor, state, target, outcome));
   }
@@ -337,7 +442,7 @@ public final class CollectionWriter {
    * Deletes all fields, so that no part of the document is live. Values that other writers add
    * concurrently are preserved.
    */
-  public static final Change DELETION = (editor, state, current) -> editor.clear();
+  public static final Change DELETION = (Overwrite) (editor, state, current) -> editor.clear();
 
   /**
    * Returns a change that replaces the fields with those of another document, which must have the
@@ -354,17 +459,18 @@ public final class CollectionWriter {
    */
   static Change uncheckedReplacement(Document document) {
     Document fields = document.without(Document.ID);
-    return (editor, state, current) -> {
-      requireSameId(document, current);
-      Set<String> removed = new TreeSet<>(current.fields().keySet());
-      removed.removeAll(fields.fields().keySet());
-      removed.remove(Document.ID);
-      Value old = current.toValue();
-      removed.forEach(field -> targetOf(editor, state, old, field).unset());
-      fields
-          .fields()
-          .forEach((field, value) -> replace(targetOf(editor, state, old, field), value));
-    };
+    return (Overwrite)
+        (editor, state, current) -> {
+          requireSameId(document, current);
+          Set<String> removed = new TreeSet<>(current.fields().keySet());
+          removed.removeAll(fields.fields().keySet());
+          removed.remove(Document.ID);
+          Value old = current.toValue();
+          removed.forEach(field -> targetOf(editor, state, old, field).unset());
+          fields
+              .fields()
+              .forEach((field, value) -> replace(targetOf(editor, state, old, field), value));
+        };
   }
 
   /**
@@ -415,6 +521,8 @@ public final class CollectionWriter {
     Value id = base.id().map(DocumentIds::require).orElseGet(this::newId);
     Document full = base.with(Document.ID, id);
     DocumentLimits.requireDocument(full);
+    lease.ifPresent(one -> one.requireApplicable(id, change));
+    boolean isUpdate = lacksContent(id);
     Outcome outcome = new Outcome(true);
     DocumentEdit edit =
         editOf(
@@ -429,13 +537,19 @@ public final class CollectionWriter {
                 return;
               }
               write(editor, full);
-              apply(onInsert, editor, state, full);
+              apply(
+                  isUpdate && !(change instanceof Overwrite) ? change : onInsert,
+                  editor,
+                  state,
+                  full);
+              outcome.matched = isUpdate;
+              outcome.modified = isUpdate;
             });
     return commit(List.of(edit))
         .thenApply(
             done ->
                 outcome.matched
-                    ? toResult(id, outcome, done.get(0))
+                    ? toResult(id, change, outcome, done.get(0))
                     : new SingleResult(
                         false,
                         false,

@@ -10,9 +10,12 @@ import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.update.PipelineUpdate;
 import dev.pleach.docdb.internal.update.PositionalResolver;
+import dev.pleach.docdb.internal.update.UpdateStep;
 import dev.pleach.docdb.internal.update.UpdateTarget;
 import dev.pleach.port.WallClock;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.BinaryOperator;
 
 /** An update together with the context of one call: the filter, the array filters, and the time. */
@@ -54,5 +57,17 @@ public final class UpdateCall implements CollectionWriter.Change {
     } else {
       pipeline.apply(root, document, withUnknownFields);
     }
+  }
+
+  @Override
+  public Optional<List<List<String>>> assignedPaths() {
+    List<UpdateStep> steps = ApiBridge.steps(update);
+    return !pipeline.stages().isEmpty() || steps.stream().anyMatch(UpdateStep::readsDocument)
+        ? Optional.empty()
+        : Optional.of(
+            steps.stream()
+                .filter(step -> step.kind() == UpdateStep.Kind.ASSIGNMENT)
+                .map(step -> step.path().parts())
+                .toList());
   }
 }

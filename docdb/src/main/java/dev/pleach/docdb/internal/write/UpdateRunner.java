@@ -5,12 +5,15 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
+import dev.pleach.docdb.UpdateResult;
 import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
+import dev.pleach.docdb.internal.subscription.EncodedFilter;
 import dev.pleach.port.WallClock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Updates or replaces the first matching document, and inserts a document if none matches and an
@@ -41,24 +44,50 @@ public final class UpdateRunner {
       Filter unboundFilter, Sort sort, Update update, UpdateOptions options) {
     Filter filter = indexes.bind(unboundFilter);
     UpdateCall call = newCall(filter, update, options);
-    return upsertIfUnmatched(
-        writer.changeOne(filter, sort, call), options, () -> upsert(filter, call));
+    return writer.withDocuments(
+        filter,
+        local ->
+            upsertIfUnmatched(
+                local.changeOne(filter, sort, call), options, () -> upsert(local, filter, call)));
   }
 
-  public CompletionStage<CollectionWriter.SingleResult> upsert(Filter filter, UpdateCall call) {
-    return writer.upsert(filter, Upsert.fields(filter), call, call::applyToNew);
+  public CompletionStage<UpdateResult> updateMany(
+      Filter filter, Update update, UpdateOptions options) {
+    UpdateCall call = newCall(filter, update, options);
+    return writer.withDocuments(
+        filter,
+        local ->
+            local
+                .changeAll(filter, call)
+                .thenCompose(
+                    result ->
+                        result.matchedCount() > 0 || !options.isUpsert()
+                            ? CompletableFuture.completedFuture(result)
+                            : upsert(local, filter, call)
+                                .thenApply(CollectionWriter.SingleResult::toUpdateResult)));
+  }
+
+  private static CompletionStage<CollectionWriter.SingleResult> upsert(
+      CollectionWriter local, Filter filter, UpdateCall call) {
+    return local.upsert(filter, Upsert.fields(filter), call, call::applyToNew);
   }
 
   public CompletionStage<CollectionWriter.SingleResult> replace(
       Filter unboundFilter, Sort sort, Document document, UpdateOptions options) {
     Filter filter = indexes.bind(unboundFilter);
     CollectionWriter.Change replacement = replacement(document);
-    return upsertIfUnmatched(
-        writer.changeOne(filter, sort, replacement),
-        options,
-        () ->
-            writer.upsert(
-                filter, Upsert.replacement(filter, document), replacement, Upsert.NO_CHANGE));
+    return writer.withDocuments(
+        () -> Stream.concat(EncodedFilter.namedIds(filter).stream(), document.id().stream()),
+        local ->
+            upsertIfUnmatched(
+                local.changeOne(filter, sort, replacement),
+                options,
+                () ->
+                    local.upsert(
+                        filter,
+                        Upsert.replacement(filter, document),
+                        replacement,
+                        Upsert.NO_CHANGE)));
   }
 
   private static CompletionStage<CollectionWriter.SingleResult> upsertIfUnmatched(

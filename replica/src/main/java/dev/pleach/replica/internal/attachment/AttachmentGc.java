@@ -129,6 +129,12 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   }
 
   @Override
+  public void hiddenChanged(DocumentId document) {
+    referrers.rescan(document);
+    scheduleUpdate();
+  }
+
+  @Override
   public void chunksRestored() {
     referrers.rescanAll();
     scheduleUpdate();

@@ -312,7 +312,9 @@ final class ChunkReferrers {
     }
     hasRows = true;
     scan.mentioned.values().forEach(chunkSets::adoptIfStored);
-    Optional<Set<Digest>> current = name.map(one -> currentReferences(one).orElse(everReferenced));
+    Optional<Set<Digest>> current =
+        name.map(one -> currentReferences(one).orElse(everReferenced))
+            .filter(named -> named.isEmpty() || !local.hidden().contains(document));
     for (Digest id : everReferenced) {
       Optional<Boolean> oldReference = Optional.ofNullable(before.get(id));
       boolean isPurged = isHistoryKnown && !scan.mentionedInHistory.contains(id);

@@ -116,7 +116,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   /** Publishes the blocks after {@code formerHeads}, which had waited for their transaction. */
   void afterRelease(DocumentName name, Frontier formerHeads) {
     DocumentId id = name.documentId();
-    if (subscriptions.isWatched(name.scope(), id)) {
+    if (isWatched(name)) {
       try {
         List<Block> added = gate.blocksAfter(id, formerHeads);
         CachedDocument document = documents.open(name);
@@ -258,10 +258,11 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
         && (!local.corruption().isCorrupt(id) || documents.findCached(id).isPresent());
   }
 
-  /** Subscribers are not notified of purge records, which have no state. */
+  /** Subscribers are not notified of purge records, which have no state, or of hidden documents. */
   private boolean isWatched(DocumentName name) {
     return name.rootType() != PurgeRecord.ROOT_TYPE
-        && subscriptions.isWatched(name.scope(), name.documentId());
+        && subscriptions.isWatched(name.scope(), name.documentId())
+        && !local.hidden().contains(name.documentId());
   }
 
   private void notifySubscribers(

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.commit;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
@@ -12,6 +13,7 @@ import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PartialScopeRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -111,14 +113,19 @@ public final class Committer {
     }
   }
 
-  boolean isWaitingForTransaction(DocumentId document) {
-    return gate.contains(document);
+  boolean hasInvisibleBlocks(DocumentId document) {
+    return gate.hidesBlocksOf(document);
+  }
+
+  /** Removes documents from the views, and keeps their blocks. */
+  public void hide(List<DocumentName> names) {
+    pipeline.commit(new HidingCommit(local.hidden(), derived, publisher, names));
   }
 
   /** Checks that a document can be edited, and makes all its stored blocks visible. */
   void prepareEdit(DocumentId document) {
     local.blocks().requireAppendable(document);
-    releaser.releaseForEdit(document);
+    releaser.releaseForEdit(List.of(document));
   }
 
   /**
@@ -184,7 +191,7 @@ public final class Committer {
   private void publish(DocumentId id, WriteBatch.DocumentWrite write, Optional<PeerId> from) {
     publisher.afterNewBlocks(id, write, from.isEmpty());
     if (from.isPresent()) {
-      author.onBlocksReceived(write.name().scope(), write.blocks());
+      author.onBlocksReceived(write.blocks(), () -> mayBeEvicted(write.name()));
     }
     ScopeAccess access = scopes.access(write.name().scope());
     if (access != ScopeAccess.PUBLIC
@@ -204,6 +211,11 @@ public final class Committer {
    */
   public void trim() {
     documents.trim();
+  }
+
+  private boolean mayBeEvicted(DocumentName name) {
+    return PartialScopeRecord.exists(local.store(), name.scope())
+        || local.evictedWrites().find(name.scope(), name.documentId()).isPresent();
   }
 
   private void notifyListeners(
@@ -257,7 +269,7 @@ public final class Committer {
       parts.addAll(
           derived.forNewBlocks(
               writeBatches,
-              id -> !local.corruption().isCorrupt(id) && !gate.contains(id),
+              id -> !local.corruption().isCorrupt(id) && !gate.hidesBlocksOf(id),
               from.isPresent()));
       if (!gateChange.records().isEmpty()) {
         parts.add(releaser.toBatch(gateChange, writeBatches));

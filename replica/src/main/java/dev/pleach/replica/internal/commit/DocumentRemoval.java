@@ -18,6 +18,7 @@ import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.CorruptionTracker;
+import dev.pleach.replica.internal.store.HiddenDocuments;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.OwnPurges;
 import dev.pleach.replica.internal.store.PartialScopeRecord;
@@ -233,6 +234,9 @@ public final class DocumentRemoval {
           if (cause == ChangeCause.ERASED || PartialScopeRecord.exists(store, name.scope())) {
             publisher.stateIfWatched(name).ifPresent(state -> statesBefore.put(id, state));
           }
+          if (local.hidden().contains(id)) {
+            states.add(HiddenDocuments.deletion(id));
+          }
           if (local.corruption().isCorrupt(id)) {
             states.add(CorruptionTracker.deleteMark(id));
           }
@@ -299,6 +303,7 @@ public final class DocumentRemoval {
           local.rows().packs().invalidate(id);
           documents.evict(id);
           local.purges().evict(id);
+          local.hidden().remove(id);
           replica.onHeadsChanged(
               name.scope(), id, heads.getOrDefault(id, Frontier.EMPTY), Frontier.EMPTY);
           local.corruption().clearMark(id);

@@ -1,18 +1,21 @@
 package dev.pleach.replica.internal.commit;
 
 import dev.pleach.dag.AuthorId;
-import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.block.Block;
+import dev.pleach.port.Batch;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
-import dev.pleach.replica.internal.store.PartialScopeRecord;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +37,7 @@ public final class LocalAuthor {
   private volatile SigningKey key;
   private volatile AuthorId id;
   private boolean isWritten;
+  private final Set<AuthorId> all = new TreeSet<>();
 
   public LocalAuthor(KeyStore keys, Store store) {
     this.keys = keys;
@@ -41,6 +45,8 @@ public final class LocalAuthor {
     this.key = keys.authorKey();
     this.id = AuthorId.of(key.publicKey());
     this.isWritten = store.states().get(RECORD + id.hex()).isPresent();
+    all.addAll(formerAuthors());
+    all.add(id);
   }
 
   public AuthorId id() {
@@ -78,10 +84,9 @@ public final class LocalAuthor {
    * Called with new blocks from another device. Switches to a new key if the current author wrote
    * one of the blocks.
    */
-  void onBlocksReceived(ScopeId scope, List<Block> blocks) {
-    // A partial scope evicts and receives this device's blocks routinely.
+  void onBlocksReceived(List<Block> blocks, BooleanSupplier mayBeEvicted) {
     if (blocks.stream().anyMatch(block -> block.author().equals(id))
-        && !PartialScopeRecord.exists(store, scope)) {
+        && !mayBeEvicted.getAsBoolean()) {
       renewKey();
     }
   }
@@ -89,13 +94,9 @@ public final class LocalAuthor {
   private void renewKey() {
     AuthorId previous = id;
     try {
-      SigningKey newKey = keys.renewAuthorKey();
-      if (newKey.publicKey().equals(key.publicKey())) {
-        // This key store cannot renew its key. Forked blocks still take effect.
+      if (!switchKey()) {
         return;
       }
-      key = newKey;
-      id = AuthorId.of(newKey.publicKey());
       LOG.warn(
           "received blocks that this device wrote but does not have: its data was"
               + " restored from a backup, documents were evicted locally, or another device"
@@ -103,9 +104,50 @@ public final class LocalAuthor {
               + " and nothing is lost",
           id.hex(),
           previous.hex());
-      isWritten = false;
     } catch (StoreException e) {
       LOG.warn("cannot create a new author key, so the old key stays in use: {}", e.getMessage());
     }
+  }
+
+  /** Returns false if the key store cannot renew its key. Forked blocks still take effect. */
+  private boolean switchKey() {
+    SigningKey newKey = keys.renewAuthorKey();
+    if (newKey.publicKey().equals(key.publicKey())) {
+      return false;
+    }
+    key = newKey;
+    id = AuthorId.of(newKey.publicKey());
+    all.add(id);
+    isWritten = false;
+    return true;
+  }
+
+  /**
+   * Switches to a new key, because the next write cannot continue an evicted chain of the current
+   * key.
+   */
+  public void renewAfterEviction() {
+    store.commit(
+        Batch.ofStates(
+            List.of(
+                StateRecord.put(StoreSchema.Records.RETIRED_AUTHORS + id.hex(), new byte[] {1}))));
+    boolean unused = switchKey();
+  }
+
+  /** Returns the former authors that were replaced because of a restore or a copy. */
+  public List<AuthorId> copiedAuthors() {
+    return formerAuthors().stream()
+        .filter(
+            one -> store.states().get(StoreSchema.Records.RETIRED_AUTHORS + one.hex()).isEmpty())
+        .toList();
+  }
+
+  /** Returns the current and the former authors. Must be called on the engine thread. */
+  public Set<AuthorId> all() {
+    return Collections.unmodifiableSet(all);
+  }
+
+  public boolean isLocal(AuthorId author) {
+    return all.contains(author);
   }
 }

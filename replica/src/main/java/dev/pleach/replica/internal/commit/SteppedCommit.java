@@ -166,7 +166,7 @@ final class SteppedCommit<R> {
     boolean isUnchanged = writeBatch.entry(id).equals(base.entry());
     if (!created.isEmpty()
         && (!context.local().tombstones().current(base.requestedName()).equals(name)
-            || context.committer().isWaitingForTransaction(id)
+            || context.committer().hasInvisibleBlocks(id)
             || !(isUnchanged || continuesStoredBlocks(created, writeBatch)))) {
       throw new SteppedEdits.ConflictException();
     }

@@ -154,7 +154,7 @@ public final class TransactionCutoff {
   private boolean isMissing(Chain chain, TransactionMarker.Part part) {
     AuthorId author = chain.last.orElseThrow().author();
     return (!partialScopes.contains(part.scope())
-            && gate.isMissing(new TransactionDependencies.Dependency(part, author)))
+            && gate.isMissing(new TransactionMarker.Dependency(part, author)))
         || limits.getOrDefault(part.document(), Map.of()).getOrDefault(author, Long.MAX_VALUE)
             < part.seq();
   }

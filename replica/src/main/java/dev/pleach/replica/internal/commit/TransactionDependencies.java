@@ -1,7 +1,7 @@
 package dev.pleach.replica.internal.commit;
 
-import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.replica.internal.commit.TransactionMarker.Dependency;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,9 +25,6 @@ import java.util.function.Predicate;
 final class TransactionDependencies {
   private final Map<DocumentId, Node> waiting = new HashMap<>();
   private final Map<DocumentId, Set<DocumentId>> referencedBy = new HashMap<>();
-
-  /** A required part of a transaction, and the author of the transaction. */
-  record Dependency(TransactionMarker.Part part, AuthorId author) {}
 
   private static final class Node {
     final Set<DocumentId> referenced = new LinkedHashSet<>();
@@ -75,6 +72,19 @@ final class TransactionDependencies {
   /** Ignores the missing parts of a document. The caller must then call {@link #takeReady}. */
   void clearMissing(DocumentId document) {
     Optional.ofNullable(waiting.get(document)).ifPresent(node -> node.missing.clear());
+  }
+
+  /** Returns the documents that lack a part. */
+  List<DocumentId> lacking(Dependency dependency) {
+    DocumentId other = dependency.part().document();
+    return referencedBy.getOrDefault(other, Set.of()).stream()
+        .filter(
+            one ->
+                Objects.requireNonNull(waiting.get(one))
+                    .missing
+                    .getOrDefault(other, List.of())
+                    .contains(dependency))
+        .toList();
   }
 
   Set<DocumentId> referencedDocuments() {

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.commit;
 
+import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
@@ -18,6 +19,7 @@ import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.HiddenDocuments;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
@@ -42,8 +44,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Delays the visibility of a transaction until all of its parts have arrived. A document that has
  * received a part of an incomplete transaction <i>waits</i>: readers, views and subscribers see its
- * earlier state. The document's blocks are stored and synced as usual. Must be used only on the
- * engine thread.
+ * earlier state. The document's blocks are stored and synced as usual. A {@linkplain
+ * HiddenDocuments hidden document} shows no state until this device wants the document again. Must
+ * be used only on the engine thread.
  *
  * <p>Each waiting document has a state record named {@code held/} plus the document id in
  * hexadecimal. The value is the start of the wait in milliseconds since 1970 (8 bytes), followed by
@@ -71,6 +74,7 @@ public final class TransactionGate {
   private final WallClock clock;
   private final TransactionSequenceLock sequenceLock = new TransactionSequenceLock();
   private boolean isReleasing;
+  private BiPredicate<DocumentName, DocumentSnapshot> isWanted = (name, state) -> true;
 
   /** Caches the scopes of the waiting documents. */
   private Optional<Set<ScopeId>> waitingScopes = Optional.empty();
@@ -86,9 +90,11 @@ public final class TransactionGate {
    *
    * @param released the documents that stop waiting, each with the heads that were visible during
    *     the wait
+   * @param revealed the released documents that are no longer hidden
    */
-  record Change(Map<DocumentId, Frontier> released, List<StateRecord> records) {
-    static final Change NONE = new Change(Map.of(), List.of());
+  record Change(
+      Map<DocumentId, Frontier> released, List<DocumentId> revealed, List<StateRecord> records) {
+    static final Change NONE = new Change(Map.of(), List.of(), List.of());
   }
 
   /**
@@ -109,6 +115,26 @@ public final class TransactionGate {
     this.documents = documents;
     this.clock = clock;
     this.maySync = maySync;
+  }
+
+  /** Sets the test that decides whether a hidden document is shown in its new state. */
+  public void setRevealCondition(BiPredicate<DocumentName, DocumentSnapshot> condition) {
+    isWanted = condition;
+  }
+
+  /** Returns true if a document is waiting or hidden. */
+  boolean hidesBlocksOf(DocumentId document) {
+    return contains(document) || local.hidden().contains(document);
+  }
+
+  /** Returns the missing parts that a waiting document refers to. */
+  public List<TransactionMarker.Dependency> missingParts(DocumentId document) {
+    return dependencies.missing(document);
+  }
+
+  /** Returns true if some document waits for a part. */
+  public boolean isAwaited(TransactionMarker.Dependency part) {
+    return !isEmpty() && !dependencies.lacking(part).isEmpty();
   }
 
   public TransactionSequenceLock sequenceLock() {
@@ -181,8 +207,11 @@ public final class TransactionGate {
     return isEmpty() ? Set.of() : dependencies.waitingFor(document);
   }
 
-  /** Returns a waiting document at its visible heads, or empty if the document is not waiting. */
+  /** Returns a waiting or hidden document at its visible heads, or empty for any other document. */
   public Optional<CachedDocument> visibleVersion(DocumentId document) {
+    if (local.hidden().contains(document)) {
+      return local.name(document).map(documents::empty);
+    }
     return Optional.ofNullable(waiting().get(document))
         .flatMap(wait -> local.name(document).map(name -> mergeUpTo(name, wait.visibleVersion())));
   }
@@ -199,13 +228,13 @@ public final class TransactionGate {
     if (from.isPresent()) {
       writeBatches.forEach(writeBatch -> writes.putAll(writeBatch.documentWrites()));
     }
-    Predicate<TransactionDependencies.Dependency> isMissing =
+    Predicate<TransactionMarker.Dependency> isMissing =
         dependency -> !isSatisfiedBy(writes, dependency) && isMissing(dependency);
     List<DocumentId> changed = new ArrayList<>();
     writes.forEach(
         (id, write) -> {
           changed.addAll(hasWaiting ? dependencies.onDocumentChanged(id, isMissing) : List.of());
-          for (TransactionDependencies.Dependency dependency :
+          for (TransactionMarker.Dependency dependency :
               dependenciesOf(write.name(), write.blocks())) {
             if (maySync.test(from.orElseThrow(), dependency.part().scope())) {
               dependencies.add(id, dependency, isMissing.test(dependency));
@@ -213,7 +242,19 @@ public final class TransactionGate {
             }
           }
         });
-    Change change = release(dependencies.takeReady(changed));
+    Set<DocumentId> ready = new LinkedHashSet<>(dependencies.takeReady(changed));
+    writes.keySet().stream()
+        .filter(id -> local.hidden().contains(id) && !dependencies.contains(id))
+        .forEach(ready::add);
+    Change change =
+        release(
+            ready,
+            id ->
+                isWantedWith(
+                    id,
+                    Optional.ofNullable(writes.get(id))
+                        .map(WriteBatch.DocumentWrite::blocks)
+                        .orElse(List.of())));
     writes.forEach(
         (id, write) -> {
           if (dependencies.contains(id) && !waiting.containsKey(id)) {
@@ -254,15 +295,35 @@ public final class TransactionGate {
     }
   }
 
-  private Change release(Set<DocumentId> ready) {
+  private boolean isWantedWith(DocumentId id, List<Block> unwritten) {
+    return local
+        .name(id)
+        .filter(any -> !local.corruption().isCorrupt(id))
+        .map(
+            name -> {
+              documents.trimBytes();
+              CachedDocument document = documents.open(name);
+              document.merge(unwritten);
+              return isWanted.test(name, document.snapshot());
+            })
+        .orElse(true);
+  }
+
+  private Change release(Set<DocumentId> ready, Predicate<DocumentId> isRevealed) {
     setReleasing(!ready.isEmpty());
-    Change change = new Change(new LinkedHashMap<>(), new ArrayList<>());
+    Change change = new Change(new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>());
     for (DocumentId document : ready) {
       WaitState wait = waiting.remove(document);
       if (wait != null) {
         waitingScopes = Optional.empty();
         change.released().put(document, wait.visibleVersion());
         change.records().add(StateRecord.delete(RECORD + document.hex()));
+      }
+      if (local.hidden().contains(document) && isRevealed.test(document)) {
+        local.hidden().remove(document);
+        change.released().put(document, Frontier.EMPTY);
+        change.revealed().add(document);
+        change.records().add(HiddenDocuments.deletion(document));
       }
     }
     return change;
@@ -273,6 +334,7 @@ public final class TransactionGate {
    * use.
    */
   void onFailed() {
+    local.hidden().invalidate();
     setReleasing(false);
     isStale = true;
   }
@@ -282,9 +344,36 @@ public final class TransactionGate {
     setReleasing(false);
   }
 
-  /** Plans the release of a document, and of all documents that wait only for this document. */
-  Change planRelease(DocumentId document) {
-    return planRelease(contains(document) ? List.of(document) : List.of(), List.of());
+  /**
+   * Plans that documents show their latest states, and releases all documents that wait only for
+   * these documents.
+   */
+  Change planRelease(List<DocumentId> documents) {
+    List<DocumentId> forced = documents.stream().filter(this::hidesBlocksOf).toList();
+    Set<DocumentId> revealed = new HashSet<>(forced);
+    return release(
+        takeReady(forced, List.of()), id -> revealed.contains(id) || isWantedWith(id, List.of()));
+  }
+
+  /**
+   * Plans that documents wait for other parts instead of parts that this device will not receive.
+   */
+  Change planReplacement(
+      Map<TransactionMarker.Dependency, List<TransactionMarker.Part>> replacements) {
+    List<DocumentId> changed = new ArrayList<>();
+    replacements.forEach(
+        (outside, required) -> {
+          List<DocumentId> lacking = isEmpty() ? List.of() : dependencies.lacking(outside);
+          changed.addAll(
+              dependencies.onDocumentChanged(
+                  outside.part().document(), one -> !one.equals(outside)));
+          for (TransactionMarker.Part part : required) {
+            var dependency = new TransactionMarker.Dependency(part, outside.author());
+            lacking.forEach(
+                document -> dependencies.add(document, dependency, isMissing(dependency)));
+          }
+        });
+    return planRelease(List.of(), changed);
   }
 
   /** Plans that documents stop waiting for the missing parts that they refer to. */
@@ -307,11 +396,15 @@ public final class TransactionGate {
   }
 
   private Change planRelease(List<DocumentId> forced, List<DocumentId> changed) {
+    return release(takeReady(forced, changed), id -> isWantedWith(id, List.of()));
+  }
+
+  private Set<DocumentId> takeReady(List<DocumentId> forced, List<DocumentId> changed) {
     Set<DocumentId> ready = new LinkedHashSet<>(forced);
     List<DocumentId> next = new ArrayList<>(changed);
     forced.forEach(document -> next.addAll(dependencies.remove(document)));
     ready.addAll(dependencies.takeReady(next));
-    return release(ready);
+    return ready;
   }
 
   private boolean isWaitOver(DocumentId document) {
@@ -352,7 +445,7 @@ public final class TransactionGate {
   private void readDependencies(DocumentId document, WaitState wait) {
     try {
       List<Block> blocks = blocksAfter(document, wait.visibleVersion());
-      for (TransactionDependencies.Dependency dependency :
+      for (TransactionMarker.Dependency dependency :
           local.name(document).map(name -> dependenciesOf(name, blocks)).orElse(List.of())) {
         dependencies.add(document, dependency, isMissing(dependency));
       }
@@ -364,10 +457,9 @@ public final class TransactionGate {
     }
   }
 
-  private List<TransactionDependencies.Dependency> dependenciesOf(
-      DocumentName name, List<Block> blocks) {
+  private List<TransactionMarker.Dependency> dependenciesOf(DocumentName name, List<Block> blocks) {
     BlockOpener opener = histories.opener(name.scope());
-    List<TransactionDependencies.Dependency> required = new ArrayList<>(0);
+    List<TransactionMarker.Dependency> required = new ArrayList<>(0);
     ScopeAccess access = histories.access(name.scope());
     Optional<Set<Cid>> revoked = Optional.empty();
     for (Block block : blocks) {
@@ -376,8 +468,7 @@ public final class TransactionGate {
         revoked = Optional.of(revokedBlocks(name, blocks));
       }
       if (!parts.isEmpty() && !revoked.orElse(Set.of()).contains(block.cid())) {
-        parts.forEach(
-            part -> required.add(new TransactionDependencies.Dependency(part, block.author())));
+        parts.forEach(part -> required.add(new TransactionMarker.Dependency(part, block.author())));
       }
     }
     return required;
@@ -391,13 +482,12 @@ public final class TransactionGate {
   }
 
   private static boolean isSatisfiedBy(
-      Map<DocumentId, WriteBatch.DocumentWrite> writes,
-      TransactionDependencies.Dependency dependency) {
+      Map<DocumentId, WriteBatch.DocumentWrite> writes, TransactionMarker.Dependency dependency) {
     WriteBatch.DocumentWrite write = writes.get(dependency.part().document());
     return write != null && write.seq(dependency.author()) >= dependency.part().seq();
   }
 
-  boolean isMissing(TransactionDependencies.Dependency dependency) {
+  boolean isMissing(TransactionMarker.Dependency dependency) {
     TransactionMarker.Part part = dependency.part();
     return scopes.find(part.scope()).isPresent()
         && !local.tombstones().isErased(part.scope(), part.document())
@@ -405,7 +495,7 @@ public final class TransactionGate {
   }
 
   /** Returns an uncached copy of a document at earlier heads. */
-  CachedDocument mergeUpTo(DocumentName name, Frontier heads) {
+  public CachedDocument mergeUpTo(DocumentName name, Frontier heads) {
     CachedDocument earlier = documents.empty(name);
     if (!heads.isEmpty()) {
       Set<Cid> later = new HashSet<>();
@@ -419,7 +509,7 @@ public final class TransactionGate {
    * Returns the stored blocks that are neither the given heads nor their ancestors, in causal
    * order.
    */
-  List<Block> blocksAfter(DocumentId document, Frontier heads) {
+  public List<Block> blocksAfter(DocumentId document, Frontier heads) {
     Frontier latest = local.heads(document);
     return latest.isEmpty()
         ? List.of()

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.commit;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.Payload;
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Backports;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
@@ -45,7 +46,10 @@ public final class TransactionMarker {
    * One document's part of a transaction. The part has arrived when the author's chain in the
    * document has reached {@code seq}.
    */
-  record Part(ScopeId scope, DocumentId document, long seq) {}
+  public record Part(ScopeId scope, DocumentId document, long seq) {}
+
+  /** A required part of a transaction, and the author of the transaction. */
+  public record Dependency(Part part, AuthorId author) {}
 
   /** A decoded marker. All markers of one transaction have the same nonce. */
   record Marker(long nonce, List<Part> parts) {}
@@ -93,6 +97,13 @@ public final class TransactionMarker {
   /** Returns the documents that the marker in a decrypted block refers to. */
   public static List<DocumentId> documentsIn(Block decrypted) {
     return partsIn(decrypted).stream().map(Part::document).toList();
+  }
+
+  /** Returns the parts that a decrypted block requires. */
+  public static List<Dependency> dependenciesIn(Block decrypted) {
+    return partsIn(decrypted).stream()
+        .map(part -> new Dependency(part, decrypted.author()))
+        .toList();
   }
 
   /** Returns the marker in a decrypted block, if the block has one. */

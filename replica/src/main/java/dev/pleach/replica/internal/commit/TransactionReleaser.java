@@ -14,6 +14,7 @@ import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -66,11 +67,22 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
             });
   }
 
-  /** Releases a document that is about to be edited, because an edit must see what it changes. */
-  void releaseForEdit(DocumentId document) {
-    if (gate.contains(document)) {
-      commit(() -> gate.planRelease(document));
+  /** Releases documents that are about to be edited, because an edit must see what it changes. */
+  public void releaseForEdit(List<DocumentId> documents) {
+    if (documents.stream().anyMatch(gate::hidesBlocksOf)) {
+      commit(() -> gate.planRelease(documents));
     }
+  }
+
+  /** Shows hidden documents. The gate decides about a waiting document when its wait ends. */
+  public void reveal(List<DocumentId> documents) {
+    releaseForEdit(documents.stream().filter(one -> !gate.contains(one)).toList());
+  }
+
+  /** Waits for other parts instead of parts that this device will not receive. */
+  public void replaceMissingParts(
+      Map<TransactionMarker.Dependency, List<TransactionMarker.Part>> replacements) {
+    commit(() -> gate.planReplacement(replacements));
   }
 
   /**
@@ -123,6 +135,9 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
   void publish(TransactionGate.Change change) {
     gate.onWritten();
     change
+        .revealed()
+        .forEach(id -> publisher.notifyListeners(listener -> listener.hiddenChanged(id)));
+    change
         .released()
         .forEach(
             (id, heads) -> local.name(id).ifPresent(name -> publisher.afterRelease(name, heads)));
@@ -134,7 +149,9 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
   /** Publishes a change whose write failed, if the change reached the store. */
   void recover(TransactionGate.Change change) {
     gate.onFailed();
-    boolean isStored = change.released().keySet().stream().noneMatch(gate::contains);
+    boolean isStored =
+        change.released().keySet().stream().noneMatch(gate::contains)
+            && change.revealed().stream().noneMatch(gate::hidesBlocksOf);
     publish(isStored ? change : TransactionGate.Change.NONE);
   }
 

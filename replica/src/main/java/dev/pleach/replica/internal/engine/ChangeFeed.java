@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.engine;
 
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Changes;
@@ -8,6 +9,7 @@ import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.HiddenDocuments;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +28,10 @@ final class ChangeFeed implements ReplicaEvents.Listener {
   private final ChangeLog changeLog;
   private final Map<ScopeId, List<Reader>> waiting = new HashMap<>();
 
-  ChangeFeed(Scopes scopes, ChangeLog changeLog) {
+  private final HiddenDocuments hidden;
+
+  ChangeFeed(Scopes scopes, ChangeLog changeLog, HiddenDocuments hidden) {
+    this.hidden = hidden;
     this.scopes = scopes;
     this.changeLog = changeLog;
   }
@@ -37,7 +42,21 @@ final class ChangeFeed implements ReplicaEvents.Listener {
           "max must be between 1 and " + Changes.DOCUMENTS_MAX + " documents, got " + max);
     }
     scopes.require(scope);
-    return changeLog.changes(scope, after, max);
+    return visibleChanges(scope, after, max);
+  }
+
+  /** Omits the hidden documents, which a reader would take for deleted documents. */
+  private Changes visibleChanges(ScopeId scope, Position after, int max) {
+    List<DocumentId> found = new ArrayList<>();
+    Position next = after;
+    while (true) {
+      Changes page = changeLog.changes(scope, next, max - found.size());
+      next = page.next();
+      page.documents().stream().filter(one -> !hidden.contains(one)).forEach(found::add);
+      if (page.documents().stream().noneMatch(hidden::contains)) {
+        return new Changes(found, next);
+      }
+    }
   }
 
   /** Completes the result like {@link #read}, as soon as there is at least one change. */
@@ -62,7 +81,7 @@ final class ChangeFeed implements ReplicaEvents.Listener {
 
   private void complete(ScopeId scope, Reader reader) {
     try {
-      reader.result().complete(changeLog.changes(scope, reader.after(), reader.max()));
+      reader.result().complete(visibleChanges(scope, reader.after(), reader.max()));
     } catch (RuntimeException e) {
       reader.result().completeExceptionally(e);
     }
@@ -70,7 +89,8 @@ final class ChangeFeed implements ReplicaEvents.Listener {
 
   @Override
   public void changed(ChangeEvent change) {
-    if (change.cause() != ChangeCause.DISCARDED) {
+    if (change.cause() != ChangeCause.DISCARDED
+        && change.documents().stream().noneMatch(hidden::contains)) {
       completeWaiting(change.scope());
     }
   }

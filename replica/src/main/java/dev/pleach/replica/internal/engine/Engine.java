@@ -72,6 +72,7 @@ import dev.pleach.replica.internal.ingest.UnsignedBlockBuffer;
 import dev.pleach.replica.internal.legacy.GenerationApplier;
 import dev.pleach.replica.internal.migration.OldStatesCleanup;
 import dev.pleach.replica.internal.pack.HistoryCompactor;
+import dev.pleach.replica.internal.partial.DetachedWrites;
 import dev.pleach.replica.internal.partial.DocumentDiscarder;
 import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.peers.PeerClocks;
@@ -83,6 +84,7 @@ import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.scope.PeerCopy;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.Selection;
@@ -176,7 +178,7 @@ public final class Engine {
     reader = new DocumentReader(documents, compactor, gate, local.tombstones());
     views = new ViewManager(store, executor, jobs, scopes, histories, documents, reader::visible);
     roots = new RootHashCalculator(jobs, local, scopes, documents, compactor);
-    changes = new ChangeFeed(scopes, new ChangeLog(store.indexes()));
+    changes = new ChangeFeed(scopes, new ChangeLog(store.indexes()), local.hidden());
 
     // The commit pipeline.
     pipeline = new CommitPipeline(local.store(), jobs);
@@ -217,8 +219,15 @@ public final class Engine {
         .forEach(events::addListener);
     purges.listeners().forEach(events::addListener);
     events.addListener(leaves);
+    addTransactionListeners();
+  }
+
+  private void addTransactionListeners() {
     events.addListener(
         new TransactionPeerCheck(ports.ticker(), jobs, local, histories, gate, releaser, links));
+    events.addListener(
+        new OutsideParts(
+            executor, ports.ticker(), jobs, local, histories, gate, releaser, links, partial));
   }
 
   private MembershipChangeHandler newMembershipChangeHandler() {
@@ -271,14 +280,7 @@ public final class Engine {
   private PartialSyncService newPartialSync() {
     var discarder =
         new DocumentDiscarder(
-            local,
-            stored,
-            committer,
-            (scope, listener) -> syncState.request(scope, listener),
-            pipeline::isInDoubt,
-            document -> pins.ids().contains(document) || gate.contains(document),
-            name -> syncState.policy().mayBeOnlyCopy(name.scope(), name.documentId()),
-            evicted -> attachmentGc.ifPresent(gc -> gc.retainLocalOnlySets(() -> evicted)));
+            local, scopes, stored, committer, releaser, author, new EvictionHost());
     // Subscriptions are matched during commits, when the cache must not be trimmed.
     JobRunner.Handle trim =
         jobs.register(
@@ -298,10 +300,41 @@ public final class Engine {
         document -> {
           trim.start();
           documents.trimBytes();
-          return reader.visible(document);
+          return local.hidden().contains(document)
+              ? reader.latest(document)
+              : reader.visible(document);
         },
         discarder,
+        new DetachedWrites(jobs, local, stored, author, gate, commits),
+        author,
         scope -> syncState.policy().recordHandOver(scope));
+  }
+
+  private final class EvictionHost implements DocumentDiscarder.Host {
+    @Override
+    public PeerCopy.Inquirer inquirer() {
+      return syncState.documents();
+    }
+
+    @Override
+    public boolean isInUse(DocumentId document) {
+      return pins.ids().contains(document) || gate.contains(document);
+    }
+
+    @Override
+    public boolean isAwaited(DocumentId document) {
+      return links.acks().isAwaited(document);
+    }
+
+    @Override
+    public boolean exists(DocumentId document) {
+      return readLatest(document).filter(DocumentSnapshot::exists).isPresent();
+    }
+
+    @Override
+    public void retainAttachments(List<DocumentId> evicted) {
+      attachmentGc.ifPresent(gc -> gc.retainLocalOnlySets(() -> evicted));
+    }
   }
 
   /** Returns the service for partial sync. May be called from any thread. */
@@ -836,7 +869,11 @@ public final class Engine {
   }
 
   private long documentCount(ScopeView scope) {
-    return Math.max(0, scope.documentCount() - purges.recordCount(scope.id()));
+    return Math.max(
+        0,
+        scope.documentCount()
+            - purges.recordCount(scope.id())
+            - local.hidden().in(scope.id()).size());
   }
 
   public Sum128 digest(ScopeId scope) {
@@ -860,7 +897,7 @@ public final class Engine {
         links.offenders(),
         local.corruption().list(),
         List.copyOf(pins.ids()),
-        author.formerAuthors());
+        author.copiedAuthors());
   }
 
   /** Stores the sync states, if possible, so that the next sync with each peer is cheaper. */

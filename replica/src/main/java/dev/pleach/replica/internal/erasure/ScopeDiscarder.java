@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.erasure;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Batch;
+import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.commit.Committer;
@@ -74,6 +75,11 @@ final class ScopeDiscarder {
 
   void step() {
     ScopeId scope = pending.keySet().iterator().next();
+    List<IndexRow> evicted = local.evictedWrites().deleteFirstPage(scope);
+    if (!evicted.isEmpty()) {
+      local.store().commit(new Batch(List.of(), List.of(), evicted, List.of()));
+      return;
+    }
     List<DocumentId> page =
         local.rows().pageOfScope(scope, Objects.requireNonNull(pending.get(scope)), PAGE);
     DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);

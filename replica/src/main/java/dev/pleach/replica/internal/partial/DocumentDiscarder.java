@@ -3,101 +3,170 @@ package dev.pleach.replica.internal.partial;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Tip;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
-import dev.pleach.replica.internal.scope.Acceptance;
+import dev.pleach.replica.internal.commit.LocalAuthor;
+import dev.pleach.replica.internal.commit.TransactionReleaser;
+import dev.pleach.replica.internal.scope.PeerCopy;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
+import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.EvictedWrites;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.Tombstones;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Decides whether removing a document from this device can lose data, and removes documents. Must
- * be used only on the engine thread.
+ * Hides, shows and deletes the documents of partial scopes. Must be used only on the engine thread.
  */
 public final class DocumentDiscarder {
+  /** The other components of the engine that an eviction concerns. */
+  public interface Host {
+    PeerCopy.Inquirer inquirer();
 
-  private final LocalStore local;
-  private final StoredReplica stored;
-  private final Committer committer;
-  private final Acceptance.Requester requester;
-  private final BooleanSupplier isInDoubt;
-  private final Predicate<DocumentId> isInUse;
-  private final Predicate<DocumentName> mayBeOnlyCopy;
-  private final Consumer<List<DocumentId>> retainAttachments;
+    /** Returns true for a document that is pinned or waits for a transaction. */
+    boolean isInUse(DocumentId document);
 
-  /**
-   * Creates a discarder.
-   *
-   * @param isInDoubt true while a failed commit may still reach the store
-   * @param isInUse true for a document that is pinned or waits for a transaction
-   * @param mayBeOnlyCopy true for a document that this device has edited, or that a peer has handed
-   *     over
-   * @param retainAttachments keeps those attachments of documents that may exist only on this
-   *     device
-   */
-  public DocumentDiscarder(
-      LocalStore local,
-      StoredReplica stored,
-      Committer committer,
-      Acceptance.Requester requester,
-      BooleanSupplier isInDoubt,
-      Predicate<DocumentId> isInUse,
-      Predicate<DocumentName> mayBeOnlyCopy,
-      Consumer<List<DocumentId>> retainAttachments) {
-    this.local = local;
-    this.stored = stored;
-    this.committer = committer;
-    this.requester = requester;
-    this.isInDoubt = isInDoubt;
-    this.isInUse = isInUse;
-    this.mayBeOnlyCopy = mayBeOnlyCopy;
-    this.retainAttachments = retainAttachments;
+    /** Returns true while a call waits until peers have the document. */
+    boolean isAwaited(DocumentId document);
+
+    /** Returns false for a document whose latest state is deleted. */
+    boolean exists(DocumentId document);
+
+    /** Keeps those attachments of documents that may exist only on this device. */
+    void retainAttachments(List<DocumentId> documents);
   }
 
-  Acceptance.Request requestAcceptance(
-      ScopeId scope, Function<Acceptance, CompletionStage<?>> listener) {
-    return requester.request(scope, listener);
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final StoredReplica stored;
+  private final Committer committer;
+  private final TransactionReleaser releaser;
+  private final LocalAuthor author;
+  private final Host host;
+
+  public DocumentDiscarder(
+      LocalStore local,
+      Scopes scopes,
+      StoredReplica stored,
+      Committer committer,
+      TransactionReleaser releaser,
+      LocalAuthor author,
+      Host host) {
+    this.local = local;
+    this.scopes = scopes;
+    this.stored = stored;
+    this.committer = committer;
+    this.releaser = releaser;
+    this.author = author;
+    this.host = host;
+  }
+
+  PeerCopy.Inquirer inquirer() {
+    return host.inquirer();
   }
 
   /** Returns false for a document that must stay whatever a peer accepts. */
   boolean isRemovable(DocumentId document) {
-    return !isInDoubt.getAsBoolean()
-        && !isInUse.test(document)
+    return !stored.isInDoubt()
+        && !host.isInUse(document)
         && !local.corruption().isCorrupt(document);
   }
 
-  /** Returns true if a peer has accepted the current state of a document. */
-  boolean isCovered(DocumentId document, Acceptance acceptance) {
-    return local
-        .rows()
-        .entry(document)
-        .map(
-            entry ->
-                entry.lastChange() <= acceptance.upTo()
-                    && (acceptance.coversOnlyCopies() || !mayBeOnlyCopy.test(entry.name())))
-        .orElse(true);
+  boolean isAwaited(DocumentId document) {
+    return host.isAwaited(document);
   }
 
-  void discard(ScopeId scope, List<DocumentId> documents) {
-    if (!documents.isEmpty()) {
-      stored.completeness().set(scope, ScopeCompleteness.State.INCOMPLETE);
-      retainAttachments.accept(documents);
-      DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
-      try {
-        documents.forEach(document -> local.name(document).ifPresent(removal::remove));
-        removal.updateRemovals(scope, Tombstones.Removals::withDiscard);
-        removal.commit(true);
-      } finally {
-        local.tombstones().clearPending();
-      }
+  boolean hasLocalEdits(DocumentId document) {
+    return localTips(document).findAny().isPresent();
+  }
+
+  boolean hasRevokedLocalEdits(ScopeId scope, DocumentId document) {
+    return hasLocalEdits(document)
+        && scopes
+            .access(scope)
+            .revokedLocalTips()
+            .filter(isRevoked -> localTips(document).anyMatch(isRevoked))
+            .isPresent();
+  }
+
+  private Stream<Tip> localTips(DocumentId document) {
+    return local.rows().tips(document).stream().filter(tip -> author.isLocal(tip.author()));
+  }
+
+  /** Shows hidden documents, except those that wait for a transaction. */
+  void reveal(List<DocumentId> documents) {
+    releaser.reveal(documents);
+  }
+
+  /** Shows the latest states of documents, even if the documents wait for a transaction. */
+  void revealForEdit(List<DocumentId> documents) {
+    releaser.releaseForEdit(documents);
+  }
+
+  void hide(List<DocumentId> documents) {
+    List<DocumentId> visible =
+        documents.stream().filter(one -> !local.hidden().contains(one)).toList();
+    if (!visible.isEmpty()) {
+      List<DocumentName> names =
+          visible.stream().map(one -> local.name(one).orElseThrow()).toList();
+      stored.completeness().set(names.get(0).scope(), ScopeCompleteness.State.INCOMPLETE);
+      host.retainAttachments(visible);
+      committer.hide(names);
     }
+  }
+
+  void discard(ScopeId scope, List<DocumentId> documents, Map<DocumentId, List<PeerCopy>> copies) {
+    if (documents.isEmpty()) {
+      return;
+    }
+    stored.completeness().set(scope, ScopeCompleteness.State.INCOMPLETE);
+    host.retainAttachments(documents);
+    DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
+    try {
+      for (DocumentId document : documents) {
+        entryOf(document, copies.getOrDefault(document, List.of()))
+            .ifPresent(entry -> removal.put(EvictedWrites.row(scope, entry)));
+        local.name(document).ifPresent(removal::remove);
+      }
+      removal.updateRemovals(scope, Tombstones.Removals::withDiscard);
+      removal.commit(true);
+    } finally {
+      local.tombstones().clearPending();
+    }
+  }
+
+  /** Returns what remains of a document, if this device has written the document. */
+  private Optional<EvictedWrites.Entry> entryOf(DocumentId document, List<PeerCopy> copies) {
+    return localTips(document)
+        .map(tip -> local.blocks().require(document, tip.cid()).block())
+        .max(
+            Comparator.comparing((Block block) -> block.author().equals(author.id()))
+                .thenComparing(Block.TOPOLOGICAL))
+        .map(
+            last -> {
+              List<Long> earlier = new ArrayList<>();
+              for (Block block = last;
+                  block.back().isPresent()
+                      && earlier.size() < EvictedWrites.EARLIER_COMMITS_MAX; ) {
+                block = local.blocks().require(document, block.back().orElseThrow()).block();
+                earlier.add(EvictedWrites.prefix(block.cid().digest().bytes()));
+              }
+              return new EvictedWrites.Entry(
+                  document,
+                  host.exists(document),
+                  (int) copies.stream().filter(PeerCopy::isAccepted).count(),
+                  EvictedWrites.prefix(last.author().bytes()),
+                  last.cid(),
+                  earlier);
+            });
   }
 }

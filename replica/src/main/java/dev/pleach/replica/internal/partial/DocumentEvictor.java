@@ -3,30 +3,32 @@ package dev.pleach.replica.internal.partial;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.sync.DocumentState;
-import dev.pleach.port.Ticker;
-import dev.pleach.replica.FilterEvaluator;
+import dev.pleach.dag.block.Frontier;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.StoreException;
 import dev.pleach.replica.internal.scheduling.JobRunner;
-import dev.pleach.replica.internal.scope.Acceptance;
+import dev.pleach.replica.internal.scope.PeerCopy;
 import dev.pleach.replica.internal.store.LocalStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Removes the documents of one partial scope that this device no longer wants, once a peer that
- * stores the whole scope has accepted them. Must be used only on the engine thread.
+ * Evicts the documents of one partial scope that this device no longer wants, once a peer has
+ * accepted them. A document that this device has written, or that a peer would send back, is hidden
+ * instead of deleted. A hidden document is shown again when this device wants it. Must be used only
+ * on the engine thread.
  */
 final class DocumentEvictor {
   /**
@@ -34,49 +36,52 @@ final class DocumentEvictor {
    */
   private static final Duration DELAY = Duration.ofSeconds(1);
 
+  private static final long RETRY_SECONDS_MAX = 60;
+
+  /** The longest time for which a call waits for its evictions. */
+  private static final Duration WAIT_MAX = Duration.ofSeconds(5);
+
   private static final int DOCUMENTS_PER_STEP = 128;
-
-  /**
-   * A peer may find a document matching that does not match here, for example while the document
-   * waits for a transaction there. Such a document is evicted only this often in an hour.
-   */
-  private static final int REPEATED_EVICTIONS_MAX = 2;
-
-  private static final Duration REPETITION_PERIOD = Duration.ofHours(1);
-  private static final int REMEMBERED_EVICTIONS_MAX = 16_384;
 
   private final ScopeId id;
   private final LimitedScope scope;
   private final LocalStore local;
   private final DocumentMatcher matcher;
   private final DocumentDiscarder discarder;
-  private final Ticker ticker;
+  private final Scheduler scheduler;
   private final JobRunner jobs;
   private final JobRunner.Handle job;
+  private final JobRunner.Handle revealJob;
+  private final Runnable onRevealed;
+  private final LocalFilters filters;
   private final Set<DocumentId> unchecked = new LinkedHashSet<>();
 
-  /** The documents that are not subscribed to, but cannot be evicted yet. */
+  /** The hidden documents that this device may want again. */
+  private final Set<DocumentId> possiblyWanted = new LinkedHashSet<>();
+
+  /** The documents that are not subscribed to, but are in use. */
   private final Set<DocumentId> postponed = new LinkedHashSet<>();
 
-  private final Map<DocumentState, Integer> evictionCounts = new LinkedHashMap<>();
-  private long countedSinceNanos;
-  private long countedVersion;
+  /** The documents for which the peers are asked next. */
+  private final Set<DocumentId> candidates = new LinkedHashSet<>();
+
+  /** The documents for which the peers are asked again later. */
+  private final Set<DocumentId> unaccepted = new LinkedHashSet<>();
 
   /** The key at which the check of all documents continues. */
   private Optional<byte[]> scanFrom = Optional.empty();
 
-  /** The documents that would be evicted if a peer accepted them. */
-  private final Set<DocumentId> unaccepted = new LinkedHashSet<>();
-
-  private Optional<Acceptance.Request> request = Optional.empty();
-
-  /** The acceptance for the running eviction. A later eviction needs a new acceptance. */
-  private Optional<Acceptance> acceptance = Optional.empty();
-
-  private Optional<FilterEvaluator> evaluator = Optional.empty();
-  private final Map<Value.ByteString, FilterEvaluator.CompiledFilter> compiled = new HashMap<>();
-  private CompletableFuture<Void> opening = CompletableFuture.completedFuture(null);
+  private Set<Value.ByteString> checkedFilters = Set.of();
+  private CompletableFuture<Void> asking = CompletableFuture.completedFuture(null);
+  private Optional<Scheduler.Cancellation> retry = Optional.empty();
+  private long retrySeconds = 1;
   private boolean isClosed;
+
+  /**
+   * True until the first eviction after a change of the interest, which may concern very many
+   * documents.
+   */
+  private boolean hasNewInterest;
 
   DocumentEvictor(
       ScopeId id,
@@ -84,118 +89,137 @@ final class DocumentEvictor {
       LocalStore local,
       DocumentMatcher matcher,
       DocumentDiscarder discarder,
+      Scheduler scheduler,
       JobRunner jobs,
-      Ticker ticker) {
+      Runnable onRevealed) {
     this.id = id;
     this.scope = scope;
     this.local = local;
     this.matcher = matcher;
     this.discarder = discarder;
-    this.ticker = ticker;
+    this.scheduler = scheduler;
     this.jobs = jobs;
+    this.onRevealed = onRevealed;
     this.job = jobs.register(JobRunner.Policy.RETRYING, this::step);
+    this.revealJob = jobs.register(JobRunner.Policy.RETRYING, this::revealPage);
+    this.filters =
+        new LocalFilters(
+            id,
+            scope,
+            matcher,
+            () -> {
+              revealJob.start();
+              job.start();
+            });
+  }
+
+  LocalFilters filters() {
+    return filters;
   }
 
   void checkAll() {
     scanFrom = Optional.of(new byte[0]);
+    checkHidden(local.hidden().in(id));
     job.startAfter(DELAY);
   }
 
   void check(Collection<DocumentId> documents) {
     unchecked.addAll(documents);
-    if (hasWork()) {
+    checkHidden(documents.stream().filter(local.hidden()::contains).toList());
+    if (hasUnchecked() || !candidates.isEmpty()) {
       job.startAfter(DELAY);
     }
   }
 
-  /** Checks the postponed documents again, because a peer is in sync or a request has ended. */
-  void checkPostponed() {
+  /** Tries the postponed and the unaccepted documents again. */
+  void retry() {
+    candidates.addAll(unaccepted);
+    unaccepted.clear();
     check(postponed);
     postponed.clear();
   }
 
-  /** Evicts without the delay. The result never fails, because the background job tries again. */
-  CompletionStage<Void> evictNow() {
-    ensureEvaluator();
-    return opening
-        .thenCompose(opened -> jobs.runNow(JobRunner.Policy.CONTINUOUS, this::step))
-        .thenCompose(
-            checked ->
-                request
-                    .map(Acceptance.Request::answered)
-                    .orElse(CompletableFuture.completedFuture(null)))
-        .exceptionally(failure -> null);
+  void onInterestChanged() {
+    Interest wanted = scope.wanted();
+    hasNewInterest = true;
+    boolean hasNewFilter = !checkedFilters.containsAll(wanted.filters());
+    checkedFilters = wanted.filters();
+    checkHidden(
+        local.hidden().in(id).stream()
+            .filter(one -> hasNewFilter || wanted.idPrefixes().contains(one.prefix64()))
+            .toList());
+    retry();
   }
 
-  private CompletionStage<Void> onAccepted(Acceptance received) {
-    unchecked.addAll(unaccepted);
-    unaccepted.clear();
-    acceptance = Optional.of(received);
-    return jobs.runNow(JobRunner.Policy.CONTINUOUS, this::step)
-        .whenComplete(
-            (done, failure) -> {
-              acceptance = Optional.empty();
-              check(List.of());
-            });
+  // ---- showing hidden documents again
+
+  /** Returns true while a wanted document may still be hidden. */
+  boolean isRevealing() {
+    return !possiblyWanted.isEmpty();
   }
 
-  /** Asks the peers while documents need an acceptance. Further documents need a new question. */
-  private void updateRequest() {
-    boolean isNeeded = !unaccepted.isEmpty() && !isClosed;
-    if (!isNeeded || acceptance.isEmpty()) {
-      Optional<Acceptance.Request> former = request;
-      request =
-          isNeeded
-              ? former.or(() -> Optional.of(discarder.requestAcceptance(id, this::onAccepted)))
-              : Optional.empty();
-      former.ifPresent(isNeeded ? Acceptance.Request::repeat : Acceptance.Request::close);
+  private void checkHidden(Collection<DocumentId> documents) {
+    possiblyWanted.addAll(documents);
+    if (isRevealing()) {
+      revealJob.start();
     }
   }
 
-  private boolean hasWork() {
+  private boolean revealPage() {
+    if (isClosed || !isRevealing() || !filters.compile()) {
+      return false;
+    }
+    List<DocumentId> page = possiblyWanted.stream().limit(DOCUMENTS_PER_STEP).toList();
+    discarder.reveal(page.stream().filter(one -> isKept(one) || filters.isRequested(one)).toList());
+    page.forEach(possiblyWanted::remove);
+    onRevealed.run();
+    return isRevealing();
+  }
+
+  // ---- finding unwanted documents
+
+  /** Evicts without the delay. The result never fails, because the background job tries again. */
+  CompletionStage<Void> evictNow() {
+    CompletableFuture<Void> result = new CompletableFuture<>();
+    var unused =
+        filters
+            .open()
+            .thenCompose(opened -> jobs.runNow(JobRunner.Policy.CONTINUOUS, this::step))
+            .thenCompose(
+                checked -> {
+                  Duration waitMax =
+                      WAIT_MAX.multipliedBy(1 + candidates.size() / PeerCopy.Inquirer.PAGE_SIZE);
+                  return asking.thenRun(
+                      scheduler.runAfter(waitMax, () -> result.complete(null))::cancel);
+                })
+            .whenComplete((done, failure) -> result.complete(null));
+    return result;
+  }
+
+  private boolean hasUnchecked() {
     return !unchecked.isEmpty() || scanFrom.isPresent();
   }
 
   private boolean step() {
-    if (isClosed || !compileFilters()) {
+    if (isClosed || !filters.compile()) {
       return false;
     }
     if (unchecked.isEmpty()) {
       scanFrom.ifPresent(this::scanPage);
     }
-    if (countedVersion != scope.askedSince()
-        || ticker.nanos() - countedSinceNanos > REPETITION_PERIOD.toNanos()) {
-      countedVersion = scope.askedSince();
-      countedSinceNanos = ticker.nanos();
-      evictionCounts.clear();
-    }
-    List<DocumentId> page = unchecked.stream().limit(DOCUMENTS_PER_STEP).toList();
-    List<DocumentId> evicted = new ArrayList<>();
-    for (DocumentId document : page) {
-      unaccepted.remove(document);
-      if (local.name(document).isPresent() && !isKept(document)) {
-        List<DocumentId> group = new ArrayList<>(matcher.purgeRecords(id, document));
-        group.add(document);
-        if (isRequested(document)
-            || !group.stream().allMatch(discarder::isRemovable)
-            || isEvictedTooOften(document)) {
-          postponed.add(document);
-        } else if (acceptance
-            .filter(given -> group.stream().allMatch(one -> discarder.isCovered(one, given)))
-            .isPresent()) {
-          countEviction(document);
-          evicted.addAll(group);
-        } else {
-          unaccepted.add(document);
-        }
+    for (DocumentId document : unchecked.stream().limit(DOCUMENTS_PER_STEP).toList()) {
+      if (!(local.hidden().contains(document) && discarder.hasLocalEdits(document))
+          && isEvictable(document)) {
+        candidates.add(document);
+        retrySeconds = 1;
       }
+      unchecked.remove(document);
     }
-    discarder.discard(id, evicted);
-    page.forEach(unchecked::remove);
-    if (!hasWork()) {
-      updateRequest();
+    if (!hasUnchecked() && asking.isDone()) {
+      asking = new CompletableFuture<>();
+      runGuarded(this::askNextPage);
     }
-    return hasWork();
+    return hasUnchecked();
   }
 
   private void scanPage(byte[] from) {
@@ -212,64 +236,149 @@ final class DocumentEvictor {
     Optional<DocumentId> target = matcher.purgeTarget(document);
     return target.isPresent()
         ? local.name(target.get()).isPresent()
-        : scope.fetched().contains(document) || matcher.matches(scope.stored(), compiled, document);
+        : filters.isSubscribed(document) || discarder.hasRevokedLocalEdits(id, document);
   }
 
-  private boolean isRequested(DocumentId document) {
-    return matcher.matches(scope.wanted(), compiled, document);
-  }
-
-  private boolean isEvictedTooOften(DocumentId document) {
-    return evictionCounts.getOrDefault(DocumentState.of(document, local.heads(document)), 0)
-        >= REPEATED_EVICTIONS_MAX;
-  }
-
-  private void countEviction(DocumentId document) {
-    if (evictionCounts.size() >= REMEMBERED_EVICTIONS_MAX) {
-      evictionCounts.remove(evictionCounts.keySet().iterator().next());
-    }
-    evictionCounts.merge(DocumentState.of(document, local.heads(document)), 1, Integer::sum);
-  }
-
-  /** Returns false if a filter cannot be evaluated now. Nothing is evicted then. */
-  private boolean compileFilters() {
-    if (evaluator.isEmpty()) {
-      ensureEvaluator();
+  /**
+   * Returns true for an unwanted document that is not in use. Postpones a document that is in use.
+   */
+  private boolean isEvictable(DocumentId document) {
+    if (local.name(document).isEmpty() || isKept(document)) {
       return false;
     }
-    Set<Value.ByteString> filters = scope.wanted().filters();
-    for (Value.ByteString obsolete :
-        compiled.keySet().stream().filter(one -> !filters.contains(one)).toList()) {
-      Objects.requireNonNull(compiled.remove(obsolete)).remove();
+    if (scope.isLeased(document)
+        || filters.isRequested(document)
+        || !withPurgeRecords(document).stream().allMatch(discarder::isRemovable)) {
+      postponed.add(document);
+      return false;
     }
-    filters.forEach(
-        filter ->
-            compiled.computeIfAbsent(
-                filter, any -> evaluator.orElseThrow().add(filter).orElse(null)));
-    return compiled.size() == filters.size();
+    return true;
   }
 
-  private void ensureEvaluator() {
-    if (evaluator.isEmpty() && opening.isDone()) {
-      opening = new CompletableFuture<>();
-      matcher.openEvaluator(id, this::onOpened);
+  private List<DocumentId> withPurgeRecords(DocumentId document) {
+    List<DocumentId> group = new ArrayList<>(matcher.purgeRecords(id, document));
+    group.removeIf(record -> local.name(record).isEmpty());
+    group.add(document);
+    return group;
+  }
+
+  /** Returns the hidden documents that exceed the limit, the oldest first. */
+  private Stream<DocumentId> surplus() {
+    Set<DocumentId> hidden = local.hidden().in(id);
+    return hidden.stream()
+        .limit(
+            Math.max(
+                0,
+                hidden.size() - local.thresholds().hiddenDocumentsMax(scope.limits().cacheSize())));
+  }
+
+  // ---- asking the peers
+
+  private void runGuarded(Runnable action) {
+    try {
+      action.run();
+    } catch (StoreException e) {
+      endAsking(true);
     }
   }
 
-  private void onOpened(Optional<FilterEvaluator> opened) {
-
-    evaluator = opened;
-    if (isClosed) {
-      close();
-    } else if (opened.isPresent()) {
-      job.start();
+  private void askNextPage() {
+    Set<DocumentId> page = new LinkedHashSet<>();
+    surplus()
+        .filter(one -> !unaccepted.contains(one) && !postponed.contains(one))
+        .limit(PeerCopy.Inquirer.PAGE_SIZE)
+        .forEach(page::add);
+    candidates.stream().limit(PeerCopy.Inquirer.PAGE_SIZE - page.size()).forEach(page::add);
+    page.forEach(candidates::remove);
+    unaccepted.addAll(page);
+    if (page.isEmpty()) {
+      hasNewInterest = false;
+      endAsking(true);
+      return;
     }
-    opening.complete(null);
+    Map<DocumentId, Frontier> asked = new LinkedHashMap<>();
+    page.forEach(
+        document -> withPurgeRecords(document).forEach(one -> asked.put(one, local.heads(one))));
+    var unused =
+        discarder
+            .inquirer()
+            .requestAcceptance(id, List.copyOf(asked.keySet()), hasNewInterest)
+            .thenAccept(
+                copies -> scheduler.run(() -> runGuarded(() -> onAnswers(page, asked, copies))));
+  }
+
+  private void onAnswers(
+      Set<DocumentId> page,
+      Map<DocumentId, Frontier> asked,
+      Map<DocumentId, List<PeerCopy>> copies) {
+    if (isClosed || copies.isEmpty() || !filters.compile()) {
+      endAsking(false);
+      return;
+    }
+    Set<DocumentId> surplus = surplus().collect(Collectors.toSet());
+    List<DocumentId> hidden = new ArrayList<>();
+    List<DocumentId> deleted = new ArrayList<>();
+    List<DocumentId> finished = new ArrayList<>();
+    for (DocumentId document : page) {
+      List<PeerCopy> answers = copies.getOrDefault(document, List.of());
+      if (!isEvictable(document)) {
+        if (!surplus.contains(document)) {
+          finished.add(document);
+        }
+      } else if (answers.stream().anyMatch(PeerCopy::isAccepted)) {
+        boolean isRecord = matcher.purgeTarget(document).isPresent();
+        // A peer of an earlier release does not say whether it would send the document back.
+        boolean keepsHistory =
+            !isRecord
+                && !surplus.contains(document)
+                && (discarder.hasLocalEdits(document)
+                    || answers.stream().anyMatch(copy -> copy.blocks().isEmpty()));
+        if (!keepsHistory && isDeletable(document, asked, copies)) {
+          deleted.addAll(withPurgeRecords(document));
+          finished.add(document);
+        } else if (!isRecord) {
+          hidden.add(document);
+        }
+        if (keepsHistory) {
+          finished.add(document);
+        }
+      }
+    }
+    discarder.hide(hidden);
+    discarder.discard(id, deleted, copies);
+    finished.forEach(unaccepted::remove);
+    askNextPage();
+  }
+
+  private boolean isDeletable(
+      DocumentId document,
+      Map<DocumentId, Frontier> asked,
+      Map<DocumentId, List<PeerCopy>> copies) {
+    return copies.getOrDefault(document, List.of()).stream().noneMatch(PeerCopy::isMatching)
+        && !discarder.isAwaited(document)
+        && withPurgeRecords(document).stream()
+            .allMatch(
+                one ->
+                    local.heads(one).equals(asked.get(one))
+                        && copies.getOrDefault(one, List.of()).stream()
+                            .anyMatch(PeerCopy::isAccepted));
+  }
+
+  /**
+   * Ends the questions. Without an accepting peer, the next connection or sync starts them again.
+   */
+  private void endAsking(boolean isRetried) {
+    retry.ifPresent(Scheduler.Cancellation::cancel);
+    if (isRetried && !isClosed && !(unaccepted.isEmpty() && candidates.isEmpty())) {
+      retry = Optional.of(scheduler.runAfter(Duration.ofSeconds(retrySeconds), this::retry));
+      retrySeconds = Math.min(RETRY_SECONDS_MAX, 2 * retrySeconds);
+    }
+    asking.complete(null);
   }
 
   void close() {
     isClosed = true;
-    updateRequest();
-    evaluator.ifPresent(FilterEvaluator::close);
+    endAsking(false);
+    filters.close();
   }
 }

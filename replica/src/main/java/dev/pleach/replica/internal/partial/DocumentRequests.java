@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.partial;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
@@ -10,9 +11,13 @@ import dev.pleach.replica.DocumentSelection;
 import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.LocalStore;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -22,6 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -44,25 +50,36 @@ public final class DocumentRequests {
       Supplier<CompletionStage<Void>> release,
       CompletableFuture<PartialSync.Answer> result) {}
 
+  /** A wait until each document has at least a number of blocks. */
+  private record Download(
+      ScopeId scope, long since, Map<DocumentId, Long> blocks, CompletableFuture<Boolean> result) {}
+
   private static final Supplier<CompletionStage<Void>> NO_RELEASE =
       () -> CompletableFuture.completedFuture(null);
 
   private final Scheduler scheduler;
   private final LocalStore local;
   private final LimitedScopes limits;
+  private final StoredReplica stored;
   private final TransactionGate gate;
+  private final Predicate<ScopeId> isRevealing;
+  private final Predicate<AuthorId> isLocalAuthor;
   private final Set<LinkSubscriptions> links;
   private final Consumer<ScopeId> onInterestChanged;
   private final BiConsumer<ScopeId, List<DocumentId>> onNoLongerCached;
   private final Function<ScopeId, CompletionStage<Void>> evictNow;
   private final Set<Wait> waits = new LinkedHashSet<>();
+  private final List<Download> downloads = new ArrayList<>();
   private boolean isCheckQueued;
 
   DocumentRequests(
       Scheduler scheduler,
       LocalStore local,
       LimitedScopes limits,
+      StoredReplica stored,
       TransactionGate gate,
+      Predicate<ScopeId> isRevealing,
+      Predicate<AuthorId> isLocalAuthor,
       Set<LinkSubscriptions> links,
       Consumer<ScopeId> onInterestChanged,
       Function<ScopeId, CompletionStage<Void>> evictNow,
@@ -72,6 +89,9 @@ public final class DocumentRequests {
     this.local = local;
     this.limits = limits;
     this.gate = gate;
+    this.stored = stored;
+    this.isLocalAuthor = isLocalAuthor;
+    this.isRevealing = isRevealing;
     this.links = links;
     this.onInterestChanged = onInterestChanged;
     this.onNoLongerCached = onNoLongerCached;
@@ -89,13 +109,83 @@ public final class DocumentRequests {
 
   /** Returns the coverage that each peer gives, the best one first. */
   private SortedSet<Coverage> coverages(ScopeId scope, long since, boolean hasFilters) {
-    SortedSet<Coverage> all = new TreeSet<>(List.of(Coverage.OFFLINE));
-    links.forEach(
-        link -> link.find(scope).ifPresent(one -> all.add(one.coverage(since, hasFilters))));
-    if (gate.scopes().contains(scope) && all.remove(Coverage.COMPLETE)) {
+    SortedSet<Coverage> all = peerCoverages(scope, since, hasFilters);
+    if (isRevealing.test(scope)
+        || (gate.scopes().contains(scope) && all.contains(Coverage.COMPLETE))) {
+      all.remove(Coverage.COMPLETE);
       all.add(Coverage.SYNCING);
     }
     return all;
+  }
+
+  private SortedSet<Coverage> peerCoverages(ScopeId scope, long since, boolean hasFilters) {
+    SortedSet<Coverage> all = new TreeSet<>(List.of(Coverage.OFFLINE));
+    links.forEach(
+        link -> link.find(scope).ifPresent(one -> all.add(one.coverage(since, hasFilters))));
+    return all;
+  }
+
+  /**
+   * Requests documents until each has the given number of blocks, or until the peers have nothing
+   * more to send. Completes with false if a document may be incomplete.
+   */
+  CompletionStage<Boolean> download(ScopeId id, Map<DocumentId, Long> blocks, Duration timeout) {
+    LimitedScope scope = limits.findPartial(id).orElse(null);
+    if (scope == null) {
+      return CompletableFuture.completedFuture(false);
+    }
+    Download download = new Download(id, limits.nextVersion(), blocks, new CompletableFuture<>());
+    Scheduler.Cancellation timer =
+        scheduler.runAfter(timeout, () -> download.result.complete(false));
+    downloads.add(download);
+    scope.addDownload(blocks.keySet(), download.since);
+    onInterestChanged.accept(id);
+    checkSoon();
+    return download.result.whenComplete(
+        (isComplete, failure) -> {
+          timer.cancel();
+          downloads.remove(download);
+          scope.removeDownload(blocks.keySet());
+          onInterestChanged.accept(id);
+        });
+  }
+
+  private void check(Download download) {
+    SortedSet<Coverage> all = peerCoverages(download.scope, download.since, false);
+    boolean hasAll =
+        download.blocks.entrySet().stream()
+            .allMatch(
+                wanted ->
+                    local
+                            .rows()
+                            .entry(wanted.getKey())
+                            .filter(entry -> entry.blockCount() >= wanted.getValue())
+                            .isPresent()
+                        && local
+                            .evictedWrites()
+                            .find(download.scope, wanted.getKey())
+                            .map(entry -> local.blocks().contains(wanted.getKey(), entry.last()))
+                            .orElse(true));
+    if (hasAll || !all.contains(Coverage.SYNCING)) {
+      download.result.complete(hasAll || all.first().isComplete());
+    }
+  }
+
+  /**
+   * Returns true if a peer is known to send the updates of a document. A peer may not know of a
+   * document that this device has only written.
+   */
+  private boolean isLive(ScopeId scope, DocumentId document) {
+    return !local.hidden().contains(document)
+        && local
+            .rows()
+            .entry(document)
+            .filter(
+                entry ->
+                    entry.lastChange() <= stored.lastAgreement(scope).orElse(-1L)
+                        || local.rows().tips(document).stream()
+                            .noneMatch(tip -> isLocalAuthor.test(tip.author())))
+            .isPresent();
   }
 
   /** Implements {@link PartialSync#request}. */
@@ -114,7 +204,8 @@ public final class DocumentRequests {
       CompletableFuture<PartialSync.Answer> result) {
     ScopeId id = name.scope();
     if (limits.limitsOf(id).cacheSize() > 0
-        && cacheIfStored(name)) { // Each stored document receives live updates.
+        && findStored(name).filter(one -> isLive(id, one)).isPresent()
+        && cacheIfStored(name)) {
       await(new Wait(id, 0, false, Optional.of(name), NO_RELEASE, result), deadline);
     } else {
       ask(id, new DocumentSelection(List.of(), List.of(name)), Optional.of(name), deadline, result);
@@ -159,12 +250,13 @@ public final class DocumentRequests {
 
   /** Ends the answered waits in a task of its own. */
   void checkSoon() {
-    if (!isCheckQueued && !waits.isEmpty()) {
+    if (!isCheckQueued && !(waits.isEmpty() && downloads.isEmpty())) {
       isCheckQueued = true;
       scheduler.run(
           () -> {
             isCheckQueued = false;
             waits.stream().filter(this::isAnswered).toList().forEach(this::finish);
+            List.copyOf(downloads).forEach(this::check);
           });
     }
   }

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.partial;
 
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.CborReader;
 import dev.pleach.dag.codec.CborWriter;
@@ -28,6 +29,18 @@ record Interest(boolean isAll, Set<Value.ByteString> filters, Set<Long> idPrefix
         .names()
         .forEach(name -> idPrefixes.add(tombstones.current(name).documentId().prefix64()));
     return new Interest(false, new LinkedHashSet<>(selection.filters()), idPrefixes);
+  }
+
+  /** Adds as many documents as a peer accepts. */
+  Interest with(List<DocumentId> documents) {
+    if (isAll || documents.isEmpty()) {
+      return this;
+    }
+    Set<Long> all = new LinkedHashSet<>(idPrefixes);
+    documents.stream()
+        .limit(DocumentSelection.NAMES_MAX - idPrefixes.size())
+        .forEach(one -> all.add(one.prefix64()));
+    return new Interest(false, filters, all);
   }
 
   Interest withoutFilters() {

@@ -6,8 +6,10 @@ import dev.pleach.replica.DocumentSelection;
 import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -21,6 +23,10 @@ final class LimitedScope {
   /** The fetched documents, from the least to the most recently used. */
   private final Set<DocumentId> fetched = new LinkedHashSet<>();
 
+  /** The number of leases of each document. */
+  private final Map<DocumentId, Integer> leases = new HashMap<>();
+
+  private final List<Set<DocumentId>> downloads = new ArrayList<>();
   private PartialSync.Limits limits = PartialSync.Limits.NONE;
   private Interest stored = Interest.ALL;
   private Interest wanted = Interest.ALL;
@@ -88,6 +94,26 @@ final class LimitedScope {
     resolveNames();
   }
 
+  void addDownload(Set<DocumentId> documents, long version) {
+    downloads.add(documents);
+    askedSince = version;
+    resolveNames();
+  }
+
+  void removeDownload(Set<DocumentId> documents) {
+    downloads.remove(documents);
+    resolveNames();
+  }
+
+  void addLeases(List<DocumentId> documents, int count) {
+    documents.forEach(
+        one -> leases.merge(one, count, (old, added) -> old + added == 0 ? null : old + added));
+  }
+
+  boolean isLeased(DocumentId document) {
+    return leases.containsKey(document);
+  }
+
   void removeRequest(DocumentSelection selection) {
     requested.remove(selection);
     resolveNames();
@@ -102,6 +128,7 @@ final class LimitedScope {
             .stored()
             .filter(any -> !requested.isEmpty())
             .map(selection -> Interest.of(withRequests(selection), tombstones))
-            .orElse(stored);
+            .orElse(stored)
+            .with(downloads.stream().flatMap(Set::stream).toList());
   }
 }

@@ -14,6 +14,7 @@ import dev.pleach.replica.Coverage;
 import dev.pleach.replica.FilterEvaluator;
 import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.Position;
+import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -51,13 +53,17 @@ public final class PartialSyncService implements ReplicaEvents.Listener {
   private final DocumentMatcher matcher;
   private final SubsetServer server;
   private final DocumentRequests requests;
+  private final DetachedWrites detached;
+  private final DocumentLeases leases;
+  private final RevokedWriteFetcher revokedWrites;
+  private final Set<ScopeId> partialScopes = ConcurrentHashMap.newKeySet();
   private final Set<LinkSubscriptions> links = new LinkedHashSet<>();
   private final Map<ScopeId, DocumentEvictor> evictors = new TreeMap<>();
 
   /**
    * Creates the service.
    *
-   * @param reader returns the visible state of a document, also during a commit
+   * @param reader returns the state that filters are tested on, also during a commit
    * @param recordHandOver records durably that this device may have the only copy of a peer's
    *     changes
    */
@@ -71,6 +77,8 @@ public final class PartialSyncService implements ReplicaEvents.Listener {
       TransactionGate gate,
       Function<DocumentId, Optional<DocumentSnapshot>> reader,
       DocumentDiscarder discarder,
+      DetachedWrites detached,
+      LocalAuthor author,
       Consumer<ScopeId> recordHandOver) {
     this.scheduler = scheduler;
     this.ticker = ticker;
@@ -88,19 +96,88 @@ public final class PartialSyncService implements ReplicaEvents.Listener {
             scheduler,
             local,
             limits,
+            stored,
             gate,
+            scope -> evictor(scope).filter(DocumentEvictor::isRevealing).isPresent(),
+            author::isLocal,
             links,
             this::onInterestChanged,
             scope ->
                 evictor(scope)
                     .map(DocumentEvictor::evictNow)
                     .orElse(CompletableFuture.completedFuture(null)),
-            (scope, documents) -> evictor(scope).ifPresent(one -> one.check(documents)));
+            this::checkForEviction);
+    this.detached = detached;
+    leases =
+        new DocumentLeases(
+            scheduler, local, limits, requests, discarder, detached, this::checkForEviction);
+    revokedWrites = new RevokedWriteFetcher(jobs, local, scopes, detached, leases);
+    gate.setRevealCondition(
+        (name, state) ->
+            evictor(name.scope())
+                .map(one -> one.filters().mayWant(name.documentId(), state))
+                .orElse(true));
+  }
+
+  private void checkForEviction(ScopeId scope, List<DocumentId> documents) {
+    evictor(scope).ifPresent(one -> one.check(documents));
+  }
+
+  public DocumentLeases leases() {
+    return leases;
+  }
+
+  /** Implements {@link PartialSync#needsLeases}. May be called from any thread. */
+  public boolean needsLeases(ScopeId scope) {
+    return partialScopes.contains(scope) || local.tombstones().removals(scope).discards() > 0;
+  }
+
+  public boolean hasLimits() {
+    return !limits.ids().isEmpty();
+  }
+
+  /** Returns the peers whose subset contains a document. */
+  public List<PeerId> peersListing(ScopeId scope, DocumentId document) {
+    return server.find(scope).map(served -> served.peersListing(document)).orElse(List.of());
+  }
+
+  /** Returns true if a peer's subset is complete, and does not contain a document. */
+  public boolean isUnlisted(PeerId peer, ScopeId scope, DocumentId document) {
+    return subsetOf(peer, scope)
+        .filter(one -> one.isReady() && !one.hasFailed() && !one.contains(document))
+        .isPresent();
+  }
+
+  /** Returns true if this device would send a document to a subscriber that lacks the document. */
+  public boolean isMatching(PeerId peer, ScopeId scope, DocumentId document) {
+    return subsetOf(peer, scope)
+        .filter(one -> one.channel().flow(scope).sends() && one.isWanted(document))
+        .isPresent();
+  }
+
+  private Optional<PeerSubset> subsetOf(PeerId peer, ScopeId scope) {
+    return server.find(scope).flatMap(served -> served.subsetOf(peer));
+  }
+
+  /** Returns true if a peer sends a document to this device without evaluating a filter. */
+  public boolean isServedById(ScopeId scope, DocumentId document) {
+    return local.name(document).isPresent()
+        || limits
+            .findPartial(scope)
+            .map(one -> one.wanted().idPrefixes().contains(document.prefix64()))
+            .orElse(true);
+  }
+
+  /** Asks the peers again for the documents that no peer has accepted. */
+  public void retryEvictions() {
+    evictors.values().forEach(DocumentEvictor::retry);
   }
 
   public void resume() {
     limits.resume();
     limits.ids().forEach(this::update);
+    local.hidden().scopes().forEach(this::revealIfFull);
+    detached.resume();
   }
 
   public void setProvider(FilterEvaluator.Provider provider) {
@@ -180,20 +257,46 @@ public final class PartialSyncService implements ReplicaEvents.Listener {
     Optional<LimitedScope> scope =
         limits.findPartial(id).filter(any -> scopes.find(id).isPresent());
     if (scope.isPresent()) {
+      partialScopes.add(id);
       evictors
           .computeIfAbsent(
               id,
-              any -> new DocumentEvictor(id, scope.get(), local, matcher, discarder, jobs, ticker))
+              any ->
+                  new DocumentEvictor(
+                      id,
+                      scope.get(),
+                      local,
+                      matcher,
+                      discarder,
+                      scheduler,
+                      jobs,
+                      requests::checkSoon))
           .checkAll();
     } else {
       Optional.ofNullable(evictors.remove(id)).ifPresent(DocumentEvictor::close);
+      partialScopes.remove(id);
+      revealIfFull(id);
     }
     onInterestChanged(id);
   }
 
+  private void revealIfFull(ScopeId scope) {
+    if (!local.hidden().in(scope).isEmpty()) {
+      var unused =
+          jobs.runNow(
+              JobRunner.Policy.RETRYING,
+              () -> {
+                if (!isPartial(scope) && scopes.find(scope).isPresent()) {
+                  discarder.reveal(List.copyOf(local.hidden().in(scope)));
+                }
+                return false;
+              });
+    }
+  }
+
   private void onInterestChanged(ScopeId scope) {
     List.copyOf(links).forEach(link -> link.update(scope));
-    evictor(scope).ifPresent(DocumentEvictor::checkPostponed);
+    evictor(scope).ifPresent(DocumentEvictor::onInterestChanged);
   }
 
   private Optional<DocumentEvictor> evictor(ScopeId scope) {
@@ -203,6 +306,7 @@ public final class PartialSyncService implements ReplicaEvents.Listener {
   @Override
   public void changed(ChangeEvent change) {
     server.changed(change);
+    detached.changed(change);
     ScopeId id = change.scope();
     LimitedScope scope = limits.find(id).orElse(null);
     if (scope == null) {
@@ -225,7 +329,17 @@ public final class PartialSyncService implements ReplicaEvents.Listener {
 
   @Override
   public void peerInSync(PeerId peer, ScopeId scope) {
-    evictor(scope).ifPresent(DocumentEvictor::checkPostponed);
+    evictor(scope)
+        .ifPresent(
+            evictor -> {
+              evictor.retry();
+              revokedWrites.check(scope);
+            });
+  }
+
+  @Override
+  public void peerLinked(PeerId peer) {
+    retryEvictions();
   }
 
   public void close() {

@@ -20,9 +20,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The documents of a scope that this device lists to one peer: the documents that the peer wants,
- * and the documents that the peer is found to have. A document leaves the subset only when the peer
- * neither has nor wants the document, so the peer also receives the update with which a document
- * stops matching. Must be used only on the engine thread.
+ * and the documents that the peer is found to have. The peer therefore also receives the update
+ * with which a document stops matching. A document leaves the subset when the peer neither has nor
+ * wants the document, or when the document stops matching a peer filter. Must be used only on the
+ * engine thread.
  */
 final class PeerSubset extends SubsetView {
   private static final Logger LOG = LoggerFactory.getLogger(PeerSubset.class);
@@ -35,6 +36,12 @@ final class PeerSubset extends SubsetView {
 
   /** The peer wants a document if each of these interests selects the document. */
   private List<Interest> interests = List.of();
+
+  /** The interests that are peer filters. */
+  private List<Interest> peerFilters = List.of();
+
+  /** The documents outside a peer filter, which are listed only because the peer lists them. */
+  private final Set<DocumentId> outsidePeerFilter = new HashSet<>();
 
   private final Set<Long> idPrefixes = new HashSet<>();
   private final Map<Value.ByteString, FilterEvaluator.CompiledFilter> compiled =
@@ -79,6 +86,38 @@ final class PeerSubset extends SubsetView {
   /** Returns true once the first searches have ended. */
   boolean wasReady() {
     return wasReady;
+  }
+
+  boolean hasFailed() {
+    return failure.isPresent();
+  }
+
+  void setPeerFilters(List<Interest> filters) {
+    peerFilters = filters;
+  }
+
+  private boolean isOutsidePeerFilter(DocumentId document) {
+    return !peerFilters.isEmpty()
+        && matcher.purgeTarget(document).isEmpty()
+        && peerFilters.stream()
+            .anyMatch(
+                filter ->
+                    compiled.keySet().containsAll(filter.filters())
+                        && !matcher.matches(filter, compiled, document));
+  }
+
+  /**
+   * Removes a changed document that is outside a peer filter. Returns false if the document was
+   * outside before the change too.
+   */
+  boolean applyPeerFilters(DocumentId document) {
+    boolean wasOutside = outsidePeerFilter.remove(document);
+    if (!isOutsidePeerFilter(document)) {
+      return true;
+    }
+    excludeOne(document);
+    matcher.purgeRecords(id(), document).forEach(this::excludeOne);
+    return !wasOutside;
   }
 
   Coverage status() {
@@ -205,11 +244,15 @@ final class PeerSubset extends SubsetView {
     added.add(document);
     added.removeIf(one -> scope.stateOf(one).filter(this::put).isEmpty());
     added.forEach(one -> scope.onIncluded(one, this));
+    if (added.contains(document) && isOutsidePeerFilter(document)) {
+      outsidePeerFilter.add(document);
+    }
     return added;
   }
 
   void excludeOne(DocumentId document) {
     if (remove(document)) {
+      outsidePeerFilter.remove(document);
       scope.onExcluded(document, this);
     }
   }

@@ -68,6 +68,7 @@ final class ScopeNegotiation {
   // The interest of the peer.
   private Interest theirs = Interest.ALL;
   private long theirVersion;
+  private boolean isTheirsPeerFilter;
   private long appliedHere;
   private Optional<PeerSubset> subset = Optional.empty();
 
@@ -243,6 +244,10 @@ final class ScopeNegotiation {
     if (subset.isEmpty()) {
       subset = Optional.of(server.open(whole.get(), channel, this::onSubsetReady));
     }
+    subset
+        .orElseThrow()
+        .setPeerFilters(
+            interests.stream().filter(one -> isTheirsPeerFilter || one.equals(limit)).toList());
     boolean hasChanged = isForced || !subset.orElseThrow().interests().equals(interests);
     if (hasChanged) {
       server.select(subset.orElseThrow(), interests);
@@ -289,6 +294,7 @@ final class ScopeNegotiation {
     }
     if (isNew) {
       theirVersion = message.version();
+      isTheirsPeerFilter = message.isPeerFilter();
       theirs = message.interest().orElseThrow();
     }
     if (message.applied() >= appliedByPeer) {
@@ -325,7 +331,15 @@ final class ScopeNegotiation {
     sentVersion = channel.shares(scope) ? version : sentVersion;
     Optional<Interest> interest =
         Optional.of(own).filter(any -> wantsAnswer || appliedByPeer < version);
-    channel.send(scope, new SubscribeBody(version, interest, appliedHere, ownStatus()).encode());
+    channel.send(
+        scope,
+        new SubscribeBody(
+                version,
+                interest,
+                appliedHere,
+                ownStatus(),
+                !own.isAll() && limits.findPartial(scope).isEmpty())
+            .encode());
     scheduleRetry();
   }
 

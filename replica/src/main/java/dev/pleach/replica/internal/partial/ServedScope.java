@@ -46,6 +46,14 @@ final class ServedScope {
     return byIdPrefix;
   }
 
+  Optional<PeerSubset> subsetOf(PeerId peer) {
+    return Optional.ofNullable(byPeer.get(peer));
+  }
+
+  List<PeerId> peersListing(DocumentId document) {
+    return byDocument.get(document).stream().map(subset -> subset.channel().peer()).toList();
+  }
+
   PeerSubset open(SessionChannel channel, Runnable onReady) {
     PeerSubset subset = new PeerSubset(this, matcher, channel, onReady);
     byPeer.put(channel.peer(), subset);
@@ -140,7 +148,9 @@ final class ServedScope {
     containing.forEach(subset -> subset.put(state.get()));
     from.map(byPeer::get).ifPresent(sender -> sender.include(document));
     for (PeerSubset subset : containing) {
-      if (!added.isEmpty() && !from.equals(Optional.of(subset.channel().peer()))) {
+      if (subset.applyPeerFilters(document)
+          && !added.isEmpty()
+          && !from.equals(Optional.of(subset.channel().peer()))) {
         subset.channel().pushBlocks(whole.id(), document, added);
       }
     }

@@ -15,8 +15,14 @@ import java.util.Optional;
  * @param interest that interest; present if the sender wants an answer
  * @param applied the version of the receiver's interest that the sender's claim reflects
  * @param status how well the sender serves that version
+ * @param isPeerFilter true if the sender's interest is a peer filter
  */
-record SubscribeBody(long version, Optional<Interest> interest, long applied, Coverage status) {
+record SubscribeBody(
+    long version,
+    Optional<Interest> interest,
+    long applied,
+    Coverage status,
+    boolean isPeerFilter) {
   /** The statuses in the order of their numbers on the wire. */
   private static final List<Coverage> STATUSES =
       List.of(
@@ -30,9 +36,13 @@ record SubscribeBody(long version, Optional<Interest> interest, long applied, Co
   }
 
   private void write(CborWriter out) {
-    out.startList(4).int64(version);
+    out.startList(isPeerFilter ? 5 : 4).int64(version);
     interest.ifPresentOrElse(present -> present.write(out), out::nil);
-    out.int64(applied).int64(STATUSES.indexOf(status)).endList();
+    out.int64(applied).int64(STATUSES.indexOf(status));
+    if (isPeerFilter) {
+      out.bool(true);
+    }
+    out.endList();
   }
 
   /** Decodes untrusted bytes, or returns empty if the bytes are malformed or exceed a limit. */
@@ -51,7 +61,8 @@ record SubscribeBody(long version, Optional<Interest> interest, long applied, Co
     }
     long applied = in.int64("applied", 0, Long.MAX_VALUE);
     long status = Math.min(STATUSES.size() - 1, in.int64("status", 0, Long.MAX_VALUE));
+    boolean isPeerFilter = !in.atEnd() && in.bool();
     in.skipToEndOfList();
-    return new SubscribeBody(version, interest, applied, STATUSES.get((int) status));
+    return new SubscribeBody(version, interest, applied, STATUSES.get((int) status), isPeerFilter);
   }
 }

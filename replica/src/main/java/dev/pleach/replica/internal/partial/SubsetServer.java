@@ -65,6 +65,10 @@ final class SubsetServer implements ReplicaEvents.Listener {
     searching.remove(subset);
   }
 
+  Optional<ServedScope> find(ScopeId scope) {
+    return Optional.ofNullable(scopes.get(scope));
+  }
+
   boolean hasSubsets(ScopeId scope) {
     return scopes.containsKey(scope);
   }

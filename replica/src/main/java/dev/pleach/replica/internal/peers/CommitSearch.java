@@ -121,14 +121,22 @@ final class CommitSearch implements BackgroundJob {
    * here.
    */
   Optional<Set<DocumentId>> documents() {
+    return missing().isEmpty() ? Optional.of(found()) : Optional.empty();
+  }
+
+  /** Returns the documents of the stored commits, once the last step has run. */
+  Set<DocumentId> found() {
     Set<DocumentId> all = new LinkedHashSet<>(found);
+    stubs.stream()
+        .filter(stub -> withoutOriginal.contains(stub.cid()))
+        .forEach(stub -> all.add(stub.document()));
+    return all;
+  }
+
+  /** Returns the commits that are not stored, once the last step has run. */
+  Set<Cid> missing() {
     Set<Cid> missing = new HashSet<>(withoutOriginal);
-    for (BlockKey stub : stubs) {
-      if (withoutOriginal.contains(stub.cid())) {
-        all.add(stub.document());
-        missing.remove(stub.cid());
-      }
-    }
-    return missing.isEmpty() ? Optional.of(all) : Optional.empty();
+    stubs.forEach(stub -> missing.remove(stub.cid()));
+    return missing;
   }
 }

@@ -482,6 +482,10 @@ public final class PeerLink {
     return session.isPeerSendingReports() && readsNotices() && session.isPeerServingChunks();
   }
 
+  boolean answersAboutDocuments() {
+    return sendsReports() && session.isPeerReportingDocuments();
+  }
+
   boolean usesCurrentRules() {
     return session.isPeerUsingCurrentRules();
   }

@@ -163,6 +163,10 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     return find(peer).filter(PeerLink::sendsReports).isPresent();
   }
 
+  public boolean answersAboutDocuments(PeerId peer) {
+    return find(peer).filter(PeerLink::answersAboutDocuments).isPresent();
+  }
+
   public boolean usesCurrentRules(PeerId peer) {
     return find(peer).filter(PeerLink::usesCurrentRules).isPresent();
   }

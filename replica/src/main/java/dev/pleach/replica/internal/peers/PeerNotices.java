@@ -50,7 +50,11 @@ public final class PeerNotices {
     /** The sender reports its state of a scope, and requests the receiver's report. */
     QUESTION,
     /** The sender answers a question. */
-    ANSWER
+    ANSWER,
+    /** The sender waits for parts of transactions. */
+    MISSING_PARTS,
+    /** The sender will not send parts of transactions. */
+    OUTSIDE_PARTS
   }
 
   private final Scheduler scheduler;

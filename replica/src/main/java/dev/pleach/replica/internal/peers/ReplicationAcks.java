@@ -15,6 +15,7 @@ import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.EvictedWrites;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,14 +140,52 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
     Wait wait = begin(peers, result);
     CommitSearch search =
         new CommitSearch(replica.rows().unpacked(), replica.rows().packs(), commits);
+    runInSlices(wait, search, () -> searchEvicted(wait, search, timeout));
+  }
+
+  /**
+   * Looks for the commits that are not stored among the evicted writes that enough peers have
+   * accepted.
+   */
+  private void searchEvicted(Wait wait, CommitSearch search, Duration timeout) {
+    Set<Long> missing = new HashSet<>();
+    search.missing().forEach(commit -> missing.add(EvictedWrites.prefix(commit.digest().bytes())));
+    BackgroundJob scan =
+        BackgroundJob.scanning(
+            from ->
+                new EvictedWrites(store.indexes())
+                    .scan(
+                        Optional.empty(),
+                        from,
+                        entry -> {
+                          if (entry.peers() >= wait.peers) {
+                            missing.remove(EvictedWrites.prefix(entry.last().digest().bytes()));
+                            entry.earlier().forEach(missing::remove);
+                          }
+                        }));
     runInSlices(
         wait,
-        search,
-        () ->
-            search
-                .documents()
-                .ifPresentOrElse(
-                    all -> collectRequirements(wait, all, timeout), () -> end(wait, false)));
+        () -> !missing.isEmpty() && scan.step(),
+        () -> {
+          if (missing.isEmpty()) {
+            collectRequirements(wait, search.found(), timeout);
+          } else {
+            end(wait, false);
+          }
+        });
+  }
+
+  /** Returns true while a call waits until peers have a document. */
+  public boolean isAwaited(DocumentId document) {
+    return byDocument.containsKey(document);
+  }
+
+  private boolean wasAccepted(DocumentId document, int peers) {
+    EvictedWrites evicted = new EvictedWrites(store.indexes());
+    return replica.scopes().stream()
+        .filter(scope -> replica.tombstones().removals(scope.id()).discards() > 0)
+        .flatMap(scope -> evicted.find(scope.id(), document).stream())
+        .anyMatch(entry -> entry.peers() >= peers);
   }
 
   /**
@@ -206,7 +245,9 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
   private boolean add(Wait wait, DocumentId document) {
     Optional<DocumentRows.Entry> entry = replica.rows().entry(document);
     if (entry.isEmpty()) {
-      end(wait, false);
+      if (!wasAccepted(document, wait.peers)) {
+        end(wait, false);
+      }
       return true;
     }
     Requirement requirement = new Requirement(wait, document, entry.get());

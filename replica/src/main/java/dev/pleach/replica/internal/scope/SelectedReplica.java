@@ -153,4 +153,9 @@ public final class SelectedReplica implements ReplicaView {
   public boolean usesCurrentRules() {
     return true;
   }
+
+  @Override
+  public boolean reportsDocuments() {
+    return true;
+  }
 }

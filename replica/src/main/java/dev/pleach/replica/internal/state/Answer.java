@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.state;
 
+import dev.pleach.dag.Value;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import java.util.OptionalLong;
@@ -13,7 +14,21 @@ import java.util.Set;
  * @param hasAllLocalData true if the peer has all documents of that commit, although a filter or a
  *     direction may apply
  */
-record Answer(PeerId peer, Set<Flag> flags, OptionalLong syncedUpTo, boolean hasAllLocalData) {
+record Answer(
+    PeerId peer,
+    Set<Flag> flags,
+    OptionalLong syncedUpTo,
+    boolean hasAllLocalData,
+    Value.ByteString documents) {
+  Answer(
+      PeerId peer, Set<ScopeReport.Flag> flags, OptionalLong syncedUpTo, boolean hasAllLocalData) {
+    this(peer, flags, syncedUpTo, hasAllLocalData, DocumentEntries.NONE);
+  }
+
+  Answer withDocuments(Value.ByteString entries) {
+    return new Answer(peer, flags, syncedUpTo, hasAllLocalData, entries);
+  }
+
   /** Returns the answer of a peer that has disconnected or does not share the scope. */
   static Answer none(PeerId peer) {
     return new Answer(peer, Set.of(), OptionalLong.empty(), false);

@@ -129,9 +129,7 @@ public final class DeletionPolicy {
   }
 
   boolean hasLocalEdits(DocumentId document) {
-    return local.rows().tips(document).stream()
-        .map(Tip::author)
-        .anyMatch(one -> one.equals(author.id()) || author.formerAuthors().contains(one));
+    return local.rows().tips(document).stream().map(Tip::author).anyMatch(author::isLocal);
   }
 
   private void write(StateRecord record) {

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.attachment.LocalAttachment;
@@ -36,10 +37,14 @@ final class Questions implements ReplicaEvents.Listener {
   private static final Duration RETRY_DELAY_MIN = Duration.ofSeconds(2);
   private static final Duration RETRY_DELAY_MAX = Duration.ofSeconds(30);
 
+  /** The first delay for a question for whose answer a write waits. */
+  private static final Duration URGENT_RETRY_DELAY = Duration.ofMillis(350);
+
   private record Question(
       ScopeId scope,
       Set<Flag> flags,
       Optional<LocalAttachment> attachment,
+      Value.ByteString documents,
       CompletableFuture<Answer> result) {}
 
   private record Sent(Question question, ScopeReport report, long sequence) {}
@@ -88,11 +93,26 @@ final class Questions implements ReplicaEvents.Listener {
     if (!links.sendsReports(peer)) {
       return earlierPeers.ask(peer, scope, flags);
     }
-    CompletableFuture<Answer> result = new CompletableFuture<>();
+    return enqueue(
+        peer,
+        new Question(scope, flags, attachment, DocumentEntries.NONE, new CompletableFuture<>()));
+  }
+
+  /** Sends {@link DocumentEntries} to a connected peer that supports them. */
+  CompletableFuture<Answer> askAboutDocuments(
+      PeerId peer, ScopeId scope, Set<Flag> flags, Value.ByteString entries) {
+    if (!links.shares(peer, scope)) {
+      return CompletableFuture.completedFuture(Answer.none(peer));
+    }
+    return enqueue(
+        peer, new Question(scope, flags, Optional.empty(), entries, new CompletableFuture<>()));
+  }
+
+  private CompletableFuture<Answer> enqueue(PeerId peer, Question question) {
     PeerQueue queue = queues.computeIfAbsent(peer, any -> new PeerQueue());
-    queue.waiting.add(new Question(scope, flags, attachment, result));
+    queue.waiting.add(question);
     sendWaiting(peer, queue);
-    return result;
+    return question.result;
   }
 
   /** Returns false while a further question would have to wait for earlier answers. */
@@ -107,8 +127,9 @@ final class Questions implements ReplicaEvents.Listener {
       Question question = queue.waiting.remove();
       if (!question.result.isDone()) {
         ScopeReport report =
-            reporter.create(
-                ++lastNumber, peer, question.scope, question.flags, question.attachment);
+            reporter
+                .create(++lastNumber, peer, question.scope, question.flags, question.attachment)
+                .withDocuments(question.documents);
         queue.sent.put(lastNumber, new Sent(question, report, reporter.commitSequence()));
         var unused =
             question.result.whenComplete(
@@ -116,7 +137,13 @@ final class Questions implements ReplicaEvents.Listener {
                   queue.sent.remove(report.number());
                   sendWaiting(peer, queue);
                 });
-        send(peer, report, question.result, RETRY_DELAY_MIN);
+        send(
+            peer,
+            report,
+            question.result,
+            report.has(Flag.DOCUMENTS) && !report.has(Flag.KEEP)
+                ? URGENT_RETRY_DELAY
+                : RETRY_DELAY_MIN);
       }
     }
   }
@@ -145,9 +172,10 @@ final class Questions implements ReplicaEvents.Listener {
     if (sent != null && sent.report.scope().equals(report.scope())) {
       Answer current = reporter.receive(peer, report);
       sent.question.result.complete(
-          current.isInSync()
-              ? current
-              : reporter.receive(peer, report, sent.report, sent.sequence));
+          (current.isInSync()
+                  ? current
+                  : reporter.receive(peer, report, sent.report, sent.sequence))
+              .withDocuments(report.documents()));
     }
   }
 

@@ -1,10 +1,13 @@
 package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -16,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** Answers the questions of peers. Must be used only on the engine thread. */
 final class Responder implements ReplicaEvents.Listener {
+  private final LocalStore local;
+  private final PartialSyncService partial;
   private final PeerLinks links;
   private final ScopeReporter reporter;
   private final PendingWork work;
@@ -26,11 +31,15 @@ final class Responder implements ReplicaEvents.Listener {
   private final Map<PeerId, Set<Long>> deferred = new HashMap<>();
 
   Responder(
+      LocalStore local,
+      PartialSyncService partial,
       PeerLinks links,
       ScopeReporter reporter,
       PendingWork work,
       DeletionPolicy policy,
       AttachmentDelivery attachments) {
+    this.local = local;
+    this.partial = partial;
     this.links = links;
     this.reporter = reporter;
     this.work = work;
@@ -70,7 +79,14 @@ final class Responder implements ReplicaEvents.Listener {
   private void answer(PeerId peer, ScopeReport question) {
     ScopeId scope = question.scope();
     Set<Flag> flags = EnumSet.noneOf(Flag.class);
+    Value.ByteString documents = DocumentEntries.NONE;
     if (links.shares(peer, scope)) {
+      documents =
+          DocumentEntries.answer(
+              local,
+              scope,
+              question.documents(),
+              document -> partial.isMatching(peer, scope, document));
       // The question comes first, because the peer may be about to delete the only complete copy.
       Answer unused = reporter.receive(peer, question);
       boolean keeps = question.has(Flag.KEEP) && policy.accept(scope);
@@ -87,7 +103,10 @@ final class Responder implements ReplicaEvents.Listener {
         .send(
             peer,
             PeerNotices.Kind.ANSWER,
-            reporter.create(question.number(), peer, scope, flags, Optional.empty()).encode());
+            reporter
+                .create(question.number(), peer, scope, flags, Optional.empty())
+                .withDocuments(documents)
+                .encode());
   }
 
   /** Answers a peer of an earlier release. */

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.replica.internal.attachment.LocalAttachment;
 import java.nio.ByteBuffer;
@@ -15,13 +16,15 @@ import java.util.Set;
  *
  * @param number identifies a question, and is repeated in its answer
  * @param attachment the attachment that a question is about
+ * @param documents the {@link DocumentEntries}, if the report has the flag {@link Flag#DOCUMENTS}
  */
 record ScopeReport(
     long number,
     ScopeId scope,
     Set<Flag> flags,
     Sum128 digest,
-    Optional<LocalAttachment> attachment) {
+    Optional<LocalAttachment> attachment,
+    Value.ByteString documents) {
   private static final int ID_BYTES = 32;
   private static final int BYTES_MIN = Long.BYTES + ID_BYTES + Short.BYTES + Sum128.BYTES;
   private static final int ATTACHMENT_BYTES = ID_BYTES + Long.BYTES;
@@ -49,7 +52,26 @@ record ScopeReport(
     /** A quota has refused the most recent blocks of the scope. */
     OVER_QUOTA,
     /** The sender does not offer the scope to the receiver. */
-    DECLINES
+    DECLINES,
+    /** Entries about single documents take the place of the attachment. */
+    DOCUMENTS
+  }
+
+  ScopeReport(
+      long number,
+      ScopeId scope,
+      Set<Flag> flags,
+      Sum128 digest,
+      Optional<LocalAttachment> attachment) {
+    this(number, scope, flags, digest, attachment, DocumentEntries.NONE);
+  }
+
+  ScopeReport withDocuments(Value.ByteString entries) {
+    Set<Flag> all = EnumSet.of(Flag.DOCUMENTS);
+    all.addAll(flags);
+    return entries.length() == 0
+        ? this
+        : new ScopeReport(number, scope, all, digest, Optional.empty(), entries);
   }
 
   boolean has(Flag flag) {
@@ -58,11 +80,12 @@ record ScopeReport(
 
   byte[] encode() {
     ByteBuffer out =
-        ByteBuffer.allocate(BYTES_MIN + (attachment.isPresent() ? ATTACHMENT_BYTES : 0));
+        ByteBuffer.allocate(
+            BYTES_MIN + (attachment.isPresent() ? ATTACHMENT_BYTES : documents.length()));
     int bits = flags.stream().mapToInt(flag -> 1 << flag.ordinal()).sum();
     out.putLong(number).put(scope.bytes()).putShort((short) bits).put(digest.bytes());
     attachment.ifPresent(one -> out.put(one.id().bytes()).putLong(one.bytes()));
-    return out.array();
+    return out.put(documents.bytes()).array();
   }
 
   /** Returns empty for a payload that is too short. Ignores unknown flags and further bytes. */
@@ -77,6 +100,16 @@ record ScopeReport(
     Set<Flag> flags = EnumSet.allOf(Flag.class);
     flags.removeIf(flag -> (bits & (1 << flag.ordinal())) == 0);
     Sum128 digest = Sum128.of(read(in, Sum128.BYTES));
+    if (flags.contains(Flag.DOCUMENTS)) {
+      return Optional.of(
+          new ScopeReport(
+              number,
+              scope,
+              flags,
+              digest,
+              Optional.empty(),
+              (Value.ByteString) Value.of(read(in, in.remaining()))));
+    }
     Optional<LocalAttachment> attachment =
         in.remaining() < ATTACHMENT_BYTES
             ? Optional.empty()

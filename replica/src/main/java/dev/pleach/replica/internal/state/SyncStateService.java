@@ -15,6 +15,7 @@ import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Acceptance;
+import dev.pleach.replica.internal.scope.PeerCopy;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
@@ -42,6 +43,8 @@ public final class SyncStateService implements Acceptance.Requester {
   private final DeletionPolicy policy;
   private final Questions questions;
   private final Inquiries inquiries;
+  private final DocumentQuestions documents;
+  private final PartialSyncService partial;
   private final AttachmentDelivery attachments;
   private final InSyncWaits waits;
   private final SyncDiagnosis diagnosis;
@@ -75,6 +78,8 @@ public final class SyncStateService implements Acceptance.Requester {
     var earlierPeers = new EarlierPeers(executor, links, local.rows(), reporter);
     questions = new Questions(executor, links, reporter, earlierPeers);
     inquiries = new Inquiries(executor, links, questions);
+    documents = new DocumentQuestions(executor, local, links, questions, policy);
+    this.partial = partial;
     attachments =
         new AttachmentDelivery(executor, stored.events(), links, questions, policy, collector);
     waits = new InSyncWaits(ports, stored, links, questions, work, waitingScopes);
@@ -82,7 +87,7 @@ public final class SyncStateService implements Acceptance.Requester {
     diagnosis =
         new SyncDiagnosis(
             scopes, stored, links, replicators, partial, reporter, policy, unsent, attachments);
-    var responder = new Responder(links, reporter, work, policy, attachments);
+    var responder = new Responder(local, partial, links, reporter, work, policy, attachments);
     var completeness = new CompletenessChecker(executor, stored, links, questions, inquiries);
     List.of(
             reporter,
@@ -99,6 +104,10 @@ public final class SyncStateService implements Acceptance.Requester {
 
   public ScopeCompleteness completeness() {
     return stored.completeness();
+  }
+
+  public PeerCopy.Inquirer documents() {
+    return documents;
   }
 
   public PendingWork work() {
@@ -124,6 +133,7 @@ public final class SyncStateService implements Acceptance.Requester {
   public void setStoragePeers(Set<PeerId> peers) {
     policy.setStoragePeers(peers);
     inquiries.repeatAll();
+    partial.retryEvictions();
   }
 
   @Override

@@ -23,6 +23,7 @@ public final class LocalStore {
   private final BlockReader blocks;
   private final PurgeIndex purges;
   private final ArrivalTimes arrivals;
+  private final HiddenDocuments hidden;
 
   /** Opens the documents of a store. Corruption and repairs are reported to {@code events}. */
   public LocalStore(Store source, ReplicaEvents events) {
@@ -34,6 +35,7 @@ public final class LocalStore {
     this.blocks = new BlockReader(store, rows, signatureBlocks, corruption, thresholds());
     this.purges = new PurgeIndex(store, rows, corruption);
     this.arrivals = new ArrivalTimes(store.indexes());
+    this.hidden = new HiddenDocuments(store, rows);
   }
 
   /** Returns false if the store has never contained a stub. */
@@ -47,6 +49,14 @@ public final class LocalStore {
 
   public ArrivalTimes arrivals() {
     return arrivals;
+  }
+
+  public HiddenDocuments hidden() {
+    return hidden;
+  }
+
+  public EvictedWrites evictedWrites() {
+    return new EvictedWrites(store.indexes());
   }
 
   public OwnPurges ownPurges() {

@@ -24,6 +24,9 @@ public final class ReplicaEvents {
     /** Called before a document is removed from the store, while the document can still be read. */
     default void beforeDocumentRemoved(DocumentName document) {}
 
+    /** Called after an eviction has hidden a document, or after the document is shown again. */
+    default void hiddenChanged(DocumentId document) {}
+
     /** Called before blocks of a document are replaced by their stubs or their originals. */
     default void beforeBlocksReplaced(DocumentId document) {}
 

@@ -84,6 +84,9 @@ public final class StoreSchema {
     /** The times by which the heads of documents with a retention had arrived. */
     public static final String ARRIVAL_TIMES = "arrival";
 
+    /** The last local commits of the documents that an eviction has deleted. */
+    public static final String EVICTED_WRITES = "e";
+
     /** The documents that would show a purged value. */
     public static final String MISSING_VALUES = "purge-missed";
 
@@ -190,6 +193,15 @@ public final class StoreSchema {
 
     /** The documents of partial scopes that are stored because they were fetched recently. */
     public static final String FETCHED_DOCUMENTS = "fetched/";
+
+    /** The evicted documents whose history is still stored. */
+    public static final String HIDDEN_DOCUMENTS = "hidden/";
+
+    /** The fields that were assigned while the history of their document was evicted. */
+    public static final String ASSIGNED_PATHS = "assigned/";
+
+    /** The author keys that were replaced because of an eviction. */
+    public static final String RETIRED_AUTHORS = "retired-author/";
 
     /**
      * Scopes in which this device may have the only copy of the changes of a peer that has left.

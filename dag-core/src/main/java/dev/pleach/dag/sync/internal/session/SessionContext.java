@@ -200,6 +200,7 @@ public final class SessionContext {
         | (replica().acceptsStubs() ? Message.CAP_STUBS : 0)
         | (replica().sendsReports() ? Message.CAP_REPORTS : 0)
         | (replica().usesCurrentRules() ? Message.CAP_CURRENT_RULES : 0)
+        | (replica().reportsDocuments() ? Message.CAP_DOCUMENT_REPORTS : 0)
         | (replica().servesSubscriptions() ? Message.CAP_SUBSCRIPTIONS : 0)
         | replica().flow().map(SessionContext::capsOf).orElse(0L);
   }

@@ -1,0 +1,46 @@
+package dev.pleach.docdb.internal.write;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.access.CollectionAccess;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.value.DocumentIds;
+import dev.pleach.docdb.internal.value.JsonText;
+import dev.pleach.replica.PartialSync;
+
+/**
+ * Keeps the documents of one write call on a subscriber, and checks the writes to documents whose
+ * history is evicted. Thread-safe.
+ */
+record WriteLease(CollectionScope scope, CollectionAccess access, PartialSync.Lease lease) {
+  /**
+   * Returns true if a document exists, but neither this device nor a connected peer has its
+   * content.
+   */
+  boolean lacksContent(Value id) {
+    return DocumentIds.isValid(id) && lease.history(documentOf(id)) == PartialSync.History.EVICTED;
+  }
+
+  private DocumentId documentOf(Value id) {
+    return scope.idMapper().currentName(id).documentId();
+  }
+
+  /** Refuses a change that would compute a wrong value from missing content. */
+  void requireApplicable(Value id, CollectionWriter.Change change) {
+    if (lacksContent(id) && change.assignedPaths().isEmpty()) {
+      throw new IllegalStateException(
+          "the update needs the current values of document "
+              + JsonText.abbreviated(id)
+              + ", which was evicted from this device; connect to a peer with the whole collection and repeat the call, or use only $set, $unset, $inc, $push and $currentDate on named fields");
+    }
+  }
+
+  void onApplied(Value id, CollectionWriter.Change change) {
+    if (lacksContent(id)) {
+      change
+          .assignedPaths()
+          .ifPresent(
+              paths -> access.afterCommit(() -> lease.recordAssignments(documentOf(id), paths)));
+    }
+  }
+}

@@ -1,0 +1,224 @@
+package dev.pleach.replica.internal.partial;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.replica.PartialSync;
+import dev.pleach.replica.internal.scope.PeerCopy;
+import dev.pleach.replica.internal.store.LocalStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+
+/**
+ * Makes documents local before a write, and prevents their eviction until the write has ended. Must
+ * be used only on the engine thread.
+ */
+public final class DocumentLeases {
+  /** The longest wait for a page of documents that a peer is known to have. */
+  private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(30);
+
+  /** Lets a repeated transaction, or the next keystroke, find the documents. */
+  private static final Duration RELEASE_DELAY = Duration.ofMillis(500);
+
+  private final Scheduler scheduler;
+  private final LocalStore local;
+  private final LimitedScopes limits;
+  private final DocumentRequests requests;
+  private final DocumentDiscarder discarder;
+  private final DetachedWrites detached;
+  private final BiConsumer<ScopeId, List<DocumentId>> onReleased;
+
+  /**
+   * The last unfinished lease of each document. The leases of a document complete in their order.
+   */
+  private final Map<DocumentId, CompletableFuture<?>> unfinished = new HashMap<>();
+
+  DocumentLeases(
+      Scheduler scheduler,
+      LocalStore local,
+      LimitedScopes limits,
+      DocumentRequests requests,
+      DocumentDiscarder discarder,
+      DetachedWrites detached,
+      BiConsumer<ScopeId, List<DocumentId>> onReleased) {
+    this.scheduler = scheduler;
+    this.local = local;
+    this.limits = limits;
+    this.requests = requests;
+    this.discarder = discarder;
+    this.detached = detached;
+    this.onReleased = onReleased;
+  }
+
+  /** Implements {@link PartialSync#lease}. */
+  public void acquire(
+      ScopeId scope,
+      List<DocumentName> names,
+      boolean asksPeers,
+      CompletableFuture<PartialSync.Lease> result) {
+    Lease lease =
+        new Lease(
+            scope,
+            names.stream()
+                .map(name -> local.tombstones().current(name).documentId())
+                .distinct()
+                .toList());
+    CompletableFuture<Void> finished = new CompletableFuture<>();
+    Set<CompletableFuture<?>> earlier = new LinkedHashSet<>();
+    if (asksPeers) {
+      lease.documents.forEach(
+          document ->
+              Optional.ofNullable(unfinished.put(document, finished)).ifPresent(earlier::add));
+    }
+    var unused =
+        CompletableFuture.allOf(earlier.toArray(CompletableFuture[]::new))
+            .thenCompose(ready -> lease.prepare(asksPeers))
+            .whenComplete(
+                (done, failure) -> {
+                  boolean isDelivered =
+                      failure == null
+                          ? result.complete(lease)
+                          : result.completeExceptionally(
+                              Objects.requireNonNullElse(failure.getCause(), failure));
+                  if (failure != null || !isDelivered) {
+                    lease.release();
+                  }
+                  // The next lease starts in a later task, and therefore sees the write of this
+                  // lease.
+                  scheduler.run(
+                      () -> {
+                        lease.documents.forEach(document -> unfinished.remove(document, finished));
+                        finished.complete(null);
+                      });
+                });
+  }
+
+  /** Fetches documents page by page. Completes with false if no peer has answered in time. */
+  CompletionStage<Boolean> fetch(ScopeId scope, List<DocumentId> documents) {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    fetchFrom(scope, documents, 0, result);
+    return result;
+  }
+
+  private void fetchFrom(
+      ScopeId scope, List<DocumentId> documents, int from, CompletableFuture<Boolean> result) {
+    if (from == documents.size()) {
+      result.complete(true);
+      return;
+    }
+    List<DocumentId> page =
+        documents.subList(from, Math.min(documents.size(), from + PeerCopy.Inquirer.PAGE_SIZE));
+    var unused =
+        discarder
+            .inquirer()
+            .locate(scope, page)
+            .thenCompose(
+                copies -> {
+                  Map<DocumentId, Long> blocks = new LinkedHashMap<>();
+                  page.forEach(
+                      document ->
+                          copies
+                              .getOrDefault(document, List.of())
+                              .forEach(
+                                  copy ->
+                                      blocks.merge(
+                                          document,
+                                          copy.blocks().orElse(Long.MAX_VALUE),
+                                          Math::max)));
+                  blocks.values().removeIf(count -> count <= 0);
+                  return blocks.isEmpty()
+                      ? CompletableFuture.completedFuture(!copies.isEmpty())
+                      : requests.download(scope, blocks, FETCH_TIMEOUT);
+                })
+            .whenComplete(
+                (isFetched, failure) -> {
+                  if (failure != null) {
+                    result.completeExceptionally(failure);
+                  } else if (isFetched) {
+                    fetchFrom(scope, documents, from + page.size(), result);
+                  } else {
+                    result.complete(false);
+                  }
+                });
+  }
+
+  private final class Lease implements PartialSync.Lease {
+    private final ScopeId scope;
+    private final List<DocumentId> documents;
+    private final Optional<LimitedScope> limited;
+
+    /** Not modified after the lease is returned. */
+    private final Map<DocumentId, PartialSync.History> histories = new HashMap<>();
+
+    private boolean isReleased;
+
+    Lease(ScopeId scope, List<DocumentId> documents) {
+      this.scope = scope;
+      this.documents = documents;
+      this.limited = limits.findPartial(scope);
+      limited.ifPresent(one -> one.addLeases(documents, 1));
+    }
+
+    CompletionStage<Void> prepare(boolean asksPeers) {
+      List<DocumentId> absent =
+          documents.stream()
+              .filter(
+                  one ->
+                      local.name(one).isEmpty() || detached.missingHistory(scope, one).isPresent())
+              .toList();
+      return (asksPeers && limited.isPresent()
+              ? fetch(scope, absent)
+              : CompletableFuture.completedFuture(false))
+          .thenAccept(
+              isFetched -> {
+                List<DocumentId> shown = new ArrayList<>(absent);
+                documents.stream().filter(local.hidden()::contains).forEach(shown::add);
+                discarder.revealForEdit(shown);
+                documents.forEach(detached::mergeIfComplete);
+                absent.forEach(
+                    document ->
+                        histories.put(document, detached.prepareWrite(scope, document, isFetched)));
+              });
+    }
+
+    @Override
+    public PartialSync.History history(DocumentId document) {
+      return histories.getOrDefault(document, PartialSync.History.AVAILABLE);
+    }
+
+    @Override
+    public void recordAssignments(DocumentId document, List<List<String>> paths) {
+      scheduler.run(() -> detached.recordAssignments(document, paths));
+    }
+
+    @Override
+    public void release() {
+      scheduler.run(
+          () ->
+              limited
+                  .filter(any -> !isReleased)
+                  .ifPresent(
+                      one -> {
+                        isReleased = true;
+                        scheduler.runAfter(
+                            RELEASE_DELAY,
+                            () -> {
+                              one.addLeases(documents, -1);
+                              onReleased.accept(scope, documents);
+                            });
+                      }));
+    }
+  }
+}

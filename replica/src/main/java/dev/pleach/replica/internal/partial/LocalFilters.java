@@ -1,0 +1,96 @@
+package dev.pleach.replica.internal.partial;
+
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
+import dev.pleach.replica.FilterEvaluator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Evaluates the subscriptions and requests of one partial scope on its local documents. Must be
+ * used only on the engine thread.
+ */
+final class LocalFilters {
+  private final ScopeId id;
+  private final LimitedScope scope;
+  private final DocumentMatcher matcher;
+  private final Runnable onOpened;
+  private final Map<Value.ByteString, FilterEvaluator.CompiledFilter> compiled = new HashMap<>();
+  private Optional<FilterEvaluator> evaluator = Optional.empty();
+  private CompletableFuture<Void> opening = CompletableFuture.completedFuture(null);
+  private boolean isClosed;
+
+  LocalFilters(ScopeId id, LimitedScope scope, DocumentMatcher matcher, Runnable onOpened) {
+    this.id = id;
+    this.scope = scope;
+    this.matcher = matcher;
+    this.onOpened = onOpened;
+  }
+
+  /** Must precede each use. Returns false if a filter cannot be evaluated now. */
+  boolean compile() {
+    if (evaluator.isEmpty()) {
+      var unused = open();
+      return false;
+    }
+    Set<Value.ByteString> filters = scope.wanted().filters();
+    for (Value.ByteString obsolete :
+        compiled.keySet().stream().filter(one -> !filters.contains(one)).toList()) {
+      Objects.requireNonNull(compiled.remove(obsolete)).remove();
+    }
+    filters.forEach(
+        filter ->
+            compiled.computeIfAbsent(
+                filter, any -> evaluator.orElseThrow().add(filter).orElse(null)));
+    return compiled.size() == filters.size();
+  }
+
+  boolean isSubscribed(DocumentId document) {
+    return scope.fetched().contains(document)
+        || matcher.matches(scope.stored(), compiled, document);
+  }
+
+  boolean isRequested(DocumentId document) {
+    return matcher.matches(scope.wanted(), compiled, document);
+  }
+
+  /** Tests a state during its commit. Returns true if the filters cannot be evaluated now. */
+  boolean mayWant(DocumentId document, DocumentSnapshot state) {
+    return evaluator.isEmpty()
+        || !compile()
+        || scope.fetched().contains(document)
+        || scope.wanted().idPrefixes().contains(document.prefix64())
+        || compiled.values().stream().anyMatch(filter -> filter.matches(document, state));
+  }
+
+  /** Completes when the evaluator is open, or cannot be opened now. */
+  CompletionStage<Void> open() {
+    if (evaluator.isEmpty() && opening.isDone() && !isClosed) {
+      opening = new CompletableFuture<>();
+      matcher.openEvaluator(id, this::onOpened);
+    }
+    return opening;
+  }
+
+  private void onOpened(Optional<FilterEvaluator> opened) {
+    evaluator = opened;
+    if (isClosed) {
+      close();
+    } else if (opened.isPresent()) {
+      onOpened.run();
+    }
+    opening.complete(null);
+  }
+
+  void close() {
+    isClosed = true;
+    evaluator.ifPresent(FilterEvaluator::close);
+  }
+}

@@ -1,0 +1,78 @@
+package dev.pleach.replica.internal.partial;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Tip;
+import dev.pleach.replica.internal.scheduling.BackgroundJob;
+import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Fetches the evicted documents in which a write of this device was revoked later, so that the user
+ * can find the write. Must be used only on the engine thread.
+ */
+final class RevokedWriteFetcher {
+  private final JobRunner jobs;
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final DetachedWrites detached;
+  private final DocumentLeases leases;
+
+  /** The heads of the member log for which each scope was checked. */
+  private final Map<ScopeId, List<Cid>> checked = new HashMap<>();
+
+  RevokedWriteFetcher(
+      JobRunner jobs,
+      LocalStore local,
+      Scopes scopes,
+      DetachedWrites detached,
+      DocumentLeases leases) {
+    this.jobs = jobs;
+    this.local = local;
+    this.scopes = scopes;
+    this.detached = detached;
+    this.leases = leases;
+  }
+
+  void check(ScopeId scope) {
+    List<Cid> heads = scopes.access(scope).memberLogHeads();
+    if (!heads.equals(checked.put(scope, heads))) {
+      scopes.access(scope).revokedLocalTips().ifPresent(isRevoked -> fetch(scope, isRevoked));
+    }
+  }
+
+  private void fetch(ScopeId scope, Predicate<Tip> isRevoked) {
+    List<DocumentId> found = new ArrayList<>();
+    BackgroundJob scan =
+        BackgroundJob.scanning(
+            from ->
+                local
+                    .evictedWrites()
+                    .scan(
+                        Optional.of(scope),
+                        from,
+                        entry -> {
+                          if (detached.tipOf(entry).filter(isRevoked).isPresent()
+                              && local.name(entry.document()).isEmpty()) {
+                            found.add(entry.document());
+                          }
+                        }));
+    var unused =
+        jobs.run(JobRunner.Policy.CONTINUOUS, scan)
+            .thenCompose(done -> leases.fetch(scope, found))
+            .whenComplete(
+                (isFetched, failure) -> {
+                  if (failure != null || !isFetched) {
+                    checked.remove(scope);
+                  }
+                });
+  }
+}

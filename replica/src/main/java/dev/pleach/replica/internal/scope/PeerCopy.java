@@ -1,0 +1,50 @@
+package dev.pleach.replica.internal.scope;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * What one peer has answered about one document.
+ *
+ * @param hasLocalBlocks true if the peer stores all blocks that this device had at the time of the
+ *     question
+ * @param blocks the minimum number of blocks on the peer; empty if the peer's release answers only
+ *     about whole scopes
+ * @param isMatching true if the document matches this device's interest on the peer
+ * @param isAccepted true if the peer has the local blocks, has promised to keep them, and counts
+ *     for this document
+ */
+public record PeerCopy(
+    PeerId peer,
+    boolean hasLocalBlocks,
+    OptionalLong blocks,
+    boolean isMatching,
+    boolean isAccepted) {
+  /**
+   * Asks the connected peers about documents. The results never fail, and omit the peers that do
+   * not answer in time. Must be used only on the engine thread.
+   */
+  public interface Inquirer {
+    /** The number of documents whose questions need one round trip. */
+    int PAGE_SIZE = 256;
+
+    /** Asks the peers that store the whole scope which of the documents they have. */
+    CompletionStage<Map<DocumentId, List<PeerCopy>>> locate(
+        ScopeId scope, List<DocumentId> documents);
+
+    /**
+     * Asks all peers to keep the documents. The result is empty if no peer accepts anything in the
+     * scope.
+     *
+     * @param triesDigest true to save traffic if the whole scope is equal; no document is reported
+     *     as matching then
+     */
+    CompletionStage<Map<DocumentId, List<PeerCopy>>> requestAcceptance(
+        ScopeId scope, List<DocumentId> documents, boolean triesDigest);
+  }
+}

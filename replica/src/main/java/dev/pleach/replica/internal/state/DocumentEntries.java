@@ -1,0 +1,103 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
+import dev.pleach.replica.internal.store.BlockKey;
+import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LocalStore;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Encodes the part of a report that is about single documents. An entry of a question is a document
+ * id (32 bytes) and the digest of a block (32). An entry of an answer is flags (1) and the number
+ * of blocks (4).
+ */
+final class DocumentEntries {
+  /** The number of entries that fit into one notice. */
+  static final int COUNT_MAX = 14;
+
+  static final Value.ByteString NONE = wrap(ByteBuffer.allocate(0));
+
+  private static final int ID_BYTES = 32;
+  private static final int ANSWER_BYTES = 1 + Integer.BYTES;
+  private static final int HAS_BLOCK = 1;
+  private static final int ERASED = 2;
+  private static final int MATCHING = 4;
+  private static final Cid NO_BLOCK = Cid.ofBlock(Digest.of(new byte[ID_BYTES]));
+
+  record Status(boolean hasBlock, boolean isErased, boolean isMatching, int blocks) {}
+
+  private DocumentEntries() {}
+
+  private static Value.ByteString wrap(ByteBuffer buffer) {
+    return (Value.ByteString) Value.of(buffer.array());
+  }
+
+  /** Returns one entry for each head, and one for each absent document. */
+  static List<BlockKey> heads(LocalStore local, List<DocumentId> documents) {
+    List<BlockKey> entries = new ArrayList<>();
+    for (DocumentId document : documents) {
+      List<Cid> heads = local.heads(document).heads();
+      (heads.isEmpty() ? List.of(NO_BLOCK) : heads)
+          .forEach(head -> entries.add(new BlockKey(document, head)));
+    }
+    return entries;
+  }
+
+  static Value.ByteString encodeQuestion(List<BlockKey> entries) {
+    ByteBuffer out = ByteBuffer.allocate(entries.size() * 2 * ID_BYTES);
+    entries.forEach(entry -> out.put(entry.document().bytes()).put(entry.cid().digest().bytes()));
+    return wrap(out);
+  }
+
+  /** Answers an untrusted question. The documents of other scopes count as absent. */
+  static Value.ByteString answer(
+      LocalStore local,
+      ScopeId scope,
+      Value.ByteString question,
+      Predicate<DocumentId> isMatching) {
+    byte[] in = question.bytes();
+    ByteBuffer out = ByteBuffer.allocate(in.length / (2 * ID_BYTES) * ANSWER_BYTES);
+    for (int at = 0; out.hasRemaining(); at += 2 * ID_BYTES) {
+      DocumentId document = DocumentId.of(Arrays.copyOfRange(in, at, at + ID_BYTES));
+      Cid block = Cid.ofBlock(Digest.of(Arrays.copyOfRange(in, at + ID_BYTES, at + 2 * ID_BYTES)));
+      long blocks =
+          local
+              .rows()
+              .entry(document)
+              .filter(
+                  entry ->
+                      entry.name().scope().equals(scope) && !local.corruption().isCorrupt(document))
+              .map(DocumentRows.Entry::blockCount)
+              .orElse(0L);
+      int flags =
+          (blocks > 0 && local.blocks().contains(document, block) ? HAS_BLOCK : 0)
+              | (local.tombstones().isErased(scope, document) ? ERASED : 0)
+              | (blocks > 0 && isMatching.test(document) ? MATCHING : 0);
+      out.put((byte) flags).putInt((int) Math.min(Integer.MAX_VALUE, blocks));
+    }
+    return wrap(out);
+  }
+
+  static List<Status> decodeAnswer(Value.ByteString answer) {
+    ByteBuffer in = ByteBuffer.wrap(answer.bytes());
+    List<Status> statuses = new ArrayList<>();
+    while (in.remaining() >= ANSWER_BYTES) {
+      int flags = in.get();
+      statuses.add(
+          new Status(
+              (flags & HAS_BLOCK) != 0,
+              (flags & ERASED) != 0,
+              (flags & MATCHING) != 0,
+              in.getInt()));
+    }
+    return statuses;
+  }
+}

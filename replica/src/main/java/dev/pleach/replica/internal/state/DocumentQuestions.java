@@ -1,0 +1,237 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.scope.PeerCopy;
+import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import dev.pleach.replica.internal.store.BlockKey;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeRecord;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Asks peers about single documents (docs/spec/wire.md#reports). Must be used only on the engine
+ * thread.
+ */
+final class DocumentQuestions implements PeerCopy.Inquirer {
+  /** The longest time for which a write waits for a peer's answer. */
+  private static final Duration LOCATE_TIMEOUT = Duration.ofSeconds(3);
+
+  private static final Duration ACCEPTANCE_TIMEOUT = Duration.ofSeconds(30);
+
+  private final Scheduler scheduler;
+  private final LocalStore local;
+  private final PeerLinks links;
+  private final Questions questions;
+  private final DeletionPolicy policy;
+
+  /**
+   * The peers whose answer is overdue. They are not asked again, so a dead connection delays only
+   * one write.
+   */
+  private final Set<PeerId> overdue = new HashSet<>();
+
+  DocumentQuestions(
+      Scheduler scheduler,
+      LocalStore local,
+      PeerLinks links,
+      Questions questions,
+      DeletionPolicy policy) {
+    this.scheduler = scheduler;
+    this.local = local;
+    this.links = links;
+    this.questions = questions;
+    this.policy = policy;
+  }
+
+  @Override
+  public CompletionStage<Map<DocumentId, List<PeerCopy>>> locate(
+      ScopeId scope, List<DocumentId> documents) {
+    Round round = new Round(scope, documents, false);
+    return round
+        .start(links.peersServingSubscriptions(scope), LOCATE_TIMEOUT)
+        .thenApply(done -> round.copies);
+  }
+
+  @Override
+  public CompletionStage<Map<DocumentId, List<PeerCopy>>> requestAcceptance(
+      ScopeId scope, List<DocumentId> documents, boolean triesDigest) {
+    Round round = new Round(scope, documents, true);
+    round.triesDigest = triesDigest && documents.size() > DocumentEntries.COUNT_MAX;
+    return round
+        .start(links.peersSharing(scope), ACCEPTANCE_TIMEOUT)
+        .thenApply(done -> round.isAnyKeeping ? round.copies : Map.of());
+  }
+
+  /** One question to each peer. */
+  private final class Round {
+    final ScopeId scope;
+    final List<DocumentId> documents;
+    final boolean isForEviction;
+    final Map<DocumentId, List<PeerCopy>> copies = new HashMap<>();
+    final Set<PeerId> awaited = new HashSet<>();
+    final CompletableFuture<Void> result = new CompletableFuture<>();
+    boolean triesDigest;
+    boolean isAnyKeeping;
+
+    Round(ScopeId scope, List<DocumentId> documents, boolean isForEviction) {
+      this.scope = scope;
+      this.documents = documents;
+      this.isForEviction = isForEviction;
+    }
+
+    CompletionStage<Void> start(List<PeerId> connected, Duration timeout) {
+      List<PeerId> peers = connected.stream().filter(peer -> !overdue.contains(peer)).toList();
+      if (peers.isEmpty() || documents.isEmpty()) {
+        return CompletableFuture.completedFuture(null);
+      }
+      awaited.addAll(peers);
+      Scheduler.Cancellation timer =
+          scheduler.runAfter(
+              timeout,
+              () -> {
+                overdue.addAll(awaited);
+                result.complete(null);
+              });
+      for (PeerId peer : peers) {
+        var unused =
+            ask(peer)
+                .whenComplete(
+                    (found, failure) ->
+                        scheduler.run(() -> onAnswered(peer, failure == null ? found : Map.of())));
+      }
+      return result.thenRun(timer::cancel);
+    }
+
+    private void onAnswered(PeerId peer, Map<DocumentId, PeerCopy> found) {
+      overdue.remove(peer);
+      awaited.remove(peer);
+      if (!result.isDone()) {
+        found.forEach(
+            (document, copy) ->
+                copies.computeIfAbsent(document, any -> new ArrayList<>()).add(copy));
+      }
+      if (awaited.isEmpty()) {
+        result.complete(null);
+      }
+    }
+
+    private CompletableFuture<Map<DocumentId, PeerCopy>> ask(PeerId peer) {
+      Set<Flag> flags = isForEviction && policy.counts(peer) ? Set.of(Flag.KEEP) : Set.of();
+      try {
+        if (!links.answersAboutDocuments(peer)) {
+          return askByScope(peer, flags, OptionalLong.empty());
+        }
+        return !triesDigest
+            ? askByDocument(peer, flags)
+            : askByScope(peer, flags, OptionalLong.of(0))
+                .thenCompose(
+                    found ->
+                        found.values().stream().allMatch(PeerCopy::hasLocalBlocks)
+                            ? CompletableFuture.completedFuture(found)
+                            : askByDocument(peer, flags));
+      } catch (StoreException e) {
+        return CompletableFuture.completedFuture(Map.of());
+      }
+    }
+
+    private CompletableFuture<Map<DocumentId, PeerCopy>> askByScope(
+        PeerId peer, Set<Flag> flags, OptionalLong blocks) {
+      return (flags.isEmpty()
+              ? CompletableFuture.completedFuture(Answer.none(peer))
+              : questions.ask(peer, scope, flags))
+          .thenApply(
+              answer -> {
+                isAnyKeeping |= answer.has(Flag.KEEP);
+                Map<DocumentId, PeerCopy> found = new HashMap<>();
+                for (DocumentId document : documents) {
+                  boolean hasBlocks =
+                      answer.isInSync()
+                          && local
+                              .rows()
+                              .entry(document)
+                              .filter(
+                                  entry -> entry.lastChange() <= answer.syncedUpTo().orElseThrow())
+                              .isPresent()
+                          && (answer.hasAllLocalData() || !policy.mayBeOnlyCopy(scope, document));
+                  found.put(
+                      document,
+                      new PeerCopy(
+                          peer, hasBlocks, blocks, false, hasBlocks && accepts(answer, document)));
+                }
+                return found;
+              });
+    }
+
+    private CompletableFuture<Map<DocumentId, PeerCopy>> askByDocument(
+        PeerId peer, Set<Flag> flags) {
+      List<BlockKey> heads = DocumentEntries.heads(local, documents);
+      Map<DocumentId, PeerCopy> found = new HashMap<>();
+      CompletableFuture<Boolean> isWhole = CompletableFuture.completedFuture(true);
+      for (int from = 0; from < heads.size(); from += DocumentEntries.COUNT_MAX) {
+        List<BlockKey> asked =
+            heads.subList(from, Math.min(heads.size(), from + DocumentEntries.COUNT_MAX));
+        isWhole =
+            isWhole.thenCombine(
+                questions.askAboutDocuments(
+                    peer, scope, flags, DocumentEntries.encodeQuestion(asked)),
+                (before, answer) -> before && read(asked, answer, found));
+      }
+      return isWhole.thenApply(whole -> whole ? found : Map.of());
+    }
+
+    /** Returns false if the peer has not answered each entry. */
+    private boolean read(List<BlockKey> asked, Answer answer, Map<DocumentId, PeerCopy> found) {
+      List<DocumentEntries.Status> statuses = DocumentEntries.decodeAnswer(answer.documents());
+      if (statuses.size() != asked.size()) {
+        return false;
+      }
+      isAnyKeeping |= answer.has(Flag.KEEP);
+      for (int i = 0; i < asked.size(); i++) {
+        DocumentId document = asked.get(i).document();
+        DocumentEntries.Status status = statuses.get(i);
+        // A later purge record replaces an earlier record, and the peer then refuses the earlier
+        // record.
+        boolean hasHead =
+            status.hasBlock()
+                || (status.isErased()
+                    && local
+                        .name(document)
+                        .filter(name -> name.rootType() == PurgeRecord.ROOT_TYPE)
+                        .isPresent());
+        PeerCopy ofOtherHeads = found.get(document);
+        found.put(
+            document,
+            new PeerCopy(
+                answer.peer(),
+                hasHead && (ofOtherHeads == null || ofOtherHeads.hasLocalBlocks()),
+                OptionalLong.of(status.blocks()),
+                status.isMatching(),
+                hasHead
+                    && accepts(answer, document)
+                    && (ofOtherHeads == null || ofOtherHeads.isAccepted())));
+      }
+      return true;
+    }
+
+    private boolean accepts(Answer answer, DocumentId document) {
+      return answer.has(Flag.KEEP)
+          && policy.counts(answer.peer())
+          && (policy.countsForOnlyCopy(answer.peer(), scope)
+              || !policy.mayBeOnlyCopy(scope, document));
+    }
+  }
+}
