@@ -35,7 +35,9 @@ import java.util.function.UnaryOperator;
  * Chooses the documents of one collection that this device stores. The first subscription makes the
  * collection {@link CollectionState#PARTIAL}. Peers then send only the matching documents, and this
  * device evicts each other document once a peer with the whole collection has the document. Local
- * writes always sync. Subscriptions save space and traffic, and are no access control.
+ * writes always sync. A write that names an {@code _id} first fetches its document from a connected
+ * peer (docs/how-to/subscriptions.md#writing). Subscriptions save space and traffic, and are no
+ * access control.
  *
  * <p>All settings are durable, and can be changed offline and before the collection is listed. A
  * filter is a {@link Filter} or a {@link Document}. Thread-safe. The methods block, so they must
@@ -103,7 +105,8 @@ public final class Subscriptions {
 
   /**
    * Sets the number of {@linkplain #fetch fetched} documents that stay on this device. The default
-   * is 1,000.
+   * is 1,000. The device also keeps the history of as many evicted documents that it has written,
+   * and of at least 100.
    *
    * @throws IllegalArgumentException if the number is negative
    */

@@ -109,6 +109,8 @@ public final class UndoManager implements AutoCloseable {
    *
    * @throws InvalidDocumentException if the result would violate a schema; call {@link #skipUndo}
    *     to continue with the earlier steps
+   * @throws IllegalStateException if a subscriber has evicted the history of a document, and is
+   *     offline
    */
   public UndoResult undoStep() {
     return revertNewest(undoStack, redoStack);

@@ -73,6 +73,7 @@ public final class SubscriptionFigures {
           "%-28s %12s %12s %12s %8s%n", "bytes", "first sync", "store", "reconnect", "sync, s");
       figures.measurePhone("only these documents", figures.fill(regions, regions), false);
       figures.measurePhone("subscription", figures.fill(regions, 1), true);
+      figures.measureEvictedWrites(regions * SUBSCRIBED / 10);
       figures.measureWrites(arguments.length > 1 ? Integer.parseInt(arguments[1]) : 1_000);
     } finally {
       executor.shutdown();
@@ -130,6 +131,31 @@ public final class SubscriptionFigures {
       System.out.printf(
           "%-28s %12d %12d %12d %8.1f%n",
           label, firstSync, stored, bytesUntilInSync(phone), seconds);
+    }
+  }
+
+  private void measureEvictedWrites(int documents) throws Exception {
+    Database source = server.pleach().createDatabase();
+    source.createCollection(ORDERS);
+    Path directory = folder.resolve("writer");
+    try (Device phone = Device.onNetwork(network, directory, Device::sqlite)) {
+      Database database = phone.pleach().join(source.invite(), "", List.of());
+      database.subscriptions(ORDERS).subscribe("mine", Filter.eq("region", 0));
+      Collection orders = database.awaitCollection(ORDERS, Device.TIMEOUT);
+      for (int from = 0; from < documents; from += SUBSCRIBED) {
+        orders.insertMany(
+            IntStream.range(from, Math.min(documents, from + SUBSCRIBED))
+                .mapToObj(id -> order(id, 1))
+                .toList());
+      }
+      Device.await(() -> orders.countDocuments() == 0);
+      long unused = bytesUntilInSync(phone);
+      phone.store().compact();
+      phone.close();
+      System.out.printf(
+          "%nstore after writing and evicting %d documents: %d bytes each%n",
+          documents, Files.size(directory.resolve("pleach.db")) / documents);
+      phone.start();
     }
   }
 

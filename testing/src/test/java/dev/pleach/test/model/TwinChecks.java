@@ -117,8 +117,12 @@ final class TwinChecks {
   void check(Copy copy) {
     MergedHistory twin = twinOf(copy);
     DocumentSnapshot shown =
-        run.ask(copy.peer(), replica -> replica.read(copy.id()))
-            .orElse(DocumentCrdt.MAP.empty().snapshot());
+        DocumentView.read(run, copy.peer(), copy.location())
+                .filter(DocumentView::isHidden)
+                .isPresent()
+            ? MergedHistory.of(copy.history(), copy.hidden()).state().snapshot()
+            : run.ask(copy.peer(), replica -> replica.read(copy.id()))
+                .orElse(DocumentCrdt.MAP.empty().snapshot());
     if (twin.shows(shown)) {
       return;
     }

@@ -17,6 +17,7 @@ import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
+import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -200,7 +201,10 @@ final class SnapshotReader implements ReplicaEvents.Listener {
 
   private void beginDocument(DocumentId id, Slice slice) {
     Optional<DocumentRows.Entry> entry =
-        local.rows().entry(id).filter(found -> isWanted.test(found.name()));
+        local
+            .rows()
+            .entry(id)
+            .filter(found -> isWanted.test(found.name()) && !isHidden(found.name()));
     if (entry.isEmpty()) {
       return;
     }
@@ -236,5 +240,11 @@ final class SnapshotReader implements ReplicaEvents.Listener {
     }
     cursor = cursor.filter(one -> one.blocks().hasNext());
     return work;
+  }
+
+  private boolean isHidden(DocumentName name) {
+    return local
+        .hidden()
+        .contains(local.purges().read(name).map(PurgeRecord::target).orElse(name.documentId()));
   }
 }

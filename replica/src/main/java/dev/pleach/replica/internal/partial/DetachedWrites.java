@@ -30,12 +30,14 @@ import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -162,11 +164,19 @@ public final class DetachedWrites implements ReplicaEvents.Listener {
   private void mergeSoon(DocumentId document) {
     var unused =
         jobs.run(
-            JobRunner.Policy.RETRYING,
-            () -> {
-              mergeIfComplete(document);
-              return false;
-            });
+                JobRunner.Policy.RETRYING,
+                () -> {
+                  mergeIfComplete(document);
+                  return false;
+                })
+            .exceptionally(
+                failure -> {
+                  LOG.warn(
+                      "document {} keeps the conflicts between the writes of this device for now: {}",
+                      document,
+                      failure.toString());
+                  return null;
+                });
   }
 
   /** Writes the assigned fields again if the history of the document has returned. */
@@ -266,14 +276,15 @@ public final class DetachedWrites implements ReplicaEvents.Listener {
       }
       return;
     }
+    Set<Value> atomic = new HashSet<>();
+    addAtomicMaps(written, List.of(), written.toValue(), atomic);
+    editor.treatAsScalar(atomic::contains);
     for (Path path : paths) {
       if (isEqual(current, merged, path) && !isEqual(merged, written, path)) {
-        boolean isScalar = written.type(path).equals(Optional.of(ContainerType.REGISTER));
+
         written
             .get(path)
-            .ifPresentOrElse(
-                value -> editor.treatAsScalar(any -> isScalar).set(path, value),
-                () -> editor.unset(path));
+            .ifPresentOrElse(value -> editor.set(path, value), () -> editor.unset(path));
       }
     }
   }
@@ -281,5 +292,24 @@ public final class DetachedWrites implements ReplicaEvents.Listener {
   private static boolean isEqual(DocumentSnapshot first, DocumentSnapshot second, Path path) {
     return first.get(path).equals(second.get(path))
         && first.conflicts(path).equals(second.conflicts(path));
+  }
+
+  /** Finds the maps that were written as one value, such as dates. */
+  private static void addAtomicMaps(
+      DocumentSnapshot state, List<String> path, Value value, Set<Value> found) {
+    if (value instanceof Value.MapValue map) {
+      if (!path.isEmpty() && !state.type(new Path(path)).equals(Optional.of(ContainerType.MAP))) {
+        found.add(value);
+      } else {
+        map.entries()
+            .forEach(
+                (key, inner) ->
+                    addAtomicMaps(
+                        state,
+                        Stream.concat(path.stream(), Stream.of(key)).toList(),
+                        inner,
+                        found));
+      }
+    }
   }
 }

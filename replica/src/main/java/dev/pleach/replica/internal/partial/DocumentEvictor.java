@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -71,17 +72,12 @@ final class DocumentEvictor {
   /** The key at which the check of all documents continues. */
   private Optional<byte[]> scanFrom = Optional.empty();
 
+  private final Set<DocumentId> editedSinceQuestion = new HashSet<>();
   private Set<Value.ByteString> checkedFilters = Set.of();
   private CompletableFuture<Void> asking = CompletableFuture.completedFuture(null);
   private Optional<Scheduler.Cancellation> retry = Optional.empty();
   private long retrySeconds = 1;
   private boolean isClosed;
-
-  /**
-   * True until the first eviction after a change of the interest, which may concern very many
-   * documents.
-   */
-  private boolean hasNewInterest;
 
   DocumentEvictor(
       ScopeId id,
@@ -139,9 +135,15 @@ final class DocumentEvictor {
     postponed.clear();
   }
 
+  void onLocalEdit(DocumentId document) {
+    if (!asking.isDone()) {
+      editedSinceQuestion.add(document);
+    }
+  }
+
   void onInterestChanged() {
     Interest wanted = scope.wanted();
-    hasNewInterest = true;
+
     boolean hasNewFilter = !checkedFilters.containsAll(wanted.filters());
     checkedFilters = wanted.filters();
     checkHidden(
@@ -292,17 +294,18 @@ final class DocumentEvictor {
     page.forEach(candidates::remove);
     unaccepted.addAll(page);
     if (page.isEmpty()) {
-      hasNewInterest = false;
+
       endAsking(true);
       return;
     }
+    editedSinceQuestion.clear();
     Map<DocumentId, Frontier> asked = new LinkedHashMap<>();
     page.forEach(
         document -> withPurgeRecords(document).forEach(one -> asked.put(one, local.heads(one))));
     var unused =
         discarder
             .inquirer()
-            .requestAcceptance(id, List.copyOf(asked.keySet()), hasNewInterest)
+            .requestAcceptance(id, List.copyOf(asked.keySet()))
             .thenAccept(
                 copies -> scheduler.run(() -> runGuarded(() -> onAnswers(page, asked, copies))));
   }
@@ -325,7 +328,8 @@ final class DocumentEvictor {
         if (!surplus.contains(document)) {
           finished.add(document);
         }
-      } else if (answers.stream().anyMatch(PeerCopy::isAccepted)) {
+      } else if (answers.stream().anyMatch(PeerCopy::isAccepted)
+          && !editedSinceQuestion.contains(document)) {
         boolean isRecord = matcher.purgeTarget(document).isPresent();
         // A peer of an earlier release does not say whether it would send the document back.
         boolean keepsHistory =

@@ -316,6 +316,9 @@ public final class PartialSyncService implements ReplicaEvents.Listener {
       scope.resolveNames();
       scheduler.run(() -> onInterestChanged(id));
     } else if (!change.isRemoval() && scope.isPartial()) {
+      if (change.cause() == ChangeCause.COMMITTED && change.from().isEmpty()) {
+        evictor(id).ifPresent(evictor -> evictor.onLocalEdit(change.document()));
+      }
       evictor(id).ifPresent(evictor -> evictor.check(change.documents()));
       links.forEach(link -> link.find(id).ifPresent(ScopeNegotiation::onCommitted));
     }

@@ -1,9 +1,7 @@
 package dev.pleach.replica.internal.scope;
 
-import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * A peer's promise to keep the data of a scope, given in answer to one request for a deletion.
@@ -24,18 +22,6 @@ public record Acceptance(PeerId peer, long upTo, boolean coversOnlyCopies) {
      */
     CompletionStage<Void> answered();
 
-    /** Asks the connected peers again now. */
-    void repeat();
-
     void close();
-  }
-
-  /** Starts requests. */
-  public interface Requester {
-    /**
-     * Starts a request. The listener's stage completes when the listener has acted on an
-     * acceptance.
-     */
-    Request request(ScopeId scope, Function<Acceptance, CompletionStage<?>> listener);
   }
 }

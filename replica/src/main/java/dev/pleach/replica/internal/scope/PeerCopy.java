@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
  *
  * @param hasLocalBlocks true if the peer stores all blocks that this device had at the time of the
  *     question
- * @param blocks the minimum number of blocks on the peer; empty if the peer's release answers only
- *     about whole scopes
+ * @param blocks the number of blocks on the peer, or 0 if the peer has no further block; empty if
+ *     the peer's release answers only about whole scopes
  * @param isMatching true if the document matches this device's interest on the peer
  * @param isAccepted true if the peer has the local blocks, has promised to keep them, and counts
  *     for this document
@@ -40,11 +40,8 @@ public record PeerCopy(
     /**
      * Asks all peers to keep the documents. The result is empty if no peer accepts anything in the
      * scope.
-     *
-     * @param triesDigest true to save traffic if the whole scope is equal; no document is reported
-     *     as matching then
      */
     CompletionStage<Map<DocumentId, List<PeerCopy>>> requestAcceptance(
-        ScopeId scope, List<DocumentId> documents, boolean triesDigest);
+        ScopeId scope, List<DocumentId> documents);
   }
 }

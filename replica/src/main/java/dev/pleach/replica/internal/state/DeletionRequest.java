@@ -73,11 +73,6 @@ final class DeletionRequest implements Acceptance.Request {
   }
 
   @Override
-  public void repeat() {
-    inquiry.askAll();
-  }
-
-  @Override
   public void close() {
     inquiry.close();
     answered.complete(null);

@@ -1,30 +1,35 @@
 package dev.pleach.replica.internal.state;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.replica.internal.store.BlockKey;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 
-/**
- * Encodes the part of a report that is about single documents. An entry of a question is a document
- * id (32 bytes) and the digest of a block (32). An entry of an answer is flags (1) and the number
- * of blocks (4).
- */
+/** Encodes the part of a report that is about single documents (docs/spec/wire.md#reports). */
 final class DocumentEntries {
   /** The number of entries that fit into one notice. */
   static final int COUNT_MAX = 14;
 
+  /** The number of documents of a group that fit into one notice. */
+  static final int GROUP_MAX = 112;
+
+  static final Value.ByteString GROUP_IS_EQUAL = wrap(ByteBuffer.allocate(1).put((byte) 1));
   static final Value.ByteString NONE = wrap(ByteBuffer.allocate(0));
 
+  private static final byte ENTRIES = 0;
+  private static final byte GROUP = 1;
   private static final int ID_BYTES = 32;
   private static final int ANSWER_BYTES = 1 + Integer.BYTES;
   private static final int HAS_BLOCK = 1;
@@ -52,18 +57,51 @@ final class DocumentEntries {
   }
 
   static Value.ByteString encodeQuestion(List<BlockKey> entries) {
-    ByteBuffer out = ByteBuffer.allocate(entries.size() * 2 * ID_BYTES);
+    ByteBuffer out = ByteBuffer.allocate(1 + entries.size() * 2 * ID_BYTES).put(ENTRIES);
     entries.forEach(entry -> out.put(entry.document().bytes()).put(entry.cid().digest().bytes()));
     return wrap(out);
+  }
+
+  static Value.ByteString encodeGroup(LocalStore local, List<DocumentId> group) {
+    ByteBuffer out =
+        ByteBuffer.allocate(1 + ID_BYTES + group.size() * Long.BYTES)
+            .put(GROUP)
+            .put(hashOfHeads(local, group));
+    group.forEach(one -> out.putLong(one.prefix64()));
+    return wrap(out);
+  }
+
+  private static byte[] hashOfHeads(LocalStore local, List<DocumentId> group) {
+    ByteArrayOutputStream heads = new ByteArrayOutputStream();
+    group.forEach(one -> Backports.writeBytes(heads, local.heads(one).digests()));
+    return Digest.sha256(heads.toByteArray()).bytes();
   }
 
   /** Answers an untrusted question. The documents of other scopes count as absent. */
   static Value.ByteString answer(
       LocalStore local,
-      ScopeId scope,
+      ScopeView scope,
       Value.ByteString question,
       Predicate<DocumentId> isMatching) {
     byte[] in = question.bytes();
+    if (in.length <= ID_BYTES) {
+      return NONE;
+    }
+    if (in[0] == ENTRIES) {
+      return answerEntries(local, scope.id(), Arrays.copyOfRange(in, 1, in.length), isMatching);
+    }
+    List<DocumentId> group = new ArrayList<>();
+    for (int at = 1 + ID_BYTES; at + Long.BYTES <= in.length; at += Long.BYTES) {
+      scope.named(ByteBuffer.wrap(in).getLong(at)).forEach(group::add);
+    }
+    return Arrays.equals(hashOfHeads(local, group), Arrays.copyOfRange(in, 1, 1 + ID_BYTES))
+            && group.stream().noneMatch(isMatching.or(local.corruption()::isCorrupt))
+        ? GROUP_IS_EQUAL
+        : NONE;
+  }
+
+  private static Value.ByteString answerEntries(
+      LocalStore local, ScopeId scope, byte[] in, Predicate<DocumentId> isMatching) {
     ByteBuffer out = ByteBuffer.allocate(in.length / (2 * ID_BYTES) * ANSWER_BYTES);
     for (int at = 0; out.hasRemaining(); at += 2 * ID_BYTES) {
       DocumentId document = DocumentId.of(Arrays.copyOfRange(in, at, at + ID_BYTES));

@@ -68,9 +68,9 @@ final class DocumentQuestions implements PeerCopy.Inquirer {
 
   @Override
   public CompletionStage<Map<DocumentId, List<PeerCopy>>> requestAcceptance(
-      ScopeId scope, List<DocumentId> documents, boolean triesDigest) {
+      ScopeId scope, List<DocumentId> documents) {
     Round round = new Round(scope, documents, true);
-    round.triesDigest = triesDigest && documents.size() > DocumentEntries.COUNT_MAX;
+
     return round
         .start(links.peersSharing(scope), ACCEPTANCE_TIMEOUT)
         .thenApply(done -> round.isAnyKeeping ? round.copies : Map.of());
@@ -84,7 +84,7 @@ final class DocumentQuestions implements PeerCopy.Inquirer {
     final Map<DocumentId, List<PeerCopy>> copies = new HashMap<>();
     final Set<PeerId> awaited = new HashSet<>();
     final CompletableFuture<Void> result = new CompletableFuture<>();
-    boolean triesDigest;
+
     boolean isAnyKeeping;
 
     Round(ScopeId scope, List<DocumentId> documents, boolean isForEviction) {
@@ -132,24 +132,15 @@ final class DocumentQuestions implements PeerCopy.Inquirer {
     private CompletableFuture<Map<DocumentId, PeerCopy>> ask(PeerId peer) {
       Set<Flag> flags = isForEviction && policy.counts(peer) ? Set.of(Flag.KEEP) : Set.of();
       try {
-        if (!links.answersAboutDocuments(peer)) {
-          return askByScope(peer, flags, OptionalLong.empty());
-        }
-        return !triesDigest
-            ? askByDocument(peer, flags)
-            : askByScope(peer, flags, OptionalLong.of(0))
-                .thenCompose(
-                    found ->
-                        found.values().stream().allMatch(PeerCopy::hasLocalBlocks)
-                            ? CompletableFuture.completedFuture(found)
-                            : askByDocument(peer, flags));
+        return links.answersAboutDocuments(peer)
+            ? askInGroups(peer, flags)
+            : askByScope(peer, flags);
       } catch (StoreException e) {
         return CompletableFuture.completedFuture(Map.of());
       }
     }
 
-    private CompletableFuture<Map<DocumentId, PeerCopy>> askByScope(
-        PeerId peer, Set<Flag> flags, OptionalLong blocks) {
+    private CompletableFuture<Map<DocumentId, PeerCopy>> askByScope(PeerId peer, Set<Flag> flags) {
       return (flags.isEmpty()
               ? CompletableFuture.completedFuture(Answer.none(peer))
               : questions.ask(peer, scope, flags))
@@ -170,15 +161,60 @@ final class DocumentQuestions implements PeerCopy.Inquirer {
                   found.put(
                       document,
                       new PeerCopy(
-                          peer, hasBlocks, blocks, false, hasBlocks && accepts(answer, document)));
+                          peer,
+                          hasBlocks,
+                          OptionalLong.empty(),
+                          false,
+                          hasBlocks && accepts(answer, document)));
                 }
                 return found;
               });
     }
 
+    private CompletableFuture<Map<DocumentId, PeerCopy>> askInGroups(PeerId peer, Set<Flag> flags) {
+      CompletableFuture<Map<DocumentId, PeerCopy>> all =
+          CompletableFuture.completedFuture(new HashMap<>());
+      for (int from = 0; from < documents.size(); from += DocumentEntries.GROUP_MAX) {
+        List<DocumentId> group =
+            documents.subList(from, Math.min(documents.size(), from + DocumentEntries.GROUP_MAX));
+        all =
+            all.thenCombine(
+                group.size() > DocumentEntries.COUNT_MAX
+                    ? askByGroup(peer, flags, group)
+                    : askByDocument(peer, flags, group),
+                (found, more) -> {
+                  found.putAll(more);
+                  return found;
+                });
+      }
+      return all;
+    }
+
+    /** Saves traffic in the usual case that all documents of a group are equal on both sides. */
+    private CompletableFuture<Map<DocumentId, PeerCopy>> askByGroup(
+        PeerId peer, Set<Flag> flags, List<DocumentId> group) {
+      return questions
+          .askAboutDocuments(peer, scope, flags, DocumentEntries.encodeGroup(local, group))
+          .thenCompose(
+              answer -> {
+                if (!answer.documents().equals(DocumentEntries.GROUP_IS_EQUAL)) {
+                  return askByDocument(peer, flags, group);
+                }
+                isAnyKeeping |= answer.has(Flag.KEEP);
+                Map<DocumentId, PeerCopy> found = new HashMap<>();
+                group.forEach(
+                    one ->
+                        found.put(
+                            one,
+                            new PeerCopy(
+                                peer, true, OptionalLong.of(0), false, accepts(answer, one))));
+                return CompletableFuture.completedFuture(found);
+              });
+    }
+
     private CompletableFuture<Map<DocumentId, PeerCopy>> askByDocument(
-        PeerId peer, Set<Flag> flags) {
-      List<BlockKey> heads = DocumentEntries.heads(local, documents);
+        PeerId peer, Set<Flag> flags, List<DocumentId> group) {
+      List<BlockKey> heads = DocumentEntries.heads(local, group);
       Map<DocumentId, PeerCopy> found = new HashMap<>();
       CompletableFuture<Boolean> isWhole = CompletableFuture.completedFuture(true);
       for (int from = 0; from < heads.size(); from += DocumentEntries.COUNT_MAX) {

@@ -6,6 +6,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
+import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 /** Answers the questions of peers. Must be used only on the engine thread. */
 final class Responder implements ReplicaEvents.Listener {
   private final LocalStore local;
+  private final StoredReplica stored;
   private final PartialSyncService partial;
   private final PeerLinks links;
   private final ScopeReporter reporter;
@@ -32,6 +34,7 @@ final class Responder implements ReplicaEvents.Listener {
 
   Responder(
       LocalStore local,
+      StoredReplica stored,
       PartialSyncService partial,
       PeerLinks links,
       ScopeReporter reporter,
@@ -39,6 +42,7 @@ final class Responder implements ReplicaEvents.Listener {
       DeletionPolicy policy,
       AttachmentDelivery attachments) {
     this.local = local;
+    this.stored = stored;
     this.partial = partial;
     this.links = links;
     this.reporter = reporter;
@@ -82,11 +86,16 @@ final class Responder implements ReplicaEvents.Listener {
     Value.ByteString documents = DocumentEntries.NONE;
     if (links.shares(peer, scope)) {
       documents =
-          DocumentEntries.answer(
-              local,
-              scope,
-              question.documents(),
-              document -> partial.isMatching(peer, scope, document));
+          stored
+              .scope(scope)
+              .map(
+                  view ->
+                      DocumentEntries.answer(
+                          local,
+                          view,
+                          question.documents(),
+                          document -> partial.isMatching(peer, scope, document)))
+              .orElse(DocumentEntries.NONE);
       // The question comes first, because the peer may be about to delete the only complete copy.
       Answer unused = reporter.receive(peer, question);
       boolean keeps = question.has(Flag.KEEP) && policy.accept(scope);

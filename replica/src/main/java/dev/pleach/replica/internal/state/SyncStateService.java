@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  * Connects the components of the sync state. Must be used only on the engine thread, except for the
  * accessors.
  */
-public final class SyncStateService implements Acceptance.Requester {
+public final class SyncStateService {
   private final EngineExecutor executor;
   private final StoredReplica stored;
   private final PeerLinks links;
@@ -87,7 +87,8 @@ public final class SyncStateService implements Acceptance.Requester {
     diagnosis =
         new SyncDiagnosis(
             scopes, stored, links, replicators, partial, reporter, policy, unsent, attachments);
-    var responder = new Responder(local, partial, links, reporter, work, policy, attachments);
+    var responder =
+        new Responder(local, stored, partial, links, reporter, work, policy, attachments);
     var completeness = new CompletenessChecker(executor, stored, links, questions, inquiries);
     List.of(
             reporter,
@@ -136,7 +137,10 @@ public final class SyncStateService implements Acceptance.Requester {
     partial.retryEvictions();
   }
 
-  @Override
+  /**
+   * Asks the peers to keep a scope. The stage of the listener completes when the listener has
+   * acted.
+   */
   public Acceptance.Request request(
       ScopeId scope, Function<Acceptance, CompletionStage<?>> listener) {
     return new DeletionRequest(scope, executor, links, inquiries, policy, listener);
