@@ -41,7 +41,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -186,7 +185,33 @@ public final class Members {
    * effect on any other device. They take effect again if this device regains write access.
    */
   public Map<String, List<Value>> revokedLocalWrites() {
-    Map<ScopeId, List<DocumentId>> found = await(members::ownUncounted);
+    return idsByCollection(await(members::ownUncounted));
+  }
+
+  /**
+   * Returns the {@code _id} of each document on this device that contains revoked writes of a
+   * member, grouped by collection name. The result includes the documents with content that exists
+   * only in a revoked purge of the member.
+   *
+   * @param member the member, identified as for {@link #grant}
+   */
+  public Map<String, List<Value>> revokedWrites(String member) {
+    Cid id = findMemberId(member);
+    return idsByCollection(await(() -> members.revokedWrites(id)));
+  }
+
+  /**
+   * Gives all {@link #revokedWrites} of a member effect on all devices. The role of the member does
+   * not change, and its revoked erasures and purges stay void.
+   *
+   * @throws NotAllowedException if this device is no admin
+   */
+  public void acceptWrites(String member) {
+    Cid id = findMemberId(member);
+    executor.awaitWrite(() -> members.acceptWrites(id));
+  }
+
+  private Map<String, List<Value>> idsByCollection(Map<ScopeId, List<DocumentId>> found) {
     Map<String, List<Value>> idsByCollection = new TreeMap<>();
     collectionNamesByScope()
         .forEach(
@@ -355,7 +380,8 @@ public final class Members {
 
   /**
    * Changes the role of a member. Granting a role to a removed member reinstates the member, and
-   * all writes that the member has ever made take effect.
+   * all writes that the member has ever made take effect if the role may write. Revoked erasures
+   * and purges stay void. An admin who loses that role also loses its open invites.
    *
    * @param member the id of the member, a prefix of the id, or the name of the member
    * @param collections the collections to which the role is restricted; see {@link
@@ -372,9 +398,7 @@ public final class Members {
               + " removed device joins with the new invite, all of its writes take effect again");
     }
     Set<ScopeId> allowedScopes = scopes(collections);
-    requireNoOutdatedCutoff(
-        id,
-        scope -> !role.mayWrite() || !(allowedScopes.isEmpty() || allowedScopes.contains(scope)));
+
     if (role == Role.READ && !allowedScopes.isEmpty()) {
       await(
           () -> members.write((entries, state) -> labelEntries(entries, state, role, collections)));
@@ -393,8 +417,7 @@ public final class Members {
    *
    * @param member the member, identified as for {@link #grant}, or the id of an invite for more
    *     devices of a member
-   * @throws NotAllowedException if this device may not remove the member, or if the member has lost
-   *     write access to one of the unprotected collections before
+   * @throws NotAllowedException if this device may not remove the member
    */
   public void revoke(String member) {
     Optional<Cid> invite = findDeviceInvite(member.strip());
@@ -403,7 +426,7 @@ public final class Members {
       return;
     }
     Cid id = findMemberId(member);
-    requireNoOutdatedCutoff(id, scope -> true);
+
     Set<ScopeId> arriving = arrivingScopes();
     executor.runWrite(
         () -> {
@@ -418,7 +441,8 @@ public final class Members {
 
   /**
    * Removes a single device, for example one that was lost. The member that owns the device is not
-   * removed.
+   * removed. The writes of an own device stay in effect until an admin device that has synced lists
+   * them. Repeating the call on an admin device lists them at once.
    */
   public void removeDevice(PeerId device) {
     PublicKey key = device.key();
@@ -427,9 +451,10 @@ public final class Members {
             .member(key)
             .orElseThrow(() -> new IllegalArgumentException("no member has a device " + device));
     if (member.devices().stream().anyMatch(one -> one.key().equals(key) && one.isOut())) {
-      throw new IllegalArgumentException("device " + device + " was already removed");
+      executor.awaitWrite(() -> members.decideCollections(key));
+      return;
     }
-    requireNoOutdatedCutoff(member.id(), scope -> true);
+
     Set<ScopeId> arriving = arrivingScopes();
     executor.awaitWrite(() -> members.removeDevice(key, arriving));
     warnIfUnprotected();
@@ -437,30 +462,12 @@ public final class Members {
 
   /**
    * Returns the collections in which a removal or demotion on this device cannot limit the member's
-   * writes, because the collections are not completely on this device. Repeating {@link #revoke} or
-   * {@link #grant} on a device that has these collections sets the limit. Reads the entire list of
+   * writes, because the collections are not completely on this device. An admin device that has
+   * these collections sets the limit when it learns of the decision. Reads the entire list of
    * collections.
    */
   public List<String> unprotectedCollections() {
     return database.catalogueIfReadable().map(Catalogue::incompleteNames).orElse(List.of());
-  }
-
-  /**
-   * Refuses a decision that would revoke everything that a member has written since an earlier
-   * demotion.
-   */
-  private void requireNoOutdatedCutoff(Cid member, Predicate<ScopeId> losesWriteAccess) {
-    MemberState state = await(members::state);
-    for (String name : unprotectedCollections()) {
-      ScopeId scope = database.requireCatalogue().secrets().membership(name).scopeId();
-      if (losesWriteAccess.test(scope) && state.hasOutdatedCutoff(member, scope)) {
-        throw new NotAllowedException(
-            "this device lacks the collection '"
-                + name
-                + "', and the member has lost the right to write there before,"
-                + " so this decision would revoke all of the member's writes since then; sync the collection first, or use a device that has the collection");
-      }
-    }
   }
 
   private Set<ScopeId> arrivingScopes() {
@@ -472,7 +479,7 @@ public final class Members {
     if (count > 0) {
       LOG.warn(
           "the decision does not limit writes to {} collections that this device lacks;"
-              + " repeat the decision on a device that has all collections. If only the removed devices have a collection, grant the role again and sync that collection first",
+              + " an admin device that has them will set the limit. If only the removed devices have a collection, grant the role again and sync that collection first",
           count);
     }
   }

@@ -28,6 +28,8 @@ import java.util.Optional;
  *     name
  * @param isPurged whether a {@linkplain Collection#purgeHistory purge} has removed values from the
  *     commit
+ * @param purgedBy the name of the admin who has purged the commit, or empty. That admin's
+ *     signature, not the author's, attests the remaining content
  */
 public record Revision(
     Cid commit,
@@ -39,7 +41,23 @@ public record Revision(
     boolean counts,
     Optional<Instant> time,
     String member,
-    boolean isPurged) {
+    boolean isPurged,
+    String purgedBy) {
+  /** Creates a revision without the name of a purging admin. */
+  public Revision(
+      Cid commit,
+      AuthorId author,
+      long seq,
+      long height,
+      int opCount,
+      List<Cid> parents,
+      boolean counts,
+      Optional<Instant> time,
+      String member,
+      boolean isPurged) {
+    this(commit, author, seq, height, opCount, parents, counts, time, member, isPurged, "");
+  }
+
   /** Creates a revision with an immutable copy of the list. */
   public Revision {
     parents = List.copyOf(parents);

@@ -4,15 +4,19 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Device;
+import dev.pleach.dag.member.Extension;
 import dev.pleach.dag.member.Founding;
 import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.MemberEntries;
 import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.OpenDecision;
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.internal.engine.Engine;
+import dev.pleach.replica.internal.engine.RevokedWriteScan;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +108,74 @@ public final class MembersHandle {
    * not seen the write. A revoked write has no effect on other devices.
    */
   public CompletionStage<Map<ScopeId, List<DocumentId>>> ownUncounted() {
-    return executor.call(() -> engine.revokedLocalWrites(database)).thenCompose(found -> found);
+    return scan(RevokedWriteScan::ofThisDevice, RevokedWriteScan.Finding::document);
+  }
+
+  /**
+   * Returns the stored documents with revoked writes of a member, or with content that exists only
+   * in a revoked purge of the member.
+   */
+  public CompletionStage<Map<ScopeId, List<DocumentId>>> revokedWrites(Cid member) {
+    return scan(scan -> scan.ofMember(member), RevokedWriteScan.Finding::document);
+  }
+
+  /** Gives the {@link #revokedWrites} of a member effect on all devices. Requires an admin. */
+  public CompletionStage<Void> acceptWrites(Cid member) {
+    return scan(scan -> scan.ofMember(member), RevokedWriteScan.Finding::block)
+        .thenCompose(
+            tips ->
+                writeExtensions(
+                    Extension.Type.AMENDMENT,
+                    (entries, state) -> OpenDecision.accept(member, tips)));
+  }
+
+  private <T> CompletionStage<Map<ScopeId, List<T>>> scan(
+      Function<RevokedWriteScan, CompletionStage<Map<ScopeId, List<RevokedWriteScan.Finding>>>>
+          start,
+      Function<RevokedWriteScan.Finding, T> part) {
+    return executor
+        .call(() -> start.apply(engine.newRevokedWriteScan(database)))
+        .thenCompose(found -> found)
+        .thenApply(
+            found -> {
+              Map<ScopeId, List<T>> result = new TreeMap<>();
+              found.forEach(
+                  (scope, findings) ->
+                      result.put(scope, findings.stream().map(part).distinct().toList()));
+              return result;
+            });
+  }
+
+  /**
+   * Decides the undecided collections of a removed device that this replica has whole. Does nothing
+   * unless this device is an admin.
+   */
+  public CompletionStage<Void> decideCollections(PublicKey device) {
+    return engine
+        .writeExtensions(
+            database,
+            Extension.Type.AMENDMENT,
+            log ->
+                engine
+                    .revocations()
+                    .amendments(
+                        log,
+                        (devices, scope) ->
+                            devices.stream().anyMatch(one -> one.key().equals(device))))
+        .thenAccept(done -> {});
+  }
+
+  /**
+   * Appends one extension for each payload, atomically. Requires an admin.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<Void> writeExtensions(
+      Extension.Type type, BiFunction<MemberEntries, MemberState, List<byte[]>> payloads) {
+    return engine
+        .writeExtensions(database, type, log -> payloads.apply(log.entries(), log.state()))
+        .thenAccept(done -> {});
   }
 
   /**
@@ -167,23 +238,15 @@ public final class MembersHandle {
   }
 
   /**
-   * Does what {@link #decide(Cid, Optional, Set)} does, but sets no limit in the scopes that this
-   * replica has not received completely. A limit there would revoke writes that peers have long
-   * had.
+   * Does what {@link #decide(Cid, Optional, Set)} does, but leaves further scopes to another admin
+   * device, besides the scopes that this replica has not received completely.
    */
   public CompletionStage<Void> decide(
       Cid member, Optional<Role> role, Set<ScopeId> allowedScopes, Set<ScopeId> incompleteScopes) {
     return engine
         .writeMembers(
             database,
-            log ->
-                log.entries()
-                    .decide(
-                        log.state(),
-                        member,
-                        role,
-                        allowedScopes,
-                        without(engine.latestBlocksOfMember(log, member), incompleteScopes)))
+            log -> engine.revocations().assign(log, member, role, allowedScopes, incompleteScopes))
         .thenAccept(done -> {});
   }
 
@@ -202,21 +265,8 @@ public final class MembersHandle {
   public CompletionStage<Void> removeDevice(PublicKey device, Set<ScopeId> incompleteScopes) {
     return engine
         .writeMembers(
-            database,
-            log ->
-                log.entries()
-                    .removeDevice(
-                        log.state(),
-                        device,
-                        without(engine.latestBlocksOfDevice(log, device), incompleteScopes)))
+            database, log -> engine.revocations().removeDevice(log, device, incompleteScopes))
         .thenAccept(done -> {});
-  }
-
-  private static Map<ScopeId, List<Cid>> without(
-      Map<ScopeId, List<Cid>> tips, Set<ScopeId> scopes) {
-    Map<ScopeId, List<Cid>> rest = new TreeMap<>(tips);
-    rest.keySet().removeAll(scopes);
-    return rest;
   }
 
   /** Creates the genesis entry of a new private database that this device owns. */

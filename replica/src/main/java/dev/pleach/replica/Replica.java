@@ -42,6 +42,7 @@ import dev.pleach.replica.internal.store.LogicalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -624,6 +625,11 @@ public final class Replica implements AutoCloseable {
    */
   public CompletionStage<Set<Cid>> uncounted(DocumentId document) {
     return executor.call(() -> engine.revokedBlocks(document));
+  }
+
+  /** Returns the author of the purge for each purged block of a document. */
+  public CompletionStage<Map<Cid, AuthorId>> purgers(DocumentId document) {
+    return executor.call(() -> engine.histories().purgers(document));
   }
 
   /**

@@ -30,4 +30,11 @@ interface CausalContext {
    * entry.
    */
   boolean takesEffect(EntryNode entry);
+
+  /**
+   * Returns true if a concurrent entry has taken the role of an admin from the author of an entry.
+   */
+  default boolean isAuthorDemoted(EntryNode entry) {
+    return false;
+  }
 }

@@ -141,6 +141,23 @@ final class ConcurrentEntryResolver implements CausalContext {
   }
 
   @Override
+  public boolean isAuthorDemoted(EntryNode entry) {
+    Authorization author = entry.authorization().orElseThrow();
+    // The seniority has already decided about an entry that requires an admin.
+    return !author.requiredRole().mayInvite()
+        && (invalidated.contains(author.roleSince())
+            || nodes.stream()
+                .anyMatch(
+                    node ->
+                        node.entry() instanceof Entry.AssignRole assignment
+                            && assignment.member().equals(author.member())
+                            && assignment.role().filter(Role::mayInvite).isEmpty()
+                            && takesEffect(node)
+                            && !happenedBefore(node, entry)
+                            && !happenedBefore(entry, node)));
+  }
+
+  @Override
   public boolean happenedBefore(EntryNode earlier, EntryNode later) {
     if (!regionNodes.contains(earlier)) {
       return true;

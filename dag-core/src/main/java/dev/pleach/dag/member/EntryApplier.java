@@ -25,6 +25,7 @@ final class EntryApplier {
   private PersistentHashMap<Cid, DeviceRecord> invites;
   private PersistentHashMap<Cid, MemberRecord> members;
   private KeyHistory keys;
+  private AdminRecords adminRecords;
   private CollectionKeyState collectionKeys;
   private MemberState.@Nullable PublishedScopes publishedScopes;
 
@@ -36,6 +37,7 @@ final class EntryApplier {
     this.invites = before.invites();
     this.members = before.memberRecords();
     this.keys = before.keys();
+    this.adminRecords = before.adminRecords();
     this.collectionKeys = before.collectionKeys();
     this.publishedScopes = before.publishedScopes();
   }
@@ -63,6 +65,7 @@ final class EntryApplier {
             applier.members,
             applier.keys,
             applier.collectionKeys,
+            applier.adminRecords,
             applier.publishedScopes);
     boolean leavesNoOwner =
         isRevocation && before.affectsOwner(entry) && after.ownerDevices().isEmpty();
@@ -84,10 +87,15 @@ final class EntryApplier {
       MemberRecord row = requirePresent(members.get(decide.member()));
       RoleAssignment assignment = new RoleAssignment(node, decide.role(), decide.scopes());
       members = members.put(decide.member(), row.with(assignment, decide.cutoff(), context));
+      adminRecords =
+          adminRecords.withAssignment(decide.member(), assignment, decide.cutoff(), context);
     } else if (entry instanceof Entry.RemoveDevice removal) {
       removeDevice(requirePresent(devices.get(removal.device())), removal.cutoff());
     } else if (entry instanceof Entry.RevokeInvite revocation) {
       revokeInvite(revocation.invite(), revocation.cutoff());
+      Extension.decode(node.cid(), revocation.cutoff())
+          .ifPresent(
+              extension -> adminRecords = adminRecords.withExtension(node, extension, context));
     } else if (entry instanceof Entry.Key key) {
       Set<Integer> formerKeyIds = new HashSet<>();
       key.formerKeys().forEach(old -> formerKeyIds.add(old.id()));
@@ -184,6 +192,7 @@ final class EntryApplier {
         device,
         new DeviceRecord.Change(node, false, effective.member(), effective.invite()),
         cutoff);
+    adminRecords = adminRecords.withRemoval(device, node, cutoff, context);
     List<Cid> known = new ArrayList<>();
     invites.forEach(
         invite -> {
@@ -224,6 +233,7 @@ final class EntryApplier {
    * the log binds it to.
    */
   private void bindAuthor(DeviceCertificate certificate) {
+    adminRecords = adminRecords.withAuthor(certificate.device(), node, context);
     if (!authors.containsKey(node.author())) {
       authors = authors.put(node.author(), certificate.device());
       DeviceRecord device = requirePresent(devices.get(certificate.device()));

@@ -226,7 +226,7 @@ final class EntryCodec {
     out.endList();
   }
 
-  private static RevocationCutoff cutoff(CborReader in) {
+  static RevocationCutoff cutoff(CborReader in) {
     List<byte[]> rows = new ArrayList<>();
     in.startList();
     while (!in.atEnd()) {
@@ -236,7 +236,7 @@ final class EntryCodec {
     return RevocationCutoff.of(rows);
   }
 
-  private static void cutoff(CborWriter out, RevocationCutoff cutoff) {
+  static void cutoff(CborWriter out, RevocationCutoff cutoff) {
     out.startList(cutoff.rows().size());
     cutoff.rows().forEach(out::bytes);
     out.endList();

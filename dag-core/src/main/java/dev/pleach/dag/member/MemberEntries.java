@@ -3,6 +3,7 @@ package dev.pleach.dag.member;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
@@ -179,7 +180,14 @@ public final class MemberEntries {
     for (Cid invite : state.invitesWith(key.publicKey())) {
       Entry join =
           new Entry.Join(invite, key.sign(signedMessage), certificate, encryptedName, wrappedKey);
-      rejection = validator.validate(join);
+      rejection =
+          validator
+              .validate(join)
+              .or(
+                  () ->
+                      Optional.ofNullable(state.invites().get(invite))
+                          .filter(state::hasExpired)
+                          .map(expired -> "the invite has expired; ask for a new one"));
       if (rejection.isEmpty()) {
         return EntryCodec.encode(join);
       }
@@ -266,7 +274,25 @@ public final class MemberEntries {
       Cid member,
       Map<ScopeId, List<Cid>> tips,
       Function<RevocationCutoff, Entry> lastEntry) {
-    List<RevocationCutoff> parts = RevocationCutoff.of(tips, CUTOFF_BYTES_MAX);
+    return inParts(state, member, RevocationCutoff.of(tips, CUTOFF_BYTES_MAX), lastEntry);
+  }
+
+  /**
+   * Returns the factory for decisions under the current revocation rule. {@link #decide} and {@link
+   * #removeDevice} create the entries of earlier releases.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public RevocationEntries revocations(MemberState state) {
+    return new RevocationEntries(this, state, author, random);
+  }
+
+  List<byte[]> inParts(
+      MemberState state,
+      Cid member,
+      List<RevocationCutoff> parts,
+      Function<RevocationCutoff, Entry> lastEntry) {
     List<byte[]> entries = new ArrayList<>();
     for (RevocationCutoff cutoff : parts.subList(0, parts.size() - 1)) {
       MemberRecord row = state.memberRecords().get(member);
@@ -437,7 +463,7 @@ public final class MemberEntries {
     return device.name().decrypt(keys);
   }
 
-  private byte[] validateAndEncode(MemberState state, Entry entry) {
+  byte[] validateAndEncode(MemberState state, Entry entry) {
     new EntryValidator(database, state, author)
         .validate(entry)
         .ifPresent(

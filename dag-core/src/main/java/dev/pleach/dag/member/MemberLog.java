@@ -118,6 +118,7 @@ public final class MemberLog {
     DeviceRecord invite = now().invites().get(join.invite());
     return invite != null
         && (invite.expiresMillis().orElse(Long.MAX_VALUE) < nowMillis
+            || (!invite.isSpent() && now().hasExpired(invite))
             || (invite.isSpent() && !invite.usedBy().contains(join.certificate().device())));
   }
 

@@ -85,9 +85,7 @@ record MemberRecord(
   }
 
   boolean mayWrite(ScopeId scope) {
-    return role().isPresent()
-        && role().get().mayWrite()
-        && (scopes().isEmpty() || scopes().contains(scope));
+    return !assignments.isEmpty() && effectiveAssignment().mayWrite(scope);
   }
 
   private RoleAssignment effectiveAssignment() {

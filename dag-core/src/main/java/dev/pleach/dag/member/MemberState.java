@@ -2,6 +2,7 @@ package dev.pleach.dag.member;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
@@ -19,6 +20,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,7 @@ public final class MemberState {
           PersistentHashMap.empty(),
           KeyHistory.EMPTY,
           CollectionKeyState.SINGLE_KEY,
+          AdminRecords.EMPTY,
           null);
 
   private final PersistentHashMap<AuthorId, PublicKey> authors;
@@ -43,6 +47,7 @@ public final class MemberState {
   private final PersistentHashMap<Cid, MemberRecord> members;
   private final KeyHistory keys;
   private final CollectionKeyState collectionKeys;
+  private final AdminRecords adminRecords;
   private final @Nullable PublishedScopes scopes;
 
   /** Computed lazily. Threads that race compute the same value. */
@@ -58,12 +63,14 @@ public final class MemberState {
       PersistentHashMap<Cid, MemberRecord> members,
       KeyHistory keys,
       CollectionKeyState collectionKeys,
+      AdminRecords adminRecords,
       @Nullable PublishedScopes scopes) {
     this.authors = authors;
     this.devices = devices;
     this.invites = invites;
     this.members = members;
     this.keys = keys;
+    this.adminRecords = adminRecords;
     this.collectionKeys = collectionKeys;
     this.scopes = scopes;
   }
@@ -115,32 +122,66 @@ public final class MemberState {
 
   /**
    * Returns which blocks of the author take effect when a document of this collection is merged. If
-   * the author may write to the collection, all blocks take effect. Otherwise, only the blocks take
-   * effect that the members who revoked the permission had received. A collection that none of
-   * those members had is not restricted.
+   * the author may write to the collection, or if the collection is undecided, all blocks take
+   * effect. Otherwise, only the blocks take effect that an admin has listed.
    */
   public Seen counting(AuthorId author, ScopeId scope) {
-    PublicKey device = authors.get(author);
-    DeviceRecord row = device == null ? null : devices.get(device);
-    if (row == null || !row.wasActive()) {
-      return Seen.NONE;
-    }
-    MemberRecord member = requireMember(row.member());
-    if (!member.hadRole()) {
-      return Seen.NONE;
-    }
-    if (row.isActive() && member.mayWrite(scope)) {
-      return Seen.ALL;
-    }
-    List<byte[]> ids = new ArrayList<>();
-    member.cutoffs().forEach(cutoff -> cutoff.prefixesIn(scope).ifPresent(ids::add));
-    row.cutoffs().forEach(cutoff -> cutoff.prefixesIn(scope).ifPresent(ids::add));
-    return ids.isEmpty() ? Seen.ALL : Seen.of(ids);
+    return rights(author, scope).writes();
+  }
+
+  /**
+   * Returns which acts of an author count in a collection.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public AuthorRights rights(AuthorId author, ScopeId scope) {
+    return new AuthorRights(this, author, scope);
+  }
+
+  /**
+   * Returns the extensions of a type that are in effect, in the order of the log. Amendments and
+   * expiries are not retained.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public List<Extension> extensions(Extension.Type type) {
+    return adminRecords.extensions().values().stream().filter(one -> one.type() == type).toList();
+  }
+
+  /** Returns the expiry time of each open invite that has one, in milliseconds since 1970. */
+  public SortedMap<Cid, Long> expiringInvites() {
+    SortedMap<Cid, Long> found = new TreeMap<>();
+    invites.forEach(
+        row -> {
+          if (isOpen(row)) {
+            row.expiresMillis()
+                .ifPresent(time -> found.put(row.effectiveChange().node().cid(), time));
+          }
+        });
+    return found;
+  }
+
+  private boolean isOpen(DeviceRecord invite) {
+    return !invite.isSpent() && invite.isActive() && !hasExpired(invite);
+  }
+
+  /** Returns true if an admin has recorded the expiry of an invite. */
+  boolean hasExpired(DeviceRecord row) {
+    return row.isInvite()
+        && row.expiresMillis().isPresent()
+        && adminRecords.expiredInvites().containsKey(row.effectiveChange().node().cid());
+  }
+
+  AdminRecords adminRecords() {
+    return adminRecords;
   }
 
   /**
    * Returns true if a member may write to a collection, and has a cutoff there from an earlier
-   * decision. That cutoff applies again if a later revocation does not list the collection.
+   * decision. On a peer of an earlier release, that cutoff applies again if a later revocation does
+   * not list the collection.
    */
   public boolean hasOutdatedCutoff(Cid member, ScopeId scope) {
     MemberRecord record = requireMember(member);
@@ -207,7 +248,7 @@ public final class MemberState {
     invites.forEach(action);
   }
 
-  private static Member member(MemberRecord row, List<DeviceRecord> own) {
+  private Member member(MemberRecord row, List<DeviceRecord> own) {
     List<DeviceRecord> sorted = new ArrayList<>(own);
     sorted.sort(Comparator.comparing(device -> device.effectiveChange().node()));
     List<Device> devices = new ArrayList<>();
@@ -218,7 +259,9 @@ public final class MemberState {
         devices.add(new Device(device.key(), device.authors(), device.name(), !device.isActive()));
       } else if (!device.isSpent() && device.isActive()) {
         EntryNode invite = device.effectiveChange().node();
-        invites.add(invite.cid());
+        if (isOpen(device)) {
+          invites.add(invite.cid());
+        }
         expires = invite.equals(row.origin()) ? device.expiresMillis() : expires;
       }
     }
@@ -312,7 +355,7 @@ public final class MemberState {
     forEachDeviceAndInvite(
         row -> {
           long recipientId = AgreementKey.recipientId(row.point());
-          if (isLimited(row) && !row.isSpent()) {
+          if (isLimited(row) && !row.isSpent() && !hasExpired(row)) {
             limited.add(row);
           }
           if (!mayRead(row)) {
@@ -346,6 +389,7 @@ public final class MemberState {
     }
     return row.isActive()
         && !isLimited(row)
+        && !hasExpired(row)
         && requireMember(row.member()).role().map(Role::mayRead).orElse(false);
   }
 

@@ -88,7 +88,7 @@ final class RevocationCutoff {
         }
         int to =
             Math.min(prefixes.size(), from + (bytesLeft - SCOPE_BYTES - 8) / Seen.PREFIX_BYTES);
-        byte[] row = row(scope, prefixes.subList(from, to));
+        byte[] row = row(scope.prefix64(), prefixes.subList(from, to));
         rows.add(row);
         bytesLeft -= row.length + 8;
         from = to;
@@ -98,9 +98,9 @@ final class RevocationCutoff {
     return parts;
   }
 
-  private static byte[] row(ScopeId scope, List<byte[]> prefixes) {
+  private static byte[] row(long key, List<byte[]> prefixes) {
     ByteBuffer row = ByteBuffer.allocate(SCOPE_BYTES + prefixes.size() * Seen.PREFIX_BYTES);
-    row.putLong(scope.prefix64());
+    row.putLong(key);
     prefixes.forEach(row::put);
     return row.array();
   }
@@ -122,5 +122,26 @@ final class RevocationCutoff {
    */
   Optional<byte[]> prefixesIn(ScopeId scope) {
     return Optional.ofNullable(prefixes.get(scope.prefix64()));
+  }
+
+  boolean has(CutoffMarker marker) {
+    return prefixes.containsKey(marker.key());
+  }
+
+  /** Returns the concatenated items of the row of a marker. */
+  Optional<byte[]> items(CutoffMarker marker) {
+    return Optional.ofNullable(prefixes.get(marker.key()));
+  }
+
+  RevocationCutoff with(CutoffMarker marker) {
+    return with(marker, List.of());
+  }
+
+  /** Adds the row of a marker. The items have 16 bytes each, and must be sorted. */
+  RevocationCutoff with(CutoffMarker marker, List<byte[]> items) {
+    List<byte[]> all = new ArrayList<>(rows);
+    all.add(row(marker.key(), items));
+    all.sort(Backports::compareUnsigned);
+    return of(all);
   }
 }

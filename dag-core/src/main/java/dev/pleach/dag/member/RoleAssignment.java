@@ -23,4 +23,8 @@ record RoleAssignment(EntryNode node, Optional<Role> role, SortedSet<ScopeId> sc
   public int compareTo(RoleAssignment other) {
     return LEAST_ACCESS_FIRST.compare(this, other);
   }
+
+  boolean mayWrite(ScopeId scope) {
+    return role.filter(Role::mayWrite).isPresent() && (scopes.isEmpty() || scopes.contains(scope));
+  }
 }

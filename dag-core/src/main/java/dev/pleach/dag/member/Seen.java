@@ -58,7 +58,7 @@ public final class Seen {
     return Arrays.copyOf(block.digest().bytes(), PREFIX_BYTES);
   }
 
-  private static boolean containsPrefix(byte[] row, byte[] prefix) {
+  static boolean containsPrefix(byte[] row, byte[] prefix) {
     int from = 0;
     int to = row.length / PREFIX_BYTES;
     while (from < to) {

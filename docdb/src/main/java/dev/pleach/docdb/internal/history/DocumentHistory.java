@@ -35,8 +35,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads the commits of one document, and the state of the document at any of these commits. */
 public final class DocumentHistory {
@@ -58,6 +61,10 @@ public final class DocumentHistory {
 
   /** Loads all data that history queries need. The result can be queried on any thread. */
   public CompletionStage<LoadedHistory> read() {
+    return replica.purgers(document).thenCompose(this::read);
+  }
+
+  private CompletionStage<LoadedHistory> read(Map<Cid, AuthorId> purgers) {
     return replica
         .history(document)
         .thenCompose(
@@ -69,12 +76,17 @@ public final class DocumentHistory {
                             replica
                                 .uncounted(document)
                                 .thenCombine(
-                                    memberNames(blocks),
+                                    memberNames(
+                                        Stream.concat(
+                                                blocks.stream().map(Block::author),
+                                                purgers.values().stream())
+                                            .collect(Collectors.toCollection(TreeSet::new))),
                                     (revoked, names) ->
-                                        new LoadedHistory(blocks, excluded, revoked, names))));
+                                        new LoadedHistory(
+                                            blocks, excluded, revoked, names, purgers))));
   }
 
-  private CompletionStage<Map<AuthorId, String>> memberNames(List<Block> blocks) {
+  private CompletionStage<Map<AuthorId, String>> memberNames(Set<AuthorId> authors) {
     scope.requireOpen(); // Requesting the members of a database that was left would join the
     // database again.
     Optional<DatabaseId> privateDatabase = scope.membership().closedDatabase();
@@ -82,7 +94,7 @@ public final class DocumentHistory {
         ? CompletableFuture.completedFuture(Map.of())
         : replica
             .members(privateDatabase.get())
-            .thenCompose(members -> MemberNames.ofAuthors(members, blocks));
+            .thenCompose(members -> MemberNames.ofAuthors(members, List.copyOf(authors)));
   }
 
   /** The history of the document at the time when it was read. */
@@ -91,9 +103,15 @@ public final class DocumentHistory {
     private final Set<Cid> excluded;
     private final Set<Cid> revoked;
     private final Map<AuthorId, String> names;
+    private final Map<Cid, AuthorId> purgers;
 
     LoadedHistory(
-        List<Block> blocks, Set<Cid> excluded, Set<Cid> revoked, Map<AuthorId, String> names) {
+        List<Block> blocks,
+        Set<Cid> excluded,
+        Set<Cid> revoked,
+        Map<AuthorId, String> names,
+        Map<Cid, AuthorId> purgers) {
+      this.purgers = purgers;
       this.blocks = blocks;
       this.excluded = excluded;
       this.revoked = revoked;
@@ -101,7 +119,7 @@ public final class DocumentHistory {
     }
 
     List<Revision> revisions() {
-      return toRevisions(blocks, revoked, names);
+      return toRevisions(blocks, revoked, names, purgers);
     }
 
     public List<FieldChange> diff(Frontier from, Frontier to) {
@@ -280,7 +298,10 @@ public final class DocumentHistory {
 
   /** Converts the blocks of a document, which must be in topological order, to revisions. */
   private static List<Revision> toRevisions(
-      List<Block> blocks, Set<Cid> revoked, Map<AuthorId, String> names) {
+      List<Block> blocks,
+      Set<Cid> revoked,
+      Map<AuthorId, String> names,
+      Map<Cid, AuthorId> purgers) {
     Map<Cid, Long> times = new HashMap<>();
     List<Revision> revisions = new ArrayList<>(blocks.size());
     for (Block block : blocks) {
@@ -290,12 +311,19 @@ public final class DocumentHistory {
       }
       times.put(block.cid(), time);
       String member = names.getOrDefault(block.author(), "");
-      revisions.add(toRevision(block, !revoked.contains(block.cid()), time, member));
+      revisions.add(
+          toRevision(
+              block,
+              !revoked.contains(block.cid()),
+              time,
+              member,
+              Optional.ofNullable(purgers.get(block.cid())).map(names::get).orElse("")));
     }
     return revisions;
   }
 
-  private static Revision toRevision(Block block, boolean isAuthorized, long time, String member) {
+  private static Revision toRevision(
+      Block block, boolean isAuthorized, long time, String member, String purgedBy) {
     return new Revision(
         block.cid(),
         block.author(),
@@ -306,6 +334,7 @@ public final class DocumentHistory {
         isAuthorized,
         time == 0 ? Optional.empty() : Optional.of(Instant.ofEpochSecond(time)),
         member,
-        block.isStub());
+        block.isStub(),
+        purgedBy);
   }
 }

@@ -1,7 +1,6 @@
 package dev.pleach.docdb.internal.history;
 
 import dev.pleach.dag.AuthorId;
-import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Member;
 import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.replica.MembersHandle;
@@ -33,11 +32,11 @@ public final class MemberNames {
         .thenApply(name -> name.orElse(""));
   }
 
-  /** Returns the names of the members whose devices wrote the given blocks. */
+  /** Returns the names of the members whose devices sign with the given keys. */
   static CompletionStage<Map<AuthorId, String>> ofAuthors(
-      MembersHandle members, List<Block> blocks) {
+      MembersHandle members, List<AuthorId> authors) {
     Map<AuthorId, String> names = new ConcurrentHashMap<>();
-    List<AuthorId> authors = blocks.stream().map(Block::author).distinct().toList();
+
     return members
         .state()
         .thenCompose(

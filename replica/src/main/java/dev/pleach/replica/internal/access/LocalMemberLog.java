@@ -257,7 +257,7 @@ public final class LocalMemberLog {
     return currentState;
   }
 
-  PublicKey self() {
+  public PublicKey self() {
     return ports.keys().peerKey().publicKey();
   }
 

@@ -8,13 +8,13 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.BlockFields;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.member.AuthorRights;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
 import dev.pleach.dag.member.Seen;
 import dev.pleach.replica.MemberRule;
 import dev.pleach.replica.NotAllowedException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,23 +23,21 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Enforces the permissions that the member log defines for one scope of a private database. */
 final class PrivateScopeAccess implements ScopeAccess {
   private final LocalMemberLog log;
   private final ScopeId scope;
 
-  /** Caches which blocks of each author are authorized. Cleared when the member log changes. */
-  private final Map<AuthorId, Seen> authorizedByAuthor = new HashMap<>();
+  private final RevocationFilter revocations;
 
-  private @Nullable MemberState cachedState;
   private Optional<MemberRule> rule = Optional.empty();
   private Optional<PermissionResult> lastResult = Optional.empty();
 
   PrivateScopeAccess(LocalMemberLog log, ScopeId scope) {
     this.log = log;
     this.scope = scope;
+    this.revocations = new RevocationFilter(log, scope);
   }
 
   /**
@@ -108,7 +106,7 @@ final class PrivateScopeAccess implements ScopeAccess {
       throw new NotAllowedException(
           "this device may write in other collections of the database, but not in this one");
     }
-    if (violatesRule(plain, log.state())) {
+    if (violatesRule(plain, log.state(), Map.of())) {
       throw new NotAllowedException(
           "the write rule of this database does not allow this device to make this"
               + " change; its role is '"
@@ -143,7 +141,8 @@ final class PrivateScopeAccess implements ScopeAccess {
 
   @Override
   public boolean isFullyAuthorized(AuthorId author) {
-    return authorizedBlocks(author).isAll();
+    return authorizedBlocks(author).isAll()
+        && !(hasWriteRule() && revocations.rights(author).hasLostRole());
   }
 
   @Override
@@ -176,11 +175,12 @@ final class PrivateScopeAccess implements ScopeAccess {
       if (!isFromAdmin(block)) {
         return false;
       }
-      if (authorizedBlocks(block.author()).isAll()) {
+      if (authorizedBlocks(block.author()).isAll()
+          && !revocations.rights(block.author()).hasLostRole()) {
         return true;
       }
       if (revoked.isEmpty()) {
-        revoked.add(unseenAtRevocation(history.get(), author -> true));
+        revoked.add(revocations.revokedAdminActs(history.get()));
       }
       return !revoked.get(0).contains(block.cid());
     };
@@ -192,12 +192,18 @@ final class PrivateScopeAccess implements ScopeAccess {
   }
 
   private Seen authorizedBlocks(AuthorId author) {
-    MemberState now = log.state();
-    if (cachedState != now) {
-      authorizedByAuthor.clear();
-      cachedState = now;
-    }
-    return authorizedByAuthor.computeIfAbsent(author, id -> now.counting(id, scope));
+    return revocations.rights(author).writes();
+  }
+
+  @Override
+  public Map<Cid, Role> reducedRoles(List<Block> blocks) {
+    return hasWriteRule() ? revocations.reducedRoles(blocks) : Map.of();
+  }
+
+  @Override
+  public boolean trustsStubsOf(Block record) {
+    return revocations.reducedRoles(List.of(record)).values().stream().allMatch(Role::mayInvite)
+        || revocations.rights(record.author()).isAccepted(record.cid());
   }
 
   @Override
@@ -210,9 +216,12 @@ final class PrivateScopeAccess implements ScopeAccess {
     return rule.isPresent();
   }
 
-  private boolean violatesRule(Block plain, MemberState stateAtWrite) {
+  private boolean violatesRule(Block plain, MemberState stateAtWrite, Map<Cid, Role> reducedRoles) {
     Optional<Cid> member = stateAtWrite.memberId(plain.author());
-    Optional<Role> role = stateAtWrite.role(plain.author());
+    Optional<Role> role =
+        stateAtWrite
+            .role(plain.author())
+            .map(named -> reducedRoles.getOrDefault(plain.cid(), named));
     return rule.isPresent()
         && member.isPresent()
         && role.isPresent()
@@ -221,7 +230,7 @@ final class PrivateScopeAccess implements ScopeAccess {
 
   @Override
   public Set<Cid> revokedBlocks(List<Block> blocks) {
-    return withRuleViolations(blocks, unseenAtRevocation(blocks, author -> true));
+    return withRuleViolations(blocks, revocations.revokedWrites(blocks, author -> true));
   }
 
   /**
@@ -230,7 +239,8 @@ final class PrivateScopeAccess implements ScopeAccess {
    */
   @Override
   public Set<Cid> excludedBlocks(List<Block> blocks) {
-    return withRuleViolations(blocks, unseenAtRevocation(blocks, author -> !isLocalAuthor(author)));
+    return withRuleViolations(
+        blocks, revocations.revokedWrites(blocks, author -> !isLocalAuthor(author)));
   }
 
   private boolean isLocalAuthor(AuthorId author) {
@@ -257,51 +267,36 @@ final class PrivateScopeAccess implements ScopeAccess {
       return revoked;
     }
     Set<Cid> all = new HashSet<>(revoked);
-    all.addAll(ruleViolations(blocks));
+    all.addAll(ruleViolations(blocks, reducedRoles(blocks)));
     return all;
   }
 
   @Override
-  public Set<Cid> ruleViolations(List<Block> blocks) {
+  public Set<Cid> ruleViolations(List<Block> blocks, Map<Cid, Role> reducedRoles) {
     if (rule.isEmpty()) {
       return Set.of();
     }
     Set<Cid> violations = new HashSet<>();
     for (Block block : blocks) {
       boolean isExempt = block.isStub() || block.payloadType() == Block.TYPE_PURGE;
-      if (!isExempt && violatesRule(decrypt(block), log.log().at(block.fields().authority()))) {
+      if (!isExempt
+          && violatesRule(decrypt(block), log.log().at(block.fields().authority()), reducedRoles)) {
         violations.add(block.cid());
       }
     }
     return violations;
   }
 
-  /**
-   * Returns the blocks whose author has lost write access and that the revoking member had not
-   * received.
-   */
-  private Set<Cid> unseenAtRevocation(List<Block> blocks, Predicate<AuthorId> authorFilter) {
-    if (blocks.stream().allMatch(block -> authorizedBlocks(block.author()).isAll())) {
-      return Set.of();
-    }
-    Set<Cid> revoked = new HashSet<>();
-    Set<Cid> seen = new HashSet<>();
-    for (int i = blocks.size() - 1; i >= 0; i--) {
-      Block block = blocks.get(i);
-      Seen own = authorizedBlocks(block.author());
-      if (own.isAll() || own.names(block.cid()) || seen.contains(block.cid())) {
-        block.back().ifPresent(seen::add);
-      } else if (authorFilter.test(block.author())) {
-        revoked.add(block.cid());
-      }
-    }
-    return revoked;
-  }
-
   @Override
   public boolean authorizesEarlierBlocks(Block block) {
-    Seen own = authorizedBlocks(block.author());
-    return !own.isAll() && own.names(block.cid()) && block.back().isPresent();
+    AuthorRights rights = revocations.rights(block.author());
+    boolean isLimited =
+        !isFullyAuthorized(block.author())
+            || (block.payloadType() == Block.TYPE_ERASURE && rights.hasLostRole());
+    return isLimited
+        && block.back().isPresent()
+        && (rights.isListed(block.cid())
+            || (!rights.writes().isAll() && rights.writes().names(block.cid())));
   }
 
   /**

@@ -5,8 +5,10 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.member.Role;
 import dev.pleach.replica.MemberRule;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -112,8 +114,23 @@ public interface ScopeAccess {
    * Returns the blocks that the write rule rejects. A stub always passes, because its values are
    * blank.
    */
-  default Set<Cid> ruleViolations(List<Block> blocks) {
+  default Set<Cid> ruleViolations(List<Block> blocks, Map<Cid, Role> reducedRoles) {
     return Set.of();
+  }
+
+  /**
+   * Returns the role that rules see, for each block that was concurrent with a demotion of its
+   * author. The blocks must be given in causal order.
+   */
+  default Map<Cid, Role> reducedRoles(List<Block> blocks) {
+    return Map.of();
+  }
+
+  /**
+   * Returns false if a purge record is revoked, and no admin has accepted the content of its stubs.
+   */
+  default boolean trustsStubsOf(Block record) {
+    return true;
   }
 
   /** Decrypts a block. Returns the block unchanged if this device cannot decrypt it. */

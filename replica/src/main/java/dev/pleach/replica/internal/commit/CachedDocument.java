@@ -272,7 +272,7 @@ public final class CachedDocument {
     BlockOpener opener = histories.opener(name.scope());
     for (Block block : blocks) {
       if (!merged.contains(block)) {
-        boolean isVisible = !isExcluded.test(block.cid());
+        boolean isVisible = !isExcluded.test(block.cid()) && !opener.isRevokedStub(block);
         merged.append(opener.open(block), isVisible);
         trackBlock(block, isVisible);
       }

@@ -7,7 +7,6 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Tip;
-import dev.pleach.dag.member.Device;
 import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Seen;
@@ -23,6 +22,7 @@ import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.io.ByteArrayOutputStream;
@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -104,7 +105,12 @@ final class AuthorizationReevaluator {
     }
 
     boolean differs(AuthorId author, ScopeId scope) {
-      return !before(author, scope).equals(now.counting(author, scope));
+      return !before(author, scope).equals(now.counting(author, scope))
+          || hasOtherRoles(author, scope);
+    }
+
+    boolean hasOtherRoles(AuthorId author, ScopeId scope) {
+      return !before.rights(author, scope).version().equals(now.rights(author, scope).version());
     }
 
     boolean isAffected(ScopeId scope, Tip tip) {
@@ -121,6 +127,7 @@ final class AuthorizationReevaluator {
   }
 
   void reevaluateIfNeeded(LocalMemberLog log) {
+    events.notifyListeners(listener -> listener.memberLogChanged(log.database()));
     Set<DocumentId> undecrypted = log.drainUndecrypted();
     if (!undecrypted.isEmpty()) {
       reevaluate.accept(List.copyOf(undecrypted));
@@ -236,11 +243,7 @@ final class AuthorizationReevaluator {
   private Optional<byte[]> step(Run run, ScopeId id, byte[] from) {
     List<DocumentId> page = local.rows().pageOfScope(id, from, PAGE_SIZE);
     List<DocumentId> found =
-        page.stream()
-            .filter(
-                document ->
-                    local.rows().tips(document).stream().anyMatch(tip -> run.isAffected(id, tip)))
-            .toList();
+        page.stream().flatMap(document -> affectedBy(run, id, document)).distinct().toList();
     if (!found.isEmpty()) {
       LOG.info(
           "merging {} documents again because their authorized blocks have changed", found.size());
@@ -250,6 +253,27 @@ final class AuthorizationReevaluator {
     return page.size() < PAGE_SIZE
         ? Optional.empty()
         : Optional.of(Arrays.copyOf(page.get(PAGE_SIZE - 1).bytes(), ID_BYTES + 1));
+  }
+
+  /**
+   * Returns the document if its blocks have another effect now, and with a purge record also its
+   * target.
+   */
+  private Stream<DocumentId> affectedBy(Run run, ScopeId scope, DocumentId document) {
+    List<Tip> tips = local.rows().tips(document);
+    if (tips.stream().anyMatch(tip -> run.hasOtherRoles(tip.author(), scope))) {
+      Optional<DocumentId> target =
+          local.name(document).flatMap(local.purges()::read).map(PurgeRecord::target);
+      if (target.isPresent()
+          || scopes.access(scope).hasWriteRule()
+          || document.equals(ScopeMembership.erasureListName(scope).documentId())) {
+        return Stream.concat(
+            Stream.of(document), target.filter(one -> local.name(one).isPresent()).stream());
+      }
+    }
+    return tips.stream().anyMatch(tip -> run.isAffected(scope, tip))
+        ? Stream.of(document)
+        : Stream.empty();
   }
 
   private void reportRevokedLocalWrites(ScopeId scope, List<DocumentId> documents) {
@@ -262,18 +286,6 @@ final class AuthorizationReevaluator {
     documents.stream()
         .filter(document -> local.rows().tips(document).stream().anyMatch(isRevoked))
         .forEach(document -> events.report(problem.withDocument(scope, document)));
-  }
-
-  /** Returns the author keys of the selected members' selected devices. */
-  static Set<AuthorId> authorsOf(
-      LocalMemberLog log, Predicate<Member> member, Predicate<Device> device) {
-    Set<AuthorId> authors = new HashSet<>();
-    log.state().members().stream()
-        .filter(member)
-        .flatMap(one -> one.devices().stream())
-        .filter(device)
-        .forEach(one -> authors.addAll(one.authors()));
-    return authors;
   }
 
   /** Returns the collections of a database that this device has joined. */

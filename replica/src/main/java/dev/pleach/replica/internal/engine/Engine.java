@@ -2,14 +2,13 @@ package dev.pleach.replica.internal.engine;
 
 import dev.pleach.crdt.DataType;
 import dev.pleach.crdt.DocumentSnapshot;
-import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.member.Extension;
 import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.Batch;
@@ -37,6 +36,7 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.Subscription;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.access.MemberLogs;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.archive.ArchiveImporter;
 import dev.pleach.replica.internal.archive.ArchiveSnapshot;
 import dev.pleach.replica.internal.attachment.AttachmentGc;
@@ -97,7 +97,6 @@ import dev.pleach.replica.internal.store.SmallDocumentConverter;
 import dev.pleach.replica.internal.view.ViewManager;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -219,10 +218,11 @@ public final class Engine {
         .forEach(events::addListener);
     purges.listeners().forEach(events::addListener);
     events.addListener(leaves);
-    addTransactionListeners();
+    addFurtherListeners();
   }
 
-  private void addTransactionListeners() {
+  private void addFurtherListeners() {
+    events.addListener(new AdminTasks(ports, jobs, scopes, links, commits, revocations()));
     events.addListener(
         new TransactionPeerCheck(ports.ticker(), jobs, local, histories, gate, releaser, links));
     events.addListener(
@@ -456,24 +456,17 @@ public final class Engine {
         .thenCompose(edit -> commits.submit(List.of(edit)));
   }
 
-  /** Returns the last blocks of a member that a revocation leaves in effect, grouped by scope. */
-  public Map<ScopeId, List<Cid>> latestBlocksOfMember(LocalMemberLog log, Cid member) {
-    return latestBlocks(
-        log,
-        AuthorizationReevaluator.authorsOf(log, one -> one.id().equals(member), device -> true));
+  /** Appends extensions to a member log. May be called from any thread. */
+  public CompletionStage<List<Boolean>> writeExtensions(
+      DatabaseId database, Extension.Type type, Function<LocalMemberLog, List<byte[]>> payloads) {
+    return executor
+        .call(() -> MemberLogEdits.appendExtensions(memberLog(database), type, payloads))
+        .thenCompose(edit -> commits.submit(List.of(edit)));
   }
 
-  /** Returns the last blocks of a device that a revocation leaves in effect, grouped by scope. */
-  public Map<ScopeId, List<Cid>> latestBlocksOfDevice(LocalMemberLog log, PublicKey key) {
-    return latestBlocks(
-        log,
-        AuthorizationReevaluator.authorsOf(
-            log, member -> true, device -> device.key().equals(key)));
-  }
-
-  private Map<ScopeId, List<Cid>> latestBlocks(LocalMemberLog log, Set<AuthorId> authors) {
-    return new TransactionCutoff(local, histories, gate)
-        .lastBlocks(authorization.scopes(log), authors, log.state());
+  public RevocationWriter revocations() {
+    return new RevocationWriter(
+        local, scopes, stored, links, () -> new TransactionCutoff(local, histories, gate));
   }
 
   private boolean isLinked(PeerId peer) {
@@ -843,17 +836,20 @@ public final class Engine {
   }
 
   public Set<Cid> revokedBlocks(DocumentId document) {
-    return histories.access(document).revokedBlocks(local.blocks().history(document));
+    return histories.withRevokedStubs(document, ScopeAccess::revokedBlocks);
   }
 
-  /** Returns the documents with revoked local writes, grouped by collection. */
-  public CompletionStage<Map<ScopeId, List<DocumentId>>> revokedLocalWrites(DatabaseId database) {
-    return RevokedWriteScan.scan(jobs, local, scopes, authorization.scopes(memberLog(database)));
+  public RevokedWriteScan newRevokedWriteScan(DatabaseId database) {
+    return new RevokedWriteScan(jobs, local, scopes, memberLog(database));
+  }
+
+  public HistoryReader histories() {
+    return histories;
   }
 
   /** Returns the blocks that are excluded from a document on this device. */
   public Set<Cid> hiddenBlocks(DocumentId document) {
-    return histories.access(document).excludedBlocks(local.blocks().history(document));
+    return histories.withRevokedStubs(document, ScopeAccess::excludedBlocks);
   }
 
   public CompletionStage<ReplicaRoots> roots() {

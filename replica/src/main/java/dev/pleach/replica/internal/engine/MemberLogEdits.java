@@ -1,6 +1,8 @@
 package dev.pleach.replica.internal.engine;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.member.Extension;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.commit.CachedDocument;
@@ -8,6 +10,7 @@ import dev.pleach.replica.internal.commit.LocalEdit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Creates the local edits that append entries to a member log. */
@@ -20,6 +23,38 @@ final class MemberLogEdits {
    */
   static LocalEdit<Boolean> appendEntries(
       LocalMemberLog log, Function<LocalMemberLog, List<byte[]>> payloads) {
+    return append(
+        log,
+        write ->
+            createEntries(log, payloads)
+                .forEach(
+                    payload -> {
+                      Cid unused = write.apply(payload);
+                    }));
+  }
+
+  /** Returns an edit that appends one extension for each payload. */
+  static LocalEdit<Boolean> appendExtensions(
+      LocalMemberLog log, Extension.Type type, Function<LocalMemberLog, List<byte[]>> payloads) {
+    return append(
+        log,
+        write -> {
+          for (byte[] payload : createEntries(log, payloads)) {
+            Cid first =
+                write.apply(
+                    createEntries(
+                            log,
+                            any -> List.of(log.entries().revocations(log.state()).beginExtension()))
+                        .get(0));
+            Cid unused =
+                write.apply(
+                    log.entries().revocations(log.state()).endExtension(first, type, payload));
+          }
+        });
+  }
+
+  private static LocalEdit<Boolean> append(
+      LocalMemberLog log, Consumer<Function<byte[], Cid>> entries) {
     return new LocalEdit<>(
         log.name(),
         document -> {
@@ -29,8 +64,12 @@ final class MemberLogEdits {
             // A label is encrypted like any content, so the keys must exist first.
             writeKeys(log, document, created);
           }
-          createEntries(log, payloads)
-              .forEach(payload -> created.add(write(log, document, payload)));
+          entries.accept(
+              payload -> {
+                Block block = write(log, document, payload);
+                created.add(block);
+                return block.cid();
+              });
           writeKeys(log, document, created);
           return created;
         },

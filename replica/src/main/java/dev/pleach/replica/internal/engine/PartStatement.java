@@ -22,6 +22,7 @@ record PartStatement(TransactionMarker.Dependency missing, List<TransactionMarke
   private static final int BYTES_MIN = ID_BYTES + 1 + PART_BYTES;
 
   /** Returns the payloads of notices. A statement that does not fit into a notice is omitted. */
+  @SuppressWarnings("ByteBufferBackingArray") // The buffers are allocated here.
   static List<byte[]> encode(List<PartStatement> statements) {
     List<ByteBuffer> payloads = new ArrayList<>();
     ByteBuffer out = ByteBuffer.allocate(0);

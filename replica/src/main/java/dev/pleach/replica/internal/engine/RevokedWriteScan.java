@@ -1,12 +1,19 @@
 package dev.pleach.replica.internal.engine;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.BlockOpener;
+import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
-import java.util.ArrayDeque;
+import dev.pleach.replica.internal.store.PurgeRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,65 +21,109 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /**
- * Finds the documents with local writes that have no effect because this device has lost write
- * access. Scans only the collections that may be affected, in time slices. Must be used only on the
- * engine thread.
+ * Finds the documents with revoked writes, in time slices. Must be used only on the engine thread.
  */
-final class RevokedWriteScan {
-  /** The number of document ids that are read at a time. */
+public final class RevokedWriteScan {
   private static final int PAGE_SIZE = 256;
 
+  /** A document, and the block that an admin must list to give the revoked content effect. */
+  public record Finding(DocumentId document, Cid block) {}
+
+  private final JobRunner jobs;
   private final LocalStore local;
   private final Scopes scopes;
+  private final LocalMemberLog log;
+  private final Map<ScopeId, List<Finding>> found = new TreeMap<>();
 
-  private final ArrayDeque<ScopeId> remaining;
-  private final Map<ScopeId, List<DocumentId>> found = new TreeMap<>();
-
-  private byte[] from = new byte[0];
-
-  private RevokedWriteScan(LocalStore local, Scopes scopes, List<ScopeId> searched) {
-
+  RevokedWriteScan(JobRunner jobs, LocalStore local, Scopes scopes, LocalMemberLog log) {
+    this.jobs = jobs;
     this.local = local;
     this.scopes = scopes;
+    this.log = log;
+  }
 
-    this.remaining = new ArrayDeque<>(searched);
+  /** Finds the writes of this device. Collections without a finding are omitted. */
+  public CompletionStage<Map<ScopeId, List<Finding>>> ofThisDevice() {
+    return scan(
+        scope ->
+            scopes
+                .access(scope)
+                .revokedLocalTips()
+                .map(
+                    isRevoked ->
+                        (document, tip) ->
+                            Optional.of(document).filter(any -> isRevoked.test(tip))));
   }
 
   /**
-   * Returns the documents grouped by collection. Collections without such a document are omitted.
+   * Finds the writes of a member, and the content that exists only in revoked purges of the member.
    */
-  static CompletionStage<Map<ScopeId, List<DocumentId>>> scan(
-      JobRunner jobs, LocalStore local, Scopes scopes, List<ScopeId> searched) {
-    RevokedWriteScan search = new RevokedWriteScan(local, scopes, searched);
-    return jobs.runNow(JobRunner.Policy.CONTINUOUS, jobs.timeSliced(search::step))
-        .thenApply(done -> search.found);
+  public CompletionStage<Map<ScopeId, List<Finding>>> ofMember(Cid member) {
+    return scan(
+        scope ->
+            Optional.of(
+                (document, tip) ->
+                    log.state()
+                        .memberId(tip.author())
+                        .filter(member::equals)
+                        .flatMap(any -> local.name(document))
+                        .flatMap(name -> affectedDocument(name, tip))));
   }
 
-  private boolean step() {
-    if (!remaining.isEmpty()) {
-      step(remaining.element());
+  private Optional<DocumentId> affectedDocument(DocumentName name, Tip tip) {
+    if (name.rootType() == PurgeRecord.ROOT_TYPE) {
+      BlockOpener opener = new HistoryReader(local, scopes).opener(name.scope());
+      return local
+          .purges()
+          .read(name)
+          .filter(record -> !scopes.access(name.scope()).trustsStubsOf(record.block()))
+          .map(PurgeRecord::target)
+          .filter(
+              target -> local.blocks().history(target).stream().anyMatch(opener::isRevokedStub));
     }
-    return !remaining.isEmpty();
+    return Optional.of(name.documentId())
+        .filter(
+            any ->
+                !name.equals(ScopeMembership.erasureListName(name.scope()))
+                    && !log.state().counting(tip.author(), name.scope()).names(tip.cid()));
   }
 
-  private void step(ScopeId scope) {
-    Optional<Predicate<Tip>> isRevoked = scopes.access(scope).revokedLocalTips();
-    List<DocumentId> page =
-        isRevoked.isPresent() ? local.rows().pageOfScope(scope, from, PAGE_SIZE) : List.of();
+  private interface Test {
+    Optional<DocumentId> apply(DocumentId document, Tip tip);
+  }
+
+  private CompletionStage<Map<ScopeId, List<Finding>>> scan(
+      Function<ScopeId, Optional<Test>> tests) {
+    List<BackgroundJob> parts =
+        scopes.scopesOf(log.database()).stream()
+            .filter(scope -> !scope.equals(log.name().scope()))
+            .map(
+                scope ->
+                    BackgroundJob.scanning(
+                        from -> tests.apply(scope).flatMap(test -> scanPage(scope, test, from))))
+            .toList();
+    return jobs.runNow(JobRunner.Policy.CONTINUOUS, jobs.timeSliced(BackgroundJob.inOrder(parts)))
+        .thenApply(done -> found);
+  }
+
+  private Optional<byte[]> scanPage(ScopeId scope, Test test, byte[] from) {
+    List<DocumentId> page = local.rows().pageOfScope(scope, from, PAGE_SIZE);
     for (DocumentId document : page) {
-      if (local.rows().tips(document).stream().anyMatch(isRevoked.orElseThrow())) {
-        found.computeIfAbsent(scope, any -> new ArrayList<>()).add(document);
+      for (Tip tip : local.rows().tips(document)) {
+        test.apply(document, tip)
+            .ifPresent(
+                affected ->
+                    found
+                        .computeIfAbsent(scope, any -> new ArrayList<>())
+                        .add(new Finding(affected, tip.cid())));
       }
     }
-    if (page.size() < PAGE_SIZE) {
-      remaining.remove();
-      from = new byte[0];
-    } else {
-      byte[] last = page.get(PAGE_SIZE - 1).bytes();
-      from = Arrays.copyOf(last, last.length + 1);
-    }
+    return Optional.of(page)
+        .filter(full -> full.size() == PAGE_SIZE)
+        .map(full -> full.get(PAGE_SIZE - 1).bytes())
+        .map(last -> Arrays.copyOf(last, last.length + 1));
   }
 }

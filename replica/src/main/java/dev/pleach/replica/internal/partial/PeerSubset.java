@@ -4,7 +4,9 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.replica.Coverage;
 import dev.pleach.replica.FilterEvaluator;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -49,6 +51,13 @@ final class PeerSubset extends SubsetView {
   private final Set<Long> unsearchedIds = new LinkedHashSet<>();
   private final Map<Value.ByteString, Iterator<Optional<DocumentId>>> searches =
       new LinkedHashMap<>();
+
+  /**
+   * The documents of new ids. They are pushed, because a write may wait and comparisons are
+   * rate-limited.
+   */
+  private final Deque<DocumentId> fetched = new ArrayDeque<>();
+
   private Optional<Coverage> failure = Optional.empty();
   private boolean needsCompilation;
   private boolean isReady;
@@ -181,6 +190,9 @@ final class PeerSubset extends SubsetView {
     if (isSearching()) {
       return true;
     }
+    while (!fetched.isEmpty()) {
+      channel.pushDocument(id(), fetched.remove());
+    }
     isReady = true;
     wasReady = true;
     onReady.run();
@@ -206,7 +218,12 @@ final class PeerSubset extends SubsetView {
   private void searchNext() {
     if (!unsearchedIds.isEmpty()) {
       Long idPrefix = unsearchedIds.iterator().next();
-      scope.whole().named(idPrefix).forEach(this::include);
+      for (DocumentId document : scope.whole().named(idPrefix)) {
+        List<DocumentId> added = include(document);
+        if (wasReady && fetched.size() < DOCUMENTS_PER_STEP) {
+          fetched.addAll(added);
+        }
+      }
       unsearchedIds.remove(idPrefix);
       return;
     }

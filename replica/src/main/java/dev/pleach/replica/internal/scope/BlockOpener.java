@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.scope;
 
 import dev.pleach.crdt.Payload;
 import dev.pleach.crdt.PurgeMask;
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
@@ -59,6 +60,28 @@ public final class BlockOpener {
   public boolean isProvisional(Block block) {
     return block.isStub()
         && recordsOf(block, StubKey.of(block)).stream().noneMatch(PurgeIndex.Listing::isApplied);
+  }
+
+  /**
+   * Returns true for a stub that only revoked purge records list. Nobody else attests its content,
+   * so the stub has no effect.
+   */
+  public boolean isRevokedStub(Block block) {
+    if (!block.isStub() || access == ScopeAccess.PUBLIC) {
+      return false;
+    }
+    List<PurgeIndex.Listing> records = recordsOf(block, StubKey.of(block));
+    return !records.isEmpty()
+        && records.stream().noneMatch(one -> access.trustsStubsOf(one.record().block()));
+  }
+
+  /** Returns the author of a purge record that determines the content of a stub. */
+  public Optional<AuthorId> purgerOf(Block block) {
+    return block.isStub()
+        ? recordsOf(block, StubKey.of(block)).stream()
+            .map(one -> one.record().block().author())
+            .findFirst()
+        : Optional.empty();
   }
 
   private Block openStub(Block stub) {

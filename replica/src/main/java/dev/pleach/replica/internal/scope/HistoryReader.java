@@ -1,16 +1,22 @@
 package dev.pleach.replica.internal.scope;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.member.Role;
 import dev.pleach.replica.Thresholds;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.store.LocalStore;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -79,6 +85,43 @@ public final class HistoryReader {
             name.documentId(), page -> page.forEach(block -> visitor.accept(opener.open(block))));
   }
 
+  /** Returns the blocks of a document that a function selects, together with its revoked stubs. */
+  public Set<Cid> withRevokedStubs(
+      DocumentId document, BiFunction<ScopeAccess, List<Block>, Set<Cid>> selection) {
+    List<Block> history = local.blocks().history(document);
+    Set<Cid> found = new HashSet<>(selection.apply(access(document), history));
+    local
+        .name(document)
+        .ifPresent(
+            name ->
+                history.stream()
+                    .filter(opener(name.scope())::isRevokedStub)
+                    .forEach(stub -> found.add(stub.cid())));
+    return found;
+  }
+
+  /** Returns the author of the purge of each stub of a document. */
+  public Map<Cid, AuthorId> purgers(DocumentId document) {
+    Map<Cid, AuthorId> found = new HashMap<>();
+    local
+        .name(document)
+        .filter(any -> local.mayHaveStubs())
+        .map(name -> opener(name.scope()))
+        .ifPresent(
+            opener ->
+                local
+                    .blocks()
+                    .forEachPage(
+                        document,
+                        page ->
+                            page.forEach(
+                                block ->
+                                    opener
+                                        .purgerOf(block)
+                                        .ifPresent(author -> found.put(block.cid(), author)))));
+    return found;
+  }
+
   /** Receives a part of a history. */
   public interface PageVisitor {
     /**
@@ -92,13 +135,15 @@ public final class HistoryReader {
   /** Visits all stored blocks in pages of limited size. */
   public void forEachPage(DocumentName name, PageVisitor visitor) {
     ScopeAccess access = scopes.access(name.scope());
-    Set<Cid> revoked = access.excludedBlocks(headersOfRevokedAuthors(name.documentId(), access));
+    List<Block> headers = headersOfRevokedAuthors(name.documentId(), access);
+    Set<Cid> revoked = access.excludedBlocks(headers);
+    Map<Cid, Role> roles = access.reducedRoles(headers);
     local
         .blocks()
         .forEachPage(
             name.documentId(),
             page -> {
-              Set<Cid> violations = access.ruleViolations(page);
+              Set<Cid> violations = access.ruleViolations(page, roles);
               visitor.visit(page, cid -> revoked.contains(cid) || violations.contains(cid));
             });
   }

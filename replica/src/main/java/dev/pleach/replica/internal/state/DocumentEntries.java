@@ -41,6 +41,7 @@ final class DocumentEntries {
 
   private DocumentEntries() {}
 
+  @SuppressWarnings("ByteBufferBackingArray") // All buffers are allocated in this class.
   private static Value.ByteString wrap(ByteBuffer buffer) {
     return (Value.ByteString) Value.of(buffer.array());
   }

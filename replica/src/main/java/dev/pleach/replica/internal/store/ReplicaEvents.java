@@ -109,6 +109,9 @@ public final class ReplicaEvents {
     /** Called when the member log of a database has been loaded into memory. */
     default void memberLogLoaded(DatabaseId database) {}
 
+    /** Called after the changes of a member log were processed. */
+    default void memberLogChanged(DatabaseId database) {}
+
     /** Called for a failure that must be reported to the application. */
     default void problem(Problem problem) {}
   }

@@ -44,7 +44,7 @@ class TransactionDependenciesProperties {
     TransactionDependencies dependencies = new TransactionDependencies();
     Map<DocumentId, Long> stored = new HashMap<>();
     Map<DocumentId, Long> visible = new HashMap<>();
-    Predicate<TransactionDependencies.Dependency> isMissing =
+    Predicate<TransactionMarker.Dependency> isMissing =
         dependency ->
             stored.getOrDefault(dependency.part().document(), 0L) < dependency.part().seq();
 
@@ -57,8 +57,7 @@ class TransactionDependenciesProperties {
       List<DocumentId> changed = new ArrayList<>(dependencies.onDocumentChanged(id, isMissing));
       changed.add(id);
       for (TransactionMarker.Part part : TransactionMarker.partsIn(block)) {
-        TransactionDependencies.Dependency dependency =
-            new TransactionDependencies.Dependency(part, AUTHOR);
+        TransactionMarker.Dependency dependency = new TransactionMarker.Dependency(part, AUTHOR);
         dependencies.add(id, dependency, isMissing.test(dependency));
       }
       dependencies.takeReady(changed);

@@ -1,0 +1,84 @@
+package dev.pleach.dag.member;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.ScopeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A removal or demotion whose undecided collections an admin device may decide. Immutable.
+ *
+ * @hidden
+ */
+@InternalApi
+public final class OpenDecision {
+  private final Decision decision;
+  private final MemberState state;
+
+  private OpenDecision(Decision decision, MemberState state) {
+    this.decision = decision;
+    this.state = state;
+  }
+
+  /**
+   * Returns the decisions that a device may amend, and in which one of the collections is
+   * undecided.
+   */
+  public static List<OpenDecision> find(MemberState state, PublicKey device, List<ScopeId> scopes) {
+    List<Decision> found = new ArrayList<>();
+    DeviceRecord self = state.devices().get(device);
+    if (self != null && state.role(device).filter(Role::mayInvite).isPresent()) {
+      state.adminRecords().revocations().forEach(all -> found.addAll(all.decisions()));
+      found.removeIf(
+          one ->
+              !one.isCurrent()
+                  || one.subject().equals(self.member().digest())
+                  || one.subject().equals(Revocations.subjectOf(device))
+                  || scopes.stream().allMatch(one::isDecided));
+    }
+    return found.stream()
+        .sorted(Comparator.comparing(Decision::node))
+        .map(one -> new OpenDecision(one, state))
+        .toList();
+  }
+
+  /** Returns true if some admin has decided a collection. */
+  public boolean isDecided(ScopeId scope) {
+    return decision.isDecided(scope);
+  }
+
+  /** Returns the devices that lose a right. */
+  public List<Device> devices() {
+    return state.members().stream()
+        .flatMap(
+            member ->
+                member.devices().stream()
+                    .filter(
+                        device ->
+                            member.id().digest().equals(decision.subject())
+                                || Revocations.subjectOf(device.key()).equals(decision.subject())))
+        .toList();
+  }
+
+  /** Returns the payloads of the extensions that decide collections. */
+  public List<byte[]> amend(ReceivedBlocks received) {
+    return CutoffEncoder.encode(received, scope -> !decision.deniesWriting(scope)).stream()
+        .map(
+            cutoff ->
+                new Amendment(decision.subject(), Optional.of(decision.node().cid()), cutoff)
+                    .encode())
+        .toList();
+  }
+
+  /** Returns the payloads of the extensions that give revoked writes of a member effect. */
+  public static List<byte[]> accept(Cid member, Map<ScopeId, List<Cid>> tips) {
+    return CutoffEncoder.encode(new ReceivedBlocks(tips, Optional.empty()), scope -> false).stream()
+        .map(cutoff -> new Amendment(member.digest(), Optional.empty(), cutoff).encode())
+        .toList();
+  }
+}

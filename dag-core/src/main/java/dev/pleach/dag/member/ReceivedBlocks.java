@@ -1,0 +1,23 @@
+package dev.pleach.dag.member;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.ScopeId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What a deciding device has received from a member or a device.
+ *
+ * @param tips for each collection that the device decides, the newest blocks that stay in effect
+ * @param undecided the collections that another device must decide; all further collections are
+ *     decided, and list no block. Empty if only the collections of {@code tips} are decided.
+ * @hidden
+ */
+@InternalApi
+public record ReceivedBlocks(Map<ScopeId, List<Cid>> tips, Optional<Set<ScopeId>> undecided) {
+  /** Leaves all collections to another device. */
+  public static final ReceivedBlocks UNDECIDED = new ReceivedBlocks(Map.of(), Optional.empty());
+}

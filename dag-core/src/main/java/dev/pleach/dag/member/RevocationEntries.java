@@ -1,0 +1,139 @@
+package dev.pleach.dag.member;
+
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.SigningKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Creates the entries that take rights away under the current revocation rule, and those of
+ * extensions. The contract is that of {@link MemberEntries}.
+ *
+ * @hidden
+ */
+@InternalApi
+public final class RevocationEntries {
+  private final MemberEntries entries;
+  private final MemberState state;
+  private final AuthorId author;
+  private final Consumer<byte[]> random;
+
+  RevocationEntries(
+      MemberEntries entries, MemberState state, AuthorId author, Consumer<byte[]> random) {
+    this.entries = entries;
+    this.state = state;
+    this.author = author;
+    this.random = random;
+  }
+
+  /**
+   * Creates the entries that change a role or remove a member, and that cancel the invites which
+   * the member may no longer give.
+   *
+   * @param received called only if the member loses a right
+   */
+  public List<byte[]> assign(
+      Cid member, Optional<Role> role, Set<ScopeId> scopes, Supplier<ReceivedBlocks> received) {
+    MemberRecord record = state.memberRecords().get(member);
+    if (record == null) {
+      throw new IllegalStateException("no member " + member);
+    }
+    RoleAssignment next = new RoleAssignment(record.origin(), role, new TreeSet<>(scopes));
+    Optional<Role> lost =
+        record
+            .role()
+            .filter(Role::mayInvite)
+            .filter(old -> role.map(one -> one.compareTo(old) < 0).orElse(true));
+    Function<RevocationCutoff, Entry> entry =
+        cutoff ->
+            new Entry.AssignRole(
+                member,
+                role,
+                next.scopes(),
+                lost.map(
+                        old ->
+                            cutoff.with(
+                                old == Role.OWNER
+                                    ? CutoffMarker.FROM_OWNER
+                                    : CutoffMarker.FROM_ADMIN))
+                    .orElse(cutoff));
+    if (lost.isEmpty() && scopes.isEmpty() && role.filter(Role::mayWrite).isPresent()) {
+      return entries.inParts(
+          state, member, List.of(RevocationCutoff.NONE.with(CutoffMarker.CURRENT)), entry);
+    }
+    List<byte[]> decision =
+        entries.inParts(state, member, CutoffEncoder.encode(received.get(), next::mayWrite), entry);
+    List<byte[]> all = new ArrayList<>(lost.isPresent() ? cancelInvitesOf(member) : List.of());
+    all.addAll(decision);
+    return all;
+  }
+
+  /**
+   * An invite for a device of the same member stays, because the invite gives only the member's
+   * current role.
+   */
+  private List<byte[]> cancelInvitesOf(Cid member) {
+    RevocationCutoff undecided =
+        CutoffEncoder.encode(ReceivedBlocks.UNDECIDED, scope -> false).get(0);
+    Role own = state.role(author).orElseThrow();
+    return state.members().stream()
+        .filter(
+            one ->
+                one.invitedBy().equals(Optional.of(member))
+                    && one.invites().contains(one.id())
+                    && one.role().map(role -> role.compareTo(own) <= 0).orElse(true))
+        .map(one -> entries.validateAndEncode(state, new Entry.RevokeInvite(one.id(), undecided)))
+        .toList();
+  }
+
+  /** Creates the entries that remove a device. */
+  public List<byte[]> removeDevice(PublicKey device, ReceivedBlocks received) {
+    DeviceRecord row = state.devices().get(device);
+    if (row == null) {
+      throw new IllegalStateException("no member has a device " + device.hex());
+    }
+    return entries.inParts(
+        state,
+        row.member(),
+        CutoffEncoder.encode(received, scope -> false),
+        cutoff -> new Entry.RemoveDevice(device, cutoff));
+  }
+
+  /** Creates the first entry of an extension: an expired invite whose secret nobody knows. */
+  public byte[] beginExtension() {
+    Optional<Role> role = state.role(author);
+    if (role.filter(Role::mayInvite).isEmpty()) {
+      throw new IllegalStateException(
+          "a member with the role '"
+              + role.map(Role::word).orElse("none")
+              + "' cannot do this; it requires 'admin'");
+    }
+    byte[] seed = new byte[InviteSecret.BYTES];
+    random.accept(seed);
+    return entries.validateAndEncode(
+        state,
+        new Entry.InviteDevice(
+            false,
+            OptionalLong.of(0),
+            SigningKey.ofSeed(seed).publicKey(),
+            AgreementKey.ofSeed(seed).point(),
+            WrappedKey.NONE));
+  }
+
+  /** Creates the second entry of an extension, given the block of the first entry. */
+  public byte[] endExtension(Cid first, Extension.Type type, byte[] payload) {
+    return entries.validateAndEncode(
+        state, new Entry.RevokeInvite(first, Extension.encode(type, payload)));
+  }
+}

@@ -1,0 +1,171 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.dag.Backports;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Extension;
+import dev.pleach.dag.member.OpenDecision;
+import dev.pleach.dag.member.Role;
+import dev.pleach.port.Scheduler;
+import dev.pleach.replica.ReplicaPorts;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.commit.LocalCommitQueue;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/**
+ * Does what a member log needs from an admin device without a call: decides undecided collections,
+ * and records the expiry of invites. Must be used only on the engine thread.
+ */
+final class AdminTasks implements ReplicaEvents.Listener {
+  private static final Duration DELAY = Duration.ofSeconds(1);
+
+  /** The longest wait for peers that still send blocks of an undecided collection. */
+  private static final Duration SYNC_WAIT_MAX = Duration.ofMinutes(1);
+
+  /** Timers stop while a device sleeps, so the clock is read again after this time. */
+  private static final Duration EXPIRY_CHECK_MAX = Duration.ofHours(1);
+
+  private static final int INVITES_MAX = 4_096;
+
+  private final ReplicaPorts ports;
+  private final Scopes scopes;
+  private final PeerLinks links;
+  private final LocalCommitQueue commits;
+  private final RevocationWriter writer;
+  private final JobRunner.Handle job;
+  private final Set<DatabaseId> due = new LinkedHashSet<>();
+
+  /** The time since which this device could decide a collection of each database. */
+  private final Map<DatabaseId, Long> undecidedSinceNanos = new HashMap<>();
+
+  private final Map<DatabaseId, Scheduler.Cancellation> timers = new HashMap<>();
+
+  AdminTasks(
+      ReplicaPorts ports,
+      JobRunner jobs,
+      Scopes scopes,
+      PeerLinks links,
+      LocalCommitQueue commits,
+      RevocationWriter writer) {
+    this.ports = ports;
+    this.scopes = scopes;
+    this.links = links;
+    this.commits = commits;
+    this.writer = writer;
+    this.job = jobs.register(JobRunner.Policy.RETRYING, this::step);
+  }
+
+  @Override
+  public void memberLogChanged(DatabaseId database) {
+    if (scopes.logs().log(database).role().filter(Role::mayInvite).isPresent()) {
+      checkSoon(database);
+    }
+  }
+
+  @Override
+  public void completenessChanged(ScopeId scope) {
+    databaseOf(scope).ifPresent(this::memberLogChanged);
+  }
+
+  @Override
+  public void scopeInSync(ScopeId scope) {
+    databaseOf(scope).filter(undecidedSinceNanos::containsKey).ifPresent(this::checkSoon);
+  }
+
+  private Optional<DatabaseId> databaseOf(ScopeId scope) {
+    return scopes.find(scope).flatMap(ScopeMembership::closedDatabase);
+  }
+
+  private void checkSoon(DatabaseId database) {
+    due.add(database);
+    job.startAfter(DELAY);
+  }
+
+  private boolean step() {
+    if (!due.isEmpty()) {
+      DatabaseId database = due.iterator().next();
+      LocalMemberLog log = scopes.logs().log(database);
+      Optional.ofNullable(timers.remove(database)).ifPresent(Scheduler.Cancellation::cancel);
+      if (scopes.find(log.name().scope()).isPresent()
+          && log.isJoined()
+          && log.role().filter(Role::mayInvite).isPresent()) {
+        Stream.of(decideCollections(log), expireInvites(log))
+            .flatMap(Optional::stream)
+            .min(Duration::compareTo)
+            .ifPresent(
+                delay ->
+                    timers.put(
+                        database, ports.scheduler().runAfter(delay, () -> checkSoon(database))));
+      }
+      due.remove(database);
+    }
+    return !due.isEmpty();
+  }
+
+  /** Returns the time after which the collections must be checked again. */
+  private Optional<Duration> decideCollections(LocalMemberLog log) {
+    if (OpenDecision.find(log.state(), log.self(), writer.completeScopes(log)).isEmpty()) {
+      undecidedSinceNanos.remove(log.database());
+      return Optional.empty();
+    }
+    long now = ports.ticker().nanos();
+    boolean isOverdue =
+        now - undecidedSinceNanos.computeIfAbsent(log.database(), any -> now)
+            >= SYNC_WAIT_MAX.toNanos();
+    write(
+        log,
+        Extension.Type.AMENDMENT,
+        writer.amendments(
+            log,
+            (devices, scope) ->
+                writer.knowsAcceptedWork(log, devices, scope)
+                    && (isOverdue
+                        || links
+                            .peersWithNothingToSend(scope)
+                            .containsAll(links.peersSharing(scope)))));
+    return isOverdue ? Optional.empty() : Optional.of(SYNC_WAIT_MAX);
+  }
+
+  /** Returns the time after which the invites must be checked again. */
+  private Optional<Duration> expireInvites(LocalMemberLog log) {
+    long now = ports.wallClock().millis();
+    SortedMap<Cid, Long> invites = log.state().expiringInvites();
+    // The first entry of an extension has the time 0, and its second entry is on its way.
+    invites.values().removeIf(time -> time == 0);
+    ByteArrayOutputStream expired = new ByteArrayOutputStream();
+    invites.entrySet().stream()
+        .filter(one -> one.getValue() < now)
+        .limit(INVITES_MAX)
+        .forEach(one -> Backports.writeBytes(expired, one.getKey().digest().bytes()));
+    write(
+        log,
+        Extension.Type.EXPIRED_INVITES,
+        expired.size() == 0 ? List.of() : List.of(expired.toByteArray()));
+    return invites.values().stream()
+        .filter(time -> time >= now)
+        .min(Long::compare)
+        .map(time -> Duration.ofMillis(Math.min(time - now, EXPIRY_CHECK_MAX.toMillis())));
+  }
+
+  private void write(LocalMemberLog log, Extension.Type type, List<byte[]> payloads) {
+    if (!payloads.isEmpty()) {
+      commits.commitNow(
+          List.of(MemberLogEdits.appendExtensions(log, type, any -> payloads)), List.of());
+    }
+  }
+}

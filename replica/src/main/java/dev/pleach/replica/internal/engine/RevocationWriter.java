@@ -1,0 +1,168 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Device;
+import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.OpenDecision;
+import dev.pleach.dag.member.ReceivedBlocks;
+import dev.pleach.dag.member.Role;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.commit.TransactionCutoff;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PartialScopeRecord;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Writes removals and demotions, and lists the blocks that stay in effect. Must be used only on the
+ * engine thread.
+ */
+public final class RevocationWriter {
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final StoredReplica stored;
+  private final PeerLinks links;
+  private final Supplier<TransactionCutoff> cutoffs;
+
+  RevocationWriter(
+      LocalStore local,
+      Scopes scopes,
+      StoredReplica stored,
+      PeerLinks links,
+      Supplier<TransactionCutoff> cutoffs) {
+    this.local = local;
+    this.scopes = scopes;
+    this.stored = stored;
+    this.links = links;
+    this.cutoffs = cutoffs;
+  }
+
+  /** Returns the entries that change a role. A member cannot list its own blocks. */
+  public List<byte[]> assign(
+      LocalMemberLog log,
+      Cid member,
+      Optional<Role> role,
+      Set<ScopeId> allowed,
+      Set<ScopeId> incomplete) {
+    MemberState state = log.state();
+    return log.entries()
+        .revocations(state)
+        .assign(
+            member,
+            role,
+            allowed,
+            () -> {
+              List<Device> devices = state.member(member).orElseThrow().devices();
+              return devices.stream().anyMatch(one -> one.key().equals(log.self()))
+                  ? ReceivedBlocks.UNDECIDED
+                  : received(log, devices, scope -> !incomplete.contains(scope));
+            });
+  }
+
+  /** Returns the entries that remove a device. */
+  public List<byte[]> removeDevice(LocalMemberLog log, PublicKey key, Set<ScopeId> incomplete) {
+    MemberState state = log.state();
+    List<Device> devices =
+        state.member(key).stream()
+            .flatMap(one -> one.devices().stream())
+            .filter(one -> one.key().equals(key))
+            .toList();
+    boolean mayList = log.role().filter(Role::mayInvite).isPresent() && !key.equals(log.self());
+    return log.entries()
+        .revocations(state)
+        .removeDevice(
+            key,
+            mayList
+                ? received(
+                    log,
+                    devices,
+                    scope -> !incomplete.contains(scope) && knowsAcceptedWork(log, devices, scope))
+                : ReceivedBlocks.UNDECIDED);
+  }
+
+  /** Returns false if a member might withdraw its own work that other devices have received. */
+  boolean knowsAcceptedWork(LocalMemberLog log, List<Device> devices, ScopeId scope) {
+    MemberState state = log.state();
+    Set<PublicKey> keys = devices.stream().map(Device::key).collect(Collectors.toSet());
+    return state.member(log.self()).stream()
+            .flatMap(own -> own.devices().stream())
+            .noneMatch(own -> keys.contains(own.key()))
+        || !links.peersInSync(scope).isEmpty()
+        || state.members().stream()
+            .flatMap(member -> member.devices().stream())
+            .map(Device::key)
+            .allMatch(
+                key -> keys.contains(key) || key.equals(log.self()) || state.role(key).isEmpty());
+  }
+
+  /** Returns the collections of a database that this device has whole. */
+  List<ScopeId> completeScopes(LocalMemberLog log) {
+    return scopes.scopesOf(log.database()).stream()
+        .filter(
+            scope ->
+                !scope.equals(log.name().scope())
+                    && stored.completeness().isComplete(scope)
+                    && !PartialScopeRecord.exists(local.store(), scope))
+        .toList();
+  }
+
+  /**
+   * Lists the blocks of devices in the selected complete collections. All other known collections
+   * stay undecided.
+   */
+  ReceivedBlocks received(LocalMemberLog log, List<Device> devices, Predicate<ScopeId> isSelected) {
+    List<ScopeId> decided = completeScopes(log).stream().filter(isSelected).toList();
+    if (decided.isEmpty()) {
+      return ReceivedBlocks.UNDECIDED;
+    }
+    Set<ScopeId> undecided = new HashSet<>(scopes.scopesOf(log.database()));
+    log.state()
+        .scopes()
+        .forEach(secret -> undecided.add(ScopeMembership.closed(secret, log.database()).scopeId()));
+    undecided.remove(log.name().scope());
+    decided.forEach(undecided::remove);
+    Set<AuthorId> authors =
+        devices.stream().flatMap(device -> device.authors().stream()).collect(Collectors.toSet());
+    // All complete collections are searched, because a transaction may have a revoked part in any
+    // of them.
+    Map<ScopeId, List<Cid>> tips =
+        new TreeMap<>(cutoffs.get().lastBlocks(completeScopes(log), authors, log.state()));
+    tips.keySet().removeAll(undecided);
+    return new ReceivedBlocks(tips, Optional.of(undecided));
+  }
+
+  /**
+   * Returns the payloads of the amendments that decide the selected collections for the selected
+   * devices.
+   */
+  public List<byte[]> amendments(
+      LocalMemberLog log, BiPredicate<List<Device>, ScopeId> isSelected) {
+    List<byte[]> payloads = new ArrayList<>();
+    for (OpenDecision decision : OpenDecision.find(log.state(), log.self(), completeScopes(log))) {
+      List<Device> devices = decision.devices();
+      ReceivedBlocks received =
+          received(
+              log, devices, scope -> !decision.isDecided(scope) && isSelected.test(devices, scope));
+      if (!received.tips().isEmpty()) {
+        payloads.addAll(decision.amend(received));
+      }
+    }
+    return payloads;
+  }
+}
