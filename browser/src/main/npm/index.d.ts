@@ -363,6 +363,9 @@ export type TextEdit =
 /**
  * A collaborative text in a document. The first edit creates a missing document or field. Positions count UTF-16 code
  * units.
+ *
+ * An edit never creates a document that this object has already read or written, or if `seen` is not empty. If such a
+ * document was deleted, or was evicted and cannot be fetched, the edit fails with `InvalidState`.
  */
 export interface Text {
   read (): Promise<string>
@@ -389,7 +392,7 @@ export interface Text {
    * Returns the current position of a cursor. Returns null if this device has not received the cursor's character yet.
    */
   indexOf (cursor: string): Promise<number | null>
-  /** Calls `next` with the text now and after each local or remote change. */
+  /** Calls `next` with the text now and after each local or remote change. Prevents the eviction of the document. */
   observe (next: (text: string, spans: Span[]) => void, failed?: (error: PleachError) => void): Stop
 }
 

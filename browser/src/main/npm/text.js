@@ -8,6 +8,7 @@ export const textOf = spans => spans.map(span => span.insert).join('')
 export class Text {
   #client
   #place
+  #hasSeenDocument = false
 
   constructor (client, place) {
     this.#client = client
@@ -16,13 +17,24 @@ export class Text {
 
   #call (call, args) { return this.#client.call(call, { ...args, ...this.#place }) }
   async read () { return textOf(await this.spans()) }
-  spans () { return this.#call('spans') }
+  async spans () { return this.#receive(await this.#call('spans', { withExistence: true })) }
+
+  /** Returns the spans of a read, and records whether the document exists. An earlier engine sends only the spans. */
+  #receive (result) {
+    const [exists, spans] = typeof result[0] === 'boolean' ? result : [result.length > 0, result]
+    this.#hasSeenDocument ||= exists
+    return spans
+  }
 
   /** Merges the edits that a user made to the text `seen`. Returns the text including the edits of other users. */
   async merge (seen, text) { return (await this.mergeChanges(seen, text)).text }
 
   /** Merges like `merge`, and also returns the changes that turn the user's text into the merged text. */
-  mergeChanges (seen, text) { return this.#call('mergeText', { seen, text }) }
+  async mergeChanges (seen, text) {
+    const merged = await this.#call('mergeText', { seen, text, mustExist: this.#hasSeenDocument })
+    this.#hasSeenDocument ||= seen !== text || merged.text !== ''
+    return merged
+  }
 
   insert (at, text) { return this.edit([{ retain: at }, { insert: text }]) }
   delete (at, count) { return this.edit([{ retain: at }, { delete: count }]) }
@@ -32,7 +44,11 @@ export class Text {
    * Applies the edits of a Delta, and returns the resulting spans. If the text no longer equals `seen`, changes nothing
    * and returns null.
    */
-  edit (edits, seen) { return this.#call('editText', { edits, seen }) }
+  async edit (edits, seen) {
+    const spans = await this.#call('editText', { edits, seen, mustExist: this.#hasSeenDocument })
+    this.#hasSeenDocument = true
+    return spans
+  }
 
   cursor (at) { return this.#call('cursor', { at }) }
   indexOf (cursor) { return this.#call('indexOf', { cursor }) }
@@ -41,8 +57,11 @@ export class Text {
    * Calls `next` with the text and its spans now and after each change. Returns a function that stops the observation.
    */
   observe (next, failed = reportFailure) {
-    const listen = () => spans => next(textOf(spans), spans)
-    return this.#client.observe('observeText', this.#place, listen, failed, isBeforeCollection)
+    const listen = () => event => {
+      const spans = this.#receive(event)
+      next(textOf(spans), spans)
+    }
+    return this.#client.observe('observeText', { ...this.#place, withExistence: true }, listen, failed, isBeforeCollection)
   }
 
   /** Returns a string that is equal for the same field of the same document. */

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import path from 'node:path'
 import { after, test } from 'node:test'
+import { TextBinding } from '../../../target/npm/binding.js'
 import { Decimal, open } from '../../../target/npm/node.js'
 import { TestNetwork } from '../../../target/npm/testing.js'
 import { read, write } from '../../../target/npm/values.js'
@@ -55,6 +56,74 @@ test('awaitInSync after a join waits for the documents of new collections', asyn
   const copy = await guest.join(await original.invite())
   await guest.awaitInSync()
   assert.deepEqual(ids(await copy.collection('todos').find()), [1])
+})
+
+test('a subscriber writes as a full device does', { timeout: 120_000 }, async t => {
+  const network = new TestNetwork()
+  t.after(() => network.close())
+  const [office, phone] = [await network.open(), await network.open()]
+  const original = await office.createDatabase()
+  const all = original.collection('orders')
+  await all.insertMany(Array.from({ length: 12 }, (_, _id) => ({ _id, n: 1, note: 'key', isMine: _id >= 10 })))
+  const partial = await phone.join(await original.invite(), { collections: [] })
+  await partial.subscriptions('orders').subscribe('mine', { isMine: true })
+  await partial.subscriptions('orders').awaitComplete()
+  const orders = partial.collection('orders')
+  const until = observer(next => orders.find().observe(next))
+  const evicted = id => until(list => !ids(list).includes(id))
+  const increment = { $inc: { n: 1 } }
+
+  await t.test('writes fetch their documents, and calls keep their order', async () => {
+    await assert.rejects(orders.insertOne({ _id: 0 }), { kind: 'DuplicateId' })
+    const [, , found] = await Promise.all([
+      orders.updateOne({ _id: 1 }, increment, { upsert: true }),
+      orders.updateMany({ n: 2 }, { $set: { n: 7 } }),
+      orders.findOne({ _id: 1 })
+    ])
+    assert.equal(found.n, 7)
+    const bulk = await orders.bulkWrite([
+      { insertOne: { document: { _id: 'new' } } },
+      { updateOne: { filter: { _id: 2 }, update: increment } },
+      { deleteMany: { filter: { _id: { $in: [3, 4] } } } }
+    ])
+    assert.deepEqual([bulk.insertedCount, bulk.modifiedCount, bulk.deletedCount], [1, 1, 2])
+    await partial.transaction(tx => tx.collection('orders').updateOne({ _id: 5 }, { $set: { isMine: true } }))
+    assert.equal((await orders.findOne({ _id: 5 })).note, 'key')
+    assert.equal(await orders.text(6, 'note').merge('key', 'key!'), 'key!')
+  })
+
+  await t.test('an observed text prevents an eviction, and an undo reverts an eviction', async () => {
+    const stop = orders.text(10, 'note').observe(() => {})
+    await orders.updateOne({ _id: 10 }, { $set: { isMine: false } })
+    const manager = partial.undoManager()
+    await orders.updateOne({ _id: 11 }, { $set: { isMine: false } })
+    assert.ok(ids(await evicted(11)).includes(10))
+    stop()
+    assert.equal(await manager.undo(), 'reverted')
+    assert.equal((await orders.findOne({ _id: 11 })).isMine, true)
+    assert.equal(await manager.redo(), 'reverted')
+    await evicted(10)
+  })
+
+  await t.test('an offline insert succeeds, and an offline edit of an absent text is refused', async () => {
+    await network.disconnect(phone)
+    await orders.insertOne({ _id: 'offline' })
+    await assert.rejects(orders.text(7, 'note').merge('key', 'key!'), { kind: 'InvalidState' })
+  })
+})
+
+test('an editor does not create a deleted document again', { timeout: 120_000 }, async () => {
+  const notes = database.collection('deleted')
+  await notes.insertOne({ _id: 1 })
+  const [synced, failed] = [Promise.withResolvers(), Promise.withResolvers()]
+  const binding = new TextBinding(notes.text(1, 'note'), { value: '', applyRemote () {}, synced: synced.resolve, failed: failed.resolve })
+  await synced.promise
+  await notes.deleteOne({ _id: 1 })
+  binding.edit([{ insert: '!' }])
+  assert.match((await failed.promise).message, /was deleted/)
+  binding.stop()
+  assert.equal(await notes.countDocuments(), 0)
+  assert.equal(await notes.text(2, 'note').merge('', 'new'), 'new')
 })
 
 test('a live list equals its query, and reuses unchanged documents', { timeout: 120_000 }, async () => {

@@ -93,6 +93,18 @@ test('a transaction and an undo whose results were lost are applied once', async
   assert.deepEqual(await todos.find(), [{ _id: 1, n: 1 }])
 })
 
+test('a write and an undo of a subscriber whose results were lost are applied once', async t => {
+  const { pleach, todos, loseResults, restart } = await connect(t)
+  const [database] = await pleach.databases()
+  await database.subscriptions('todos').subscribe('small', { n: { $lt: 100 } })
+  const manager = database.undoManager()
+  await todos.updateOne({ _id: 1 }, { $inc: { n: 10 } })
+  loseResults(2).then(restart)
+  const [undone] = await Promise.all([manager.undo(), todos.updateOne({ _id: 1 }, { $inc: { n: 1 } })])
+  assert.equal(undone, 'reverted')
+  assert.deepEqual(await todos.find(), [{ _id: 1, n: 1 }])
+})
+
 test('a page that has missed a result receives the result from the same engine', async t => {
   const site = await connect(t)
   const lost = site.loseResults(1)

@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
@@ -12,9 +13,11 @@ import dev.pleach.docdb.internal.executor.Waiter;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.filter.Condition;
+import dev.pleach.docdb.internal.subscription.EncodedFilter;
 import dev.pleach.docdb.internal.update.PositionalResolver;
 import dev.pleach.docdb.internal.update.UpdateStep;
 import dev.pleach.docdb.internal.update.UpdateTarget;
+import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.port.Broadcaster;
 import dev.pleach.port.Entropy;
@@ -306,5 +309,26 @@ public final class ApiBridge {
 
   public static List<UpdateStep> steps(Update update) {
     return update.steps();
+  }
+
+  public static boolean needsLeases(Collection collection) {
+    return collection.local().scope().needsLeases();
+  }
+
+  public static List<Value> namedIds(Filter filter) {
+    return EncodedFilter.namedIds(filter);
+  }
+
+  public static DocumentName originalName(Collection collection, Value id) {
+    return collection.local().scope().idMapper().originalName(DocumentIds.require(id));
+  }
+
+  /** Returns the original names for the valid ids, except at the first use of a generated id. */
+  public static List<DocumentName> namesToLease(Collection collection, List<Value> ids) {
+    return ids.stream()
+        .map(DocumentIds::normalize)
+        .filter(id -> DocumentIds.isValid(id) && !collection.local().orderedIds().takeIfFresh(id))
+        .map(id -> originalName(collection, id))
+        .toList();
   }
 }

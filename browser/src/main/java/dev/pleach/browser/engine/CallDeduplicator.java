@@ -93,15 +93,20 @@ final class CallDeduplicator {
 
   private void runAtomically(CallId id, ResultCallback answer, Consumer<ResultCallback> call) {
     try {
-      respond(receipts().run(id, () -> resultOf(call)), answer);
+      respond(receipts().run(id, () -> resultOf(id, call)), answer);
     } catch (StoreException e) {
       answer.accept("", RESTART_REQUIRED, String.valueOf(e.getMessage()));
     }
   }
 
-  private static String resultOf(Consumer<ResultCallback> call) {
+  private String resultOf(CallId id, Consumer<ResultCallback> call) {
     String[] result = {Receipts.UNKNOWN_RESULT};
-    call.accept((json, failure, message) -> result[0] = encode(json, failure, message));
+    try {
+      call.accept((json, failure, message) -> result[0] = encode(json, failure, message));
+    } catch (CallLeases.MissingLeaseException e) {
+      receipts().abort(id);
+      throw e;
+    }
     return result[0];
   }
 

@@ -21,6 +21,8 @@ public final class PageEngine implements AutoCloseable {
   private final CollectionOpener collectionOpener;
   private final ErasingCalls erasing;
   private final CallDeduplicator deduplicator;
+  private final CallLeases leases;
+  private final CallQueue queue;
 
   /** Receives the result of a call. */
   @FunctionalInterface
@@ -51,21 +53,25 @@ public final class PageEngine implements AutoCloseable {
     DocumentCalls documents = new DocumentCalls(databases::collection);
     AttachmentCalls attachments = new AttachmentCalls(pleach.attachments(), observations);
     collectionOpener = new CollectionOpener(databases::open, observations::runLater);
+    leases = new CallLeases(pleach.replica().partialSync());
+    queue = new CallQueue(leases, new CallTargets(databases::collection), observations::runLater);
+    TextCalls texts = new TextCalls(databases, observations, pleach.replica().partialSync());
     calls.putAll(databases.handlers());
     calls.putAll(new MemberCalls(databases::database, observations, links).handlers());
     calls.putAll(new QueryCalls(databases::collection, observations).handlers());
     calls.putAll(documents.handlers());
     calls.putAll(new HistoryCalls(databases::collection).handlers());
-    calls.putAll(new TextCalls(databases, observations).handlers());
+    calls.putAll(texts.handlers());
     calls.putAll(erasing.handlers());
     calls.putAll(attachments.handlers());
     calls.putAll(new TopicCalls(databases::database, observations).handlers());
     SyncCalls sync = new SyncCalls(pleach, databases, observations);
-    SubscriptionCalls subscriptions = new SubscriptionCalls(databases, observations::runLater);
+    SubscriptionCalls subscriptions =
+        new SubscriptionCalls(databases, observations::runLater, texts::renewLeases);
     calls.putAll(sync.handlers());
     calls.putAll(subscriptions.handlers());
     calls.putAll(new TransactionCalls(databases, observations).handlers());
-    calls.putAll(new UndoCalls(databases, observations).handlers());
+    calls.putAll(new UndoCalls(databases, observations, leases).handlers());
     calls.putAll(new BackupCalls(pleach, databases, observations).handlers());
     deduplicator = new CallDeduplicator(options.store());
     calls.putAll(deduplicator.handlers());
@@ -90,7 +96,8 @@ public final class PageEngine implements AutoCloseable {
         return;
       }
       boolean isAsync = asyncCalls.containsKey(name);
-      Runnable call = () -> deduplicator.run(in, isAsync, answer, result -> call(name, in, result));
+      Runnable work = () -> deduplicator.run(in, isAsync, answer, result -> call(name, in, result));
+      Runnable call = () -> queue.submit(new CallQueue.Call(name, in, work, e -> fail(answer, e)));
       if (DatabaseCalls.CALLS_WITHOUT_OPENING.contains(name)) {
         call.run();
       } else {
@@ -117,9 +124,16 @@ public final class PageEngine implements AutoCloseable {
                     fail(answer, thrown);
                     return null;
                   });
+    } catch (CallLeases.MissingLeaseException e) {
+      throw e; // The queue repeats the call.
     } catch (RuntimeException | Error e) {
       fail(answer, e);
     }
+  }
+
+  /** Returns the leases of the current call. */
+  public CallLeases leases() {
+    return leases;
   }
 
   private CallHandler handlerFor(String name) {

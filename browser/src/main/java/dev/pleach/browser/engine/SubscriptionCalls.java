@@ -15,10 +15,12 @@ import java.util.concurrent.Executor;
 final class SubscriptionCalls {
   private final DatabaseCalls databases;
   private final Executor executor;
+  private final Runnable onSubscribed;
 
-  SubscriptionCalls(DatabaseCalls databases, Executor executor) {
+  SubscriptionCalls(DatabaseCalls databases, Executor executor, Runnable onSubscribed) {
     this.databases = databases;
     this.executor = executor;
+    this.onSubscribed = onSubscribed;
   }
 
   Map<String, CallHandler> handlers() {
@@ -57,6 +59,7 @@ final class SubscriptionCalls {
 
   private Value add(Arguments in) {
     subscriptions(in).subscribe(in.string("name"), in.filter());
+    onSubscribed.run();
     return CallHandler.noResult();
   }
 

@@ -5,38 +5,85 @@ import static java.util.stream.Collectors.joining;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Json;
 import dev.pleach.docdb.Returned;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.TextChange;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
+import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.Subscription;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Handles the calls that read, edit and observe a collaborative text. */
 final class TextCalls {
   private final DatabaseCalls databases;
   private final ObservationRegistry observations;
+  private final PartialSync sync;
+  private final List<TextLease> leases = new CopyOnWriteArrayList<>();
 
-  TextCalls(DatabaseCalls databases, ObservationRegistry observations) {
+  TextCalls(DatabaseCalls databases, ObservationRegistry observations, PartialSync sync) {
     this.databases = databases;
     this.observations = observations;
+    this.sync = sync;
   }
 
   Map<String, CallHandler> handlers() {
     return Map.of(
-        "spans", in -> CallResults.ofDocuments(spans(databases.collection(in), in).stream()),
+        "spans", in -> read(databases.collection(in), in),
         "mergeText", this::merge,
         "editText", this::edit,
         "observeText", this::observe,
         "cursor", this::cursor,
         "indexOf", this::indexOf);
+  }
+
+  /**
+   * Leases the documents of all observed texts again, after a collection may have become partial.
+   */
+  void renewLeases() {
+    leases.forEach(TextLease::renew);
+  }
+
+  /**
+   * Returns the spans. With the argument {@code withExistence}, returns a pair of a boolean that is
+   * true if the document exists, and the spans.
+   */
+  private static Value read(Collection collection, Arguments in) {
+    List<Document> spans = spans(collection, in);
+    Value result = CallResults.ofDocuments(spans.stream());
+    return in.isSet("withExistence")
+        ? Value.of(List.of(Value.of(!spans.isEmpty() || exists(collection, in)), result))
+        : result;
+  }
+
+  private static boolean exists(Collection collection, Arguments in) {
+    return collection.findById(in.value("id")).isPresent();
+  }
+
+  /**
+   * Updates a text. Creates a missing document only if the page has never seen the document,
+   * because the new text would replace the text that other devices have.
+   */
+  private static void write(Collection collection, Arguments in, Update update) {
+    boolean mustExist = in.isSet("mustExist") || !in.optionalString("seen").orElse("").isEmpty();
+    if (change(collection, byId(in), update, new UpdateOptions(!mustExist)).isEmpty()) {
+      throw new IllegalStateException(
+          "the edit was not stored, because document "
+              + Json.write(in.value("id"))
+              + " of '"
+              + collection.name()
+              + "' was deleted, or was evicted and cannot be fetched; restore the document,"
+              + " or connect to a peer with the whole collection");
+    }
   }
 
   private static List<Document> spans(Collection collection, Arguments in) {
@@ -67,7 +114,7 @@ final class TextCalls {
     String seen = in.string("seen");
     if (!typed.equals(seen)) {
       Update update = Update.text(in.string("path"), seen, typed);
-      change(collection, byId(in), update, UpdateOptions.upsert());
+      write(collection, in, update);
     }
     String now = text(spans(collection, in));
     List<Document> changes =
@@ -98,10 +145,12 @@ final class TextCalls {
                     UpdateOptions.defaults())
                 .isPresent();
     if (!isDone) {
-      if (seen.isPresent() && !seen.get().equals(text(spans(collection, in)))) {
+      if (seen.isPresent()
+          && !seen.get().equals(text(spans(collection, in)))
+          && exists(collection, in)) {
         return Value.NULL;
       }
-      change(collection, byId(in), update, UpdateOptions.upsert()); // no text exists yet
+      write(collection, in, update);
     }
     return CallResults.ofDocuments(spans(collection, in).stream());
   }
@@ -116,23 +165,32 @@ final class TextCalls {
     Value id = in.value("id");
     AtomicReference<DocumentId> document = new AtomicReference<>(collection.documentId(id));
     ScopeId scope = databases.database(in).scope(collection.name()).scopeId();
-    Observation<List<Document>> observation =
-        new Observation<>(
-            observations,
-            name,
-            () -> spans(collection, in),
-            (last, now) -> CallResults.ofDocuments(now.stream()));
+    TextLease lease = new TextLease(sync, ApiBridge.originalName(collection, id));
+    Observation<Value> observation =
+        new Observation<>(observations, name, () -> read(collection, in), (last, now) -> now);
     Subscription commits =
         databases.listen(
             scope,
             change -> {
               // Erasing a document or purging its history gives the document a new id.
               DocumentId now = collection.documentId(id);
-              if (!document.getAndSet(now).equals(now) || change.document().equals(now)) {
+              boolean hasNewId = !document.getAndSet(now).equals(now);
+              if (hasNewId) {
+                lease.renew();
+              }
+              if (hasNewId || change.document().equals(now)) {
                 observation.changed();
               }
             });
-    observations.begin(name, commits::close);
+    lease.renew();
+    leases.add(lease);
+    observations.begin(
+        name,
+        () -> {
+          leases.remove(lease);
+          lease.close();
+          commits.close();
+        });
     observation.sendNow();
     return CallHandler.noResult();
   }

@@ -10,9 +10,11 @@ import java.util.function.Consumer;
 final class UndoCalls {
   private final DatabaseCalls databases;
   private final ObservationRegistry observations;
+  private final CallLeases leases;
   private final Map<String, UndoManager> managers = new ConcurrentHashMap<>();
 
-  UndoCalls(DatabaseCalls databases, ObservationRegistry observations) {
+  UndoCalls(DatabaseCalls databases, ObservationRegistry observations, CallLeases leases) {
+    this.leases = leases;
     this.databases = databases;
     this.observations = observations;
   }
@@ -22,9 +24,9 @@ final class UndoCalls {
         "undoManager",
         this::open,
         "undo",
-        in -> CallResults.nameOf(manager(in).undoStep()),
+        in -> CallResults.nameOf(leases.runRepeatable(manager(in)::undoStep)),
         "redo",
-        in -> CallResults.nameOf(manager(in).redoStep()),
+        in -> CallResults.nameOf(leases.runRepeatable(manager(in)::redoStep)),
         "canUndo",
         in -> Value.of(manager(in).canUndo()),
         "canRedo",

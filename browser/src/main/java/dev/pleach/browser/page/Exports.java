@@ -4,6 +4,7 @@ import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.browser.check.RandomCalls;
 import dev.pleach.browser.check.RandomDocuments;
+import dev.pleach.browser.engine.CallLeases;
 import dev.pleach.browser.engine.PageEngine;
 import dev.pleach.browser.store.DiskFile;
 import dev.pleach.browser.store.PageKeyStore;
@@ -136,6 +137,11 @@ public final class Exports {
             return RandomCalls.generate(inMemory, seed, calls);
           }
         });
+  }
+
+  /** Returns the leases of the current call, or empty if no peer is open. */
+  public static Optional<CallLeases> leases() {
+    return engine.map(PageEngine::leases);
   }
 
   private static PageEngine createEngine(

@@ -16,13 +16,16 @@ final class DeferredTasks {
 
   /** Runs or defers a task. Then runs the deferred tasks, if the condition is true. */
   void run(Runnable task) {
-    if (tasks.isEmpty() && mayRun.getAsBoolean()) {
-      task.run();
-    } else {
-      tasks.add(task);
-    }
-    if (!isDraining) {
-      drain();
+    try {
+      if (tasks.isEmpty() && mayRun.getAsBoolean()) {
+        task.run();
+      } else {
+        tasks.add(task);
+      }
+    } finally {
+      if (!isDraining) {
+        drain();
+      }
     }
   }
 

@@ -37,6 +37,9 @@ public final class Receipts {
   /** The calls whose receipt in memory differs from the receipt in the tree. */
   private final Set<CallId> dirty = new HashSet<>();
 
+  /** The running calls that get no receipt. */
+  private final Set<CallId> aborted = new HashSet<>();
+
   /**
    * Identifies a call.
    *
@@ -90,13 +93,24 @@ public final class Receipts {
       result = work.get();
       return result;
     } finally {
-      put(call, result);
+      if (!aborted.remove(call)) {
+        put(call, result);
+      }
       if (tree.hasGroupWritten()) {
+        dirty.add(call); // The marker of an aborted call needs a tombstone.
         stored.add(call);
         tryWriteDirty();
       }
       tree.endGroup();
     }
+  }
+
+  /**
+   * Omits the receipt of a call that has changed nothing, so that the call can run again. Must be
+   * called within {@link #run}.
+   */
+  public void abort(CallId call) {
+    aborted.add(call);
   }
 
   /**

@@ -74,6 +74,24 @@ class ReceiptsTest {
   }
 
   @Test
+  void abort_otherTaskHasCommitted_leavesNoReceipt() {
+    store
+        .receipts()
+        .run(
+            FIRST,
+            () -> {
+              put(store, "other", 1);
+              store.receipts().abort(FIRST);
+              return "";
+            });
+
+    assertThat(store.receipts().find(FIRST)).isEmpty();
+    PageStore reopened = open(disk.afterKill());
+    assertThat(reopened.receipts().find(FIRST)).isEmpty();
+    assertThat(countRows(reopened)).isEqualTo(1);
+  }
+
+  @Test
   void run_twoCommits_needsOneFlush() {
     PageStore large = PageStore.open(disk.open(), Limits.DEFAULTS);
     disk.failFlushAfter(1);

@@ -1,9 +1,14 @@
 package dev.pleach.docdb.internal.executor;
 
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Scheduler;
+import dev.pleach.replica.PartialSync;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -93,5 +98,16 @@ public final class EngineThread implements Scheduler, AutoCloseable {
   @Override
   public void close() {
     executor.shutdown();
+  }
+
+  /**
+   * Leases the documents of a write. A web page replaces this method, because its only thread
+   * cannot wait for peers.
+   *
+   * @param isEngineTask true if the caller is a task of the engine; only a web page uses the value
+   */
+  public static CompletionStage<PartialSync.Lease> lease(
+      PartialSync sync, ScopeId scope, List<DocumentName> originalNames, boolean isEngineTask) {
+    return sync.lease(scope, originalNames, true);
   }
 }

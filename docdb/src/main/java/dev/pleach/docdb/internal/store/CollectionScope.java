@@ -10,6 +10,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.executor.EngineThread;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.Replica;
@@ -177,7 +178,8 @@ public final class CollectionScope {
 
   /** Calls {@link PartialSync#lease}. */
   public CompletionStage<PartialSync.Lease> lease(List<DocumentName> originalNames) {
-    return replica.partialSync().lease(id(), originalNames, true);
+    return EngineThread.lease(
+        replica.partialSync(), id(), originalNames, executor.isOnEngineThread());
   }
 
   public DocumentMaterializer materializer() {

@@ -1,0 +1,38 @@
+package dev.pleach.browser.engine;
+
+import dev.pleach.dag.DocumentName;
+import dev.pleach.replica.PartialSync;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Prevents the eviction of the document of an observed text. Thread-safe. */
+final class TextLease {
+  private final PartialSync sync;
+  private final DocumentName originalName;
+  private Optional<CompletionStage<PartialSync.Lease>> current = Optional.empty();
+  private boolean isClosed;
+
+  TextLease(PartialSync sync, DocumentName originalName) {
+    this.sync = sync;
+    this.originalName = originalName;
+  }
+
+  /** Leases the document. Must be repeated if its id changes or its collection becomes partial. */
+  synchronized void renew() {
+    if (!isClosed && sync.needsLeases(originalName.scope())) {
+      var next = sync.lease(originalName.scope(), List.of(originalName), false);
+      release();
+      current = Optional.of(next);
+    }
+  }
+
+  synchronized void close() {
+    isClosed = true;
+    release();
+  }
+
+  private void release() {
+    current.ifPresent(lease -> lease.thenAccept(PartialSync.Lease::release));
+  }
+}
