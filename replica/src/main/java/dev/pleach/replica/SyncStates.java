@@ -160,7 +160,7 @@ public final class SyncStates {
           engine.commits().tryRecoverInDoubtCommits();
           CompletionStage<Map<ScopeId, List<DocumentId>>> revoked =
               database.isPrivate()
-                  ? engine.revokedLocalWrites(database)
+                  ? new MembersHandle(executor, engine, database).ownUncounted()
                   : CompletableFuture.completedFuture(Map.of());
           return revoked.thenCompose(
               writes ->

@@ -1,7 +1,6 @@
 package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DocumentId;
@@ -11,7 +10,6 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.replica.MembersHandle;
-import dev.pleach.replica.NotAllowedException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -162,14 +160,19 @@ class RevertedErasureTest {
   }
 
   @Test
-  void revoke_afterAnEarlierDemotion_onADeviceWithoutTheCollection_isRefused() {
+  void revoke_afterAnEarlierDemotion_onADeviceWithoutTheCollection_keepsTheLaterWrites() {
     Members members = team.database(team.ann).members();
     members.grant("cat", Role.READ, List.of());
     members.grant("cat", Role.WRITE, List.of());
+    team.network.heal();
+    team.network.settle();
+    team.collection(cat, "bank").insertOne(Document.of("_id", "later"));
+    team.network.settle();
     team.database(team.ann).evictCollection("bank", UnsentChanges.DISCARD);
 
-    assertThatThrownBy(() -> members.revoke("cat"))
-        .isInstanceOf(NotAllowedException.class)
-        .hasMessageContaining("'bank'");
+    members.revoke("cat");
+    team.network.settle();
+
+    assertThat(team.collection(bob, "bank").findById("later")).isPresent();
   }
 }

@@ -111,7 +111,9 @@ final class ConservationChecks {
 
           run.fail(
               Invariant.ATOMICITY,
-              Cause.REVOKED_PART.when(run.rights.isContested(part)),
+              Cause.REVOKED_PART.when(
+                  run.rights.wasDemoted(part.author)
+                      || views.stream().anyMatch(view -> view.expected().revoked.contains(other))),
               peer + " shows " + part + " without " + other);
         }
       }
@@ -119,13 +121,16 @@ final class ConservationChecks {
   }
 
   /**
-   * Returns true if a document waits for a later transaction, and does not lack the content of an
-   * edit.
+   * Returns true if a document waits for a later transaction, and is evicted or does not lack the
+   * content of an edit.
    */
   private boolean showsInEarlierState(DocumentView view, Edit edit) {
     List<Write> shown = run.model.writesIn(view.shown().orElse(Document.EMPTY));
     return view.isWaiting()
         && view.expected().edits.contains(edit)
-        && (!view.expected().isInEffect(edit) || edit.write.stream().allMatch(shown::contains));
+        && (!view.expected().isInEffect(edit)
+            || edit.write.stream().allMatch(shown::contains)
+            || (view.shown().isEmpty()
+                && view.peer().subscribed.contains(view.location().collection())));
   }
 }

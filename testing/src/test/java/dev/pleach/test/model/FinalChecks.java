@@ -196,7 +196,7 @@ final class FinalChecks {
                 one ->
                     one.isAcknowledged()
                         && !model.restored.contains(one.author())
-                        && !run.rights.wasDemoted(one.author()))
+                        && !run.rights.hasLostAdminRole(one.author()))
             .flatMap(one -> one.documents().stream())
             .collect(Collectors.toSet());
     for (Write write :

@@ -37,6 +37,11 @@ final class MemberActions {
     Members members = decider.database().members();
     if (members.list().stream()
         .noneMatch(one -> one.name().equals(member.name()) && !one.role().equals(role))) {
+      if (run.rights.hasLostAdminRole(member.name())
+          && members.list().stream().anyMatch(one -> one.name().equals(member.name()))) {
+        run.log(decider + " accepts the writes of " + member);
+        run.rights.accept(decider, member.name());
+      }
       return;
     }
     run.log(decider + role.map(one -> " grants " + one + " to ").orElse(" removes ") + member);
@@ -78,7 +83,10 @@ final class MemberActions {
           peer,
           location,
           "sets the price",
-          (write, seen) -> Change.set("price", write.number()));
+          (write, seen) -> {
+            run.model.prices.add(write);
+            return Change.set("price", write.number());
+          });
       run.check(
           roles.stream().anyMatch(Role::mayInvite),
           Invariant.RIGHTS,

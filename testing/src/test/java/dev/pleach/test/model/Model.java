@@ -29,6 +29,9 @@ final class Model {
 
   final Set<Write> replacements = new HashSet<>();
 
+  /** The writes of the field that the write rule reserves for admins. */
+  final Set<Write> prices = new HashSet<>();
+
   /** The edits that a call of {@code revert} has made. */
   final Set<Edit> reverts = new HashSet<>();
 

@@ -239,7 +239,7 @@ final class PurgeChecks {
     return model.purges.stream()
         .filter(purge -> purge.document().equals(copy.id()))
         .filter(purge -> purge.discards() == model.discards.getOrDefault(purge.author(), 0))
-        .filter(purge -> !run.rights.wasDemoted(purge.author()))
+        .filter(purge -> !run.rights.hasLostAdminRole(purge.author()))
         .flatMap(purge -> purge.deadWrites().stream())
         .distinct()
         .map(Write::secret)

@@ -3,8 +3,10 @@ package dev.pleach.test.model;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,8 +15,15 @@ import java.util.stream.Stream;
 
 /** Records the role changes of a scenario, and checks which edits a device treats as revoked. */
 final class Rights {
+  private static final int ASSIGN_ROLE = 5;
+  private static final int REVOKE_INVITE = 9;
+
   private final Run run;
   private final List<Decision> decisions = new ArrayList<>();
+  private final List<Acceptance> acceptances = new ArrayList<>();
+
+  /** A call that accepts the revoked writes of a member. */
+  private record Acceptance(String member, Set<Cid> received) {}
 
   /**
    * A role change.
@@ -24,6 +33,8 @@ final class Rights {
    * @param received the blocks on the deciding device
    * @param incomplete the collections that the deciding device had ever evicted or filtered
    * @param unsynced the collections that lacked initial documents on the deciding device
+   * @param receivedByAll the blocks that all other devices had, one of which may decide a
+   *     collection later
    */
   private record Decision(
       Cid entry,
@@ -32,7 +43,16 @@ final class Rights {
       Role role,
       Set<Cid> received,
       Set<String> incomplete,
-      Set<String> unsynced) {
+      Set<String> unsynced,
+      Set<Cid> receivedByAll) {
+    /** Returns true if another device may decide about an edit that it has not received. */
+    boolean leavesToOthers(Edit edit) {
+      String name = edit.location().collection();
+      return !role.mayWrite()
+          && (incomplete.contains(name) || unsynced.contains(name))
+          && !edit.call.stream().allMatch(part -> receivedByAll.contains(part.cid));
+    }
+
     boolean hasMissed(Edit edit) {
       return !role.mayWrite() && !edit.call.stream().allMatch(part -> received.contains(part.cid));
     }
@@ -52,12 +72,17 @@ final class Rights {
         DocumentLocation.COLLECTIONS.stream()
             .filter(name -> !run.claims.hasInitialEdits(decider.device, name))
             .collect(Collectors.toSet());
+    Set<Cid> receivedByAll =
+        new HashSet<>(run.ledger.edits().stream().map(edit -> edit.cid).toList());
+    run.peers.stream()
+        .filter(peer -> !peer.equals(decider))
+        .forEach(peer -> receivedByAll.retainAll(run.ledger.blocksOn(peer.device)));
     int earlier = run.recorder.blocksSince(0).size();
     try {
       call.run();
     } finally {
       run.recorder.blocksSince(earlier).stream()
-          .filter(block -> block.payloadType() == Block.TYPE_MEMBERS)
+          .filter(block -> isEntry(block, ASSIGN_ROLE))
           .findFirst()
           .ifPresent(
               block ->
@@ -71,8 +96,78 @@ final class Rights {
                           DocumentLocation.COLLECTIONS.stream()
                               .filter(decider::mayLack)
                               .collect(Collectors.toSet()),
-                          unsynced)));
+                          unsynced,
+                          receivedByAll)));
     }
+  }
+
+  private static boolean isEntry(Block block, int kind) {
+    return block.payloadType() == Block.TYPE_MEMBERS && block.payload()[1] == kind;
+  }
+
+  void accept(Peer decider, String member) {
+    Set<Cid> received = run.ledger.blocksOn(decider.device);
+    int earlier = run.recorder.blocksSince(0).size();
+    try {
+      decider.database().members().acceptWrites(member);
+    } finally {
+      run.recorder.blocksSince(earlier).stream()
+          .filter(block -> isEntry(block, REVOKE_INVITE))
+          .forEach(block -> acceptances.add(new Acceptance(member, received)));
+    }
+    run.network.pass(Duration.ZERO);
+    run.check(
+        decider.database().members().revokedWrites(member).isEmpty(),
+        Invariant.RIGHTS,
+        () -> "writes of " + member + " are revoked after their acceptance");
+  }
+
+  private boolean isAccepted(Edit edit) {
+    return acceptances.stream()
+        .anyMatch(
+            one ->
+                one.member.equals(run.model.memberOf(edit.author))
+                    && one.received.contains(edit.cid));
+  }
+
+  /**
+   * Returns true if a decision has given the member of a device a role that may not erase or purge.
+   */
+  boolean hasLostAdminRole(String device) {
+    return about(device).anyMatch(decision -> !decision.role.mayInvite());
+  }
+
+  /**
+   * Returns true if an edit needs the role of an admin, and a demotion may not have listed the
+   * edit.
+   */
+  private boolean isContestedPrice(Edit edit) {
+    return !run.model.prices.isEmpty()
+        && hasLostAdminRole(edit.author)
+        && edit.origin()
+            .write
+            .map(
+                write -> run.model.prices.contains(write) || run.model.replacements.contains(write))
+            .orElse(true);
+  }
+
+  /**
+   * Returns true if a device has only a stub of an edit, from a purge by an admin who was demoted.
+   */
+  private boolean isInRevokedPurge(DocumentView view, Edit edit) {
+    return run
+        .ask(view.peer(), replica -> replica.purgers(view.document().id()))
+        .entrySet()
+        .stream()
+        .anyMatch(
+            stub ->
+                stub.getKey().equals(edit.cid)
+                    && run.recorder.blocksSince(0).stream()
+                        .anyMatch(
+                            block ->
+                                block.payloadType() == Block.TYPE_PURGE
+                                    && block.author().equals(stub.getValue())
+                                    && run.isByDemotedMember(block)));
   }
 
   boolean hasDecisions() {
@@ -86,7 +181,9 @@ final class Rights {
 
   /** Returns true if an edit may be revoked on some device at some time. */
   boolean isContested(Edit edit) {
-    return about(edit.author).anyMatch(decision -> decision.hasMissed(edit));
+    return isContestedPrice(edit)
+        || about(edit.author)
+            .anyMatch(decision -> decision.hasMissed(edit) || decision.leavesToOthers(edit));
   }
 
   private Stream<Decision> about(String device) {
@@ -154,16 +251,20 @@ final class Rights {
       List<Decision> missed = known.stream().filter(decision -> decision.hasMissed(edit)).toList();
       if (view.expected().revoked.contains(edit)) {
         if (!Exemption.REVOKED.covers(
-                missed.stream().anyMatch(decision -> !decision.unsynced.contains(collection)))
+                missed.stream().anyMatch(decision -> !decision.unsynced.contains(collection))
+                    || known.stream().anyMatch(decision -> decision.leavesToOthers(edit))
+                    || isContestedPrice(edit))
+            && !Exemption.REVOKED_PURGE.covers(isInRevokedPurge(view, edit))
             && !Exemption.CUTOFF.covers(
                 known.stream().anyMatch(decision -> lacksCutoff(view, decision, edit)))) {
           run.fail(
               Invariant.RIGHTS,
-              missed.isEmpty() && isContested(edit) ? causeOfOldRevocation(edit) : Optional.empty(),
+              Optional.empty(),
               view + ": " + edit + " is revoked without a valid decision");
         }
       } else if (!edit.author.equals(view.peer().name())
           && !known.isEmpty()
+          && !isAccepted(edit)
           && known.stream().allMatch(decision -> mustRevoke(decision, edit))) {
         run.fail(Invariant.RIGHTS, Optional.empty(), view + ": " + edit + " is not revoked");
       }
@@ -187,14 +288,5 @@ final class Rights {
                         && later.past.contains(edit)
                         && decision.received.contains(later.cid)
                         && !view.expected().edits.contains(later));
-  }
-
-  private Optional<Cause> causeOfOldRevocation(Edit edit) {
-    return Cause.DEVICE_OF_READMITTED_MEMBER
-        .when(!run.model.memberOf(edit.author).equals(edit.author))
-        .or(
-            () ->
-                Cause.CUTOFF_OF_DROPPED_COLLECTION.when(
-                    run.model.dropped.contains(edit.location().collection())));
   }
 }

@@ -175,7 +175,7 @@ final class Run {
 
   /** Returns true if the author of a block has lost the right to write at some time. */
   boolean isByDemotedMember(Block block) {
-    return rights.wasDemoted(recorder.firstDeviceOf(block.cid()));
+    return rights.hasLostAdminRole(recorder.firstDeviceOf(block.cid()));
   }
 
   /** Calls the engine of a device. Unlike a plain wait, the call fails if the device crashes. */

@@ -14,6 +14,8 @@ import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PartialScopeRecord;
+import dev.pleach.replica.internal.store.PurgeIndex;
+import dev.pleach.replica.internal.store.PurgeRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -194,10 +196,11 @@ public final class Committer {
       author.onBlocksReceived(write.blocks(), () -> mayBeEvicted(write.name()));
     }
     ScopeAccess access = scopes.access(write.name().scope());
-    if (access != ScopeAccess.PUBLIC
-        && write.blocks().stream().anyMatch(access::authorizesEarlierBlocks)) {
+    Optional<DocumentId> affected =
+        access == ScopeAccess.PUBLIC ? Optional.empty() : reauthorizedBy(write, access);
+    if (affected.isPresent()) {
       try {
-        reevaluator.reevaluate(List.of(id));
+        reevaluator.reevaluate(List.of(affected.get()));
       } catch (StoreException e) { // The blocks are durable, so listeners must still be notified.
         LOG.warn("the reevaluation of document {} has failed: {}", id, e.getMessage());
       }
@@ -211,6 +214,23 @@ public final class Committer {
    */
   public void trim() {
     documents.trim();
+  }
+
+  /** Returns the document in which new blocks may give earlier blocks effect. */
+  private Optional<DocumentId> reauthorizedBy(WriteBatch.DocumentWrite write, ScopeAccess access) {
+    if (write.blocks().stream().anyMatch(access::authorizesEarlierBlocks)) {
+      return Optional.of(write.name().documentId());
+    }
+    // A further purge record may list stubs that only revoked records have listed so far.
+    return local
+        .purges()
+        .read(write.name())
+        .map(PurgeRecord::target)
+        .filter(target -> local.name(target).isPresent())
+        .filter(
+            target ->
+                local.purges().entries(new PurgeIndex.Target(write.name().scope(), target)).stream()
+                    .anyMatch(entry -> entry.state() == PurgeIndex.State.REVOKED));
   }
 
   private boolean mayBeEvicted(DocumentName name) {

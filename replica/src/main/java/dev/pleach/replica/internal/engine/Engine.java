@@ -9,6 +9,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Extension;
+import dev.pleach.dag.member.Role;
 import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.Batch;
@@ -710,6 +711,17 @@ public final class Engine {
   /** Joins a hidden scope for the time that the rebase of its local edits takes. */
   public CompletionStage<Void> rebaseScope(ScopeMembership hidden, ScopeRebase rebase) {
     if (!rebase.isDue() || local.tombstones().isScopeErased(hidden.scopeId())) {
+      return CompletableFuture.completedFuture(null);
+    }
+    if (hidden
+        .closedDatabase()
+        .filter(database -> memberLog(database).role().filter(Role::mayWrite).isEmpty())
+        .isPresent()) {
+      erasures.postponeRebase(
+          hidden.scopeId(),
+          () -> {
+            var unused = rebaseScope(hidden, rebase);
+          });
       return CompletableFuture.completedFuture(null);
     }
     join(hidden);

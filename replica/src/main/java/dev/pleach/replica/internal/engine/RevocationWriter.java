@@ -139,10 +139,18 @@ public final class RevocationWriter {
     decided.forEach(undecided::remove);
     Set<AuthorId> authors =
         devices.stream().flatMap(device -> device.authors().stream()).collect(Collectors.toSet());
-    // All complete collections are searched, because a transaction may have a revoked part in any
+    // All collections are searched, because a transaction may have a revoked part in any
     // of them.
     Map<ScopeId, List<Cid>> tips =
-        new TreeMap<>(cutoffs.get().lastBlocks(completeScopes(log), authors, log.state()));
+        new TreeMap<>(
+            cutoffs
+                .get()
+                .lastBlocks(
+                    scopes.scopesOf(log.database()).stream()
+                        .filter(scope -> !scope.equals(log.name().scope()))
+                        .toList(),
+                    authors,
+                    log.state()));
     tips.keySet().removeAll(undecided);
     return new ReceivedBlocks(tips, Optional.of(undecided));
   }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -105,8 +106,10 @@ public final class RevokedWriteScan {
                     BackgroundJob.scanning(
                         from -> tests.apply(scope).flatMap(test -> scanPage(scope, test, from))))
             .toList();
-    return jobs.runNow(JobRunner.Policy.CONTINUOUS, jobs.timeSliced(BackgroundJob.inOrder(parts)))
-        .thenApply(done -> found);
+    return parts.isEmpty()
+        ? CompletableFuture.completedFuture(found)
+        : jobs.runNow(JobRunner.Policy.CONTINUOUS, jobs.timeSliced(BackgroundJob.inOrder(parts)))
+            .thenApply(done -> found);
   }
 
   private Optional<byte[]> scanPage(ScopeId scope, Test test, byte[] from) {

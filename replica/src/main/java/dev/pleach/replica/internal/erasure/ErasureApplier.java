@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.erasure;
 
+import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -63,6 +65,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
 
   static final int DOCUMENTS_PER_STEP = 32;
 
+  private final Map<ScopeId, Runnable> postponedRebases = new TreeMap<>();
   private final LocalStore local;
   private final Scopes scopes;
   private final Committer committer;
@@ -368,5 +371,22 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
                     Long.MAX_VALUE));
     found.sort(Comparator.comparingLong(ArrivalOrderReader.OrderedBlock::ordinal));
     return found;
+  }
+
+  /** Rebases the edits that this device could not write while it had lost that right. */
+  @Override
+  public void memberLogChanged(DatabaseId database) {
+    List<Runnable> due = List.copyOf(postponedRebases.values());
+    postponedRebases.clear();
+    due.forEach(Runnable::run);
+    reverted.reload();
+    if (!reverted.isIdle()) {
+      job.start();
+    }
+  }
+
+  /** Runs the rebase of a hidden scope after the next change of a member log. */
+  public void postponeRebase(ScopeId hidden, Runnable rebase) {
+    postponedRebases.put(hidden, rebase);
   }
 }

@@ -69,11 +69,13 @@ public final class LocalEditRebaser {
 
   /**
    * Rebases all local edits onto a document whose erasure was reverted, in a separate durable
-   * commit. Does nothing if this device may not write, or if the target is erased again.
+   * commit. Does nothing if the target is erased again.
+   *
+   * @return false if this device may not write now
    */
-  void rebaseAfterRevert(DocumentName hidden, DocumentName target) {
+  boolean rebaseAfterRevert(DocumentName hidden, DocumentName target) {
     if (local.tombstones().find(target).equals(Optional.of(Tombstones.Tombstone.ERASED))) {
-      return;
+      return true;
     }
     // An earlier rebase was lost if the erasure has taken effect again in the meantime.
     boolean hasEarlierRebase =
@@ -81,9 +83,11 @@ public final class LocalEditRebaser {
             .anyMatch(tip -> finder.isLocalAuthor(tip.author()));
     try {
       rebase(hidden, target, SeenBlockSet.NONE, hasEarlierRebase);
+      return true;
     } catch (NotAllowedException e) {
       LOG.debug(
           "the edits of {} stay hidden, because this device may not write", hidden.documentId(), e);
+      return false;
     }
   }
 

@@ -69,24 +69,31 @@ final class RevertedErasures {
     return pending.isEmpty();
   }
 
-  /** Rebases one document. The record of a scope that is not joined waits for the next reload. */
+  /**
+   * Rebases one document. The record of a scope that is not joined or not writable waits for the
+   * next reload.
+   */
   void step() {
     DocumentId document = pending.keySet().iterator().next();
     Optional<DocumentName> hidden = local.name(document);
     if (hidden.isEmpty() || scopes.find(hidden.get().scope()).isPresent()) {
       finder.refreshAuthors();
-      hidden.ifPresent(name -> rebase(name, Objects.requireNonNull(pending.get(document))));
-      local.store().commit(Batch.ofStates(List.of(StateRecord.delete(RECORD + document.hex()))));
+      if (hidden
+          .map(name -> rebase(name, Objects.requireNonNull(pending.get(document))))
+          .orElse(true)) {
+        local.store().commit(Batch.ofStates(List.of(StateRecord.delete(RECORD + document.hex()))));
+      }
     }
     pending.remove(document);
   }
 
-  private void rebase(DocumentName hidden, Digest restored) {
+  private boolean rebase(DocumentName hidden, Digest restored) {
     try {
-      rebaser.rebaseAfterRevert(
+      return rebaser.rebaseAfterRevert(
           hidden, new DocumentName(hidden.scope(), hidden.rootType(), restored));
     } catch (CorruptDataException | IllegalArgumentException e) {
       LOG.error("the edits in the hidden document {} cannot be rebased", hidden.documentId(), e);
+      return true;
     }
   }
 }

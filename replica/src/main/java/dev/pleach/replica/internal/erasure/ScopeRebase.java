@@ -32,6 +32,7 @@ public final class ScopeRebase implements BackgroundJob {
   private final byte[] erasureCount;
   private final BiFunction<DocumentId, List<Block>, Optional<DocumentName>> targetOf;
   private byte[] next = new byte[0];
+  private boolean wasRefused;
 
   ScopeRebase(
       LocalStore local,
@@ -64,9 +65,11 @@ public final class ScopeRebase implements BackgroundJob {
   public boolean step() {
     List<DocumentId> page = local.rows().pageOfScope(hidden, next, 1);
     if (page.isEmpty()) {
-      local
-          .store()
-          .commit(Batch.ofStates(List.of(StateRecord.put(RECORD + hidden.hex(), erasureCount))));
+      if (!wasRefused) {
+        local
+            .store()
+            .commit(Batch.ofStates(List.of(StateRecord.put(RECORD + hidden.hex(), erasureCount))));
+      }
       return false;
     }
     DocumentId document = page.get(0);
@@ -76,7 +79,9 @@ public final class ScopeRebase implements BackgroundJob {
       targetOf
           .apply(document, history)
           .ifPresent(
-              target -> rebaser.rebaseAfterRevert(local.name(document).orElseThrow(), target));
+              target ->
+                  wasRefused |=
+                      !rebaser.rebaseAfterRevert(local.name(document).orElseThrow(), target));
     }
     next = Arrays.copyOf(document.bytes(), document.bytes().length + 1);
     return true;

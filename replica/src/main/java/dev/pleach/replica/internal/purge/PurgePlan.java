@@ -149,8 +149,9 @@ final class PurgePlan {
 
   private void examine(Events<Payload> events, int event, BlockOpener opener, PurgeGoal goal) {
     Block stored = local.blocks().require(name.documentId(), events.id(event)).block();
+    // Only an explicit acceptance gives the content of a revoked purge effect.
     Payload payload = readPayload(stored, opener);
-    if (payload.isVoid()) {
+    if (payload.isVoid() || opener.isRevokedStub(stored)) {
       return;
     }
     boolean isBlanked =
