@@ -9,7 +9,7 @@ import java.nio.file.Path;
 public final class Main {
   public static void main(String[] args) {
     try (Pleach pleach = Pleach.open(Path.of("data"))) {
-      Collection todos = pleach.database("garden").createCollection("todos");
+      Collection todos = pleach.privateDatabase("garden").createCollection("todos");
       todos.insertOne(Document.of("title", "water the hedge"));
       System.out.println("todos: " + todos.countDocuments()); // one more at each run
     }

@@ -63,8 +63,8 @@ import java.util.function.Consumer;
 /**
  * The entry point of the library: a node that stores {@linkplain Database databases} locally and
  * syncs them with peers. Open a node with {@link #open(Path)}, get a database with {@link
- * #database(String)} or {@link #join(String)}, and {@linkplain #close close} the node when the
- * application ends.
+ * #privateDatabase(String)} or {@link #join(String)}, and {@linkplain #close close} the node when
+ * the application ends.
  *
  * <p><b>Threads.</b> The node merges and syncs on a single thread, the <em>engine thread</em>. The
  * node creates that thread itself, unless the options supply a {@linkplain
@@ -313,6 +313,33 @@ public final class Pleach implements AutoCloseable {
   public Database database(String name) {
     DatabaseId id = names.findOrAssign(name, this::randomId);
     return databases.contains(id) ? database(id) : executor.awaitWrite(() -> load(id));
+  }
+
+  /**
+   * Returns the private database with the given local name, or durably creates a private database
+   * if no database has the name. Only the {@linkplain Database#members members} of the database can
+   * read and write. This device becomes the first device of the owner of a new database. The owner
+   * has no name; {@link #createPrivateDatabase} sets one.
+   *
+   * @param name a name that is local to this device, as for {@link #database(String)}
+   * @throws IllegalStateException if a public database has the name; nothing is changed
+   */
+  public Database privateDatabase(String name) {
+    return executor.runWrite(() -> getOrJoin(findOrCreatePrivateId(name)));
+  }
+
+  private DatabaseId findOrCreatePrivateId(String name) {
+    DatabaseId id =
+        names.findOrAssign(
+            name, () -> executor.await(() -> replica.createPrivateDatabase("")).database());
+    if (!id.isPrivate()) {
+      throw new IllegalStateException(
+          "the database '"
+              + name
+              + "' is public and cannot become private: open the database with"
+              + " database(name), or choose another name");
+    }
+    return id;
   }
 
   /**

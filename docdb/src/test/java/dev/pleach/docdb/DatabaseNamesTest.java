@@ -47,6 +47,38 @@ class DatabaseNamesTest {
   }
 
   @Test
+  void privateDatabase_concurrentCallsAndRestart_openOnePrivateDatabase() {
+    IntStream.range(0, 4)
+        .parallel()
+        .forEach(
+            i ->
+                node.pleach()
+                    .privateDatabase("garden")
+                    .createCollection("todos")
+                    .insertOne(Document.of("_id", i)));
+
+    Database garden = node.restart().pleach().privateDatabase("garden");
+
+    assertThat(garden.isPrivate()).isTrue();
+    assertThat(garden.collection("todos").countDocuments()).isEqualTo(4);
+    assertThat(node.pleach().databases()).hasSize(1);
+  }
+
+  @Test
+  void privateDatabase_nameOfPublicDatabase_throwsAndChangesNothing() {
+    DatabaseId id = node.pleach().database("garden").id();
+    assertThatThrownBy(() -> node.pleach().privateDatabase("garden"))
+        .hasMessageContaining("'garden' is public");
+
+    node.pleach().leaveDatabase(id);
+    assertThatThrownBy(() -> node.pleach().privateDatabase("garden"))
+        .hasMessageContaining("'garden' is public");
+
+    assertThat(node.pleach().databases()).isEmpty();
+    assertThat(node.pleach().database("garden").id()).isEqualTo(id);
+  }
+
+  @Test
   void privateDatabase_canBeNamedAndRenamed() {
     Database privateDatabase = node.pleach().createPrivateDatabase("ann");
     assertThat(privateDatabase.name()).isEmpty();

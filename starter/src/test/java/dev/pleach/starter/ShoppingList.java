@@ -1,14 +1,18 @@
 package dev.pleach.starter;
 
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.docdb.Watch;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Scanner;
 import java.util.function.Consumer;
 
@@ -22,10 +26,14 @@ public final class ShoppingList {
 
   static void run(String[] args, Scanner input, Consumer<String> output) {
     try (Pleach pleach = Pleach.open(Path.of(args[0]))) {
-      Database database =
-          args.length > 1 ? pleach.join(args[1]).setName("home") : pleach.database("home");
+      if (args.length > 1) {
+        pleach.join(args[1]).setName("home").awaitCollection("items", Duration.ofMinutes(1));
+      }
+      Database database = pleach.privateDatabase("home");
       Collection items = database.createCollection("items");
-      output.accept(database.invite().link());
+      if (database.members().self().flatMap(Member::role).orElse(Role.READ) == Role.OWNER) {
+        output.accept(database.members().invite(InviteTerms.of(Role.WRITE)).link());
+      }
 
       Watch watch = items.find().watch((documents, changes) -> output.accept(documents.toString()));
       while (input.hasNext() && !input.hasNext("quit")) {
