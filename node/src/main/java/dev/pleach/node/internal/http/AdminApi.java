@@ -124,6 +124,21 @@ public final class AdminApi {
     return strings;
   }
 
+  /**
+   * Returns the collections to which a request is limited, or an empty list for all collections.
+   */
+  static List<String> selectedCollections(JsonNode arguments) {
+    List<String> names = stringList(arguments, "collections");
+    if (names.isEmpty() && arguments.hasNonNull("collection")) {
+      JsonNode value = arguments.path("collection");
+      names = value.isTextual() ? List.of(value.asText()) : stringList(arguments, "collection");
+    }
+    if (names.isEmpty()) {
+      Restriction.COLLECTIONS.rejectMisspelling(arguments);
+    }
+    return names;
+  }
+
   private static PeerAddress address(JsonNode arguments) {
     return new PeerAddress(requiredString(arguments, "address"));
   }
@@ -376,9 +391,13 @@ public final class AdminApi {
   private void addReplicator(JsonNode arguments, AdminServer.ResponseWriter answer)
       throws IOException {
     PeerAddress address = dialable(arguments);
-    List<String> collections = stringList(arguments, "collections");
+    List<String> collections = selectedCollections(arguments);
     boolean isPull = arguments.path("pullOnly").asBoolean();
     boolean isPush = arguments.path("pushOnly").asBoolean();
+    if (!isPull && !isPush) {
+      Restriction.PULL_ONLY.rejectMisspelling(arguments);
+      Restriction.PUSH_ONLY.rejectMisspelling(arguments);
+    }
     Direction direction = isPull ? Direction.PULL : Direction.PUSH;
     if (isPull && isPush) {
       throw new Failures.BadInputException(

@@ -314,6 +314,7 @@ final class DatabaseApi {
 
   private void share(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Database database = database(in);
+    MembersApi.rejectLimitedPublicLink(database, in);
     List<String> warnings =
         database.isPrivate()
             ? List.of(

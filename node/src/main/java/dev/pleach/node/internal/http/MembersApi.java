@@ -55,17 +55,22 @@ final class MembersApi {
   }
 
   /**
-   * Creates the requested database. The database is public unless the request has {@code "closed":
-   * true}.
+   * Creates the requested database. The database is public unless the request has {@code "private":
+   * true} or {@code "closed": true}.
    */
   static Database create(Pleach pleach, JsonNode in) {
     String name = in.path("name").asText("");
     boolean hasKeyPerCollection = flag(in, "keyPerCollection");
-    if (flag(in, "closed")) {
+    if (!hasKeyPerCollection) {
+      Restriction.KEY_PER_COLLECTION.rejectMisspelling(in);
+    }
+    if (flag(in, "closed") || (in.hasNonNull("private") && flag(in, "private"))) {
       return hasKeyPerCollection
           ? pleach.createPrivateDatabaseWithKeyPerCollection(name.strip())
           : pleach.createPrivateDatabase(name.strip());
     }
+    Restriction.PRIVATE.rejectMisspelling(in);
+    Restriction.CLOSED.rejectMisspelling(in);
     if (hasKeyPerCollection) {
       throw new Failures.BadInputException(
           "'keyPerCollection' sets how a private database is encrypted: also set 'closed'"
@@ -183,20 +188,54 @@ final class MembersApi {
 
   private void invite(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Members members = members(in);
-    Optional<Duration> expires =
-        in.hasNonNull("expires")
-            ? MemberFormatter.expires(AdminApi.requiredString(in, "expires"))
-            : Optional.of(InviteTerms.USUAL);
     Invite invite =
-        flag(in, "ownDevice")
-            ? members.inviteOwnDevice(expires)
-            : members.invite(
-                new InviteTerms(
-                    MemberFormatter.role(AdminApi.requiredString(in, "role")),
-                    in.path("name").asText("").strip(),
-                    expires,
-                    collections(in)));
+        flag(in, "ownDevice") ? inviteOwnDevice(members, in) : members.invite(inviteTerms(in));
     out.send(toJson(node, node.withSignals(invite), List.of()));
+  }
+
+  private static Invite inviteOwnDevice(Members members, JsonNode in) {
+    String reason = "'ownDevice' gives the device all rights of this member";
+    Restriction.rejectUnsupported(in, reason, Restriction.COLLECTIONS);
+    Optional<Role> ownRole = members.self().flatMap(Member::role);
+    if (!in.hasNonNull("role")) {
+      Restriction.rejectUnsupported(in, reason, Restriction.READ_ONLY);
+    } else if (!ownRole.equals(Optional.of(role(in)))) {
+      throw new Failures.BadInputException(reason + ": omit 'role'");
+    }
+    return members.inviteOwnDevice(expires(in));
+  }
+
+  static InviteTerms inviteTerms(JsonNode in) {
+    return new InviteTerms(
+        role(in), in.path("name").asText("").strip(), expires(in), collections(in));
+  }
+
+  /** Rejects a request for a limited link of a public database, because no such link exists. */
+  static void rejectLimitedPublicLink(Database database, JsonNode in) {
+    if (!database.isPrivate()) {
+      Restriction.rejectUnsupported(
+          in,
+          "the link of a public database always grants full access",
+          Restriction.READ_ONLY,
+          Restriction.COLLECTIONS,
+          Restriction.EXPIRES);
+    }
+  }
+
+  private static Role role(JsonNode in) {
+    Role role = MemberFormatter.role(AdminApi.requiredString(in, "role"));
+    if (role != Role.READ) {
+      Restriction.READ_ONLY.rejectMisspelling(in);
+    }
+    return role;
+  }
+
+  private static Optional<Duration> expires(JsonNode in) {
+    if (in.hasNonNull("expires")) {
+      return MemberFormatter.expires(AdminApi.requiredString(in, "expires"));
+    }
+    Restriction.EXPIRES.rejectMisspelling(in);
+    return Optional.of(InviteTerms.USUAL);
   }
 
   /** Returns the response with the invite link, and with a warning if the link may not work. */
@@ -216,7 +255,7 @@ final class MembersApi {
   }
 
   private static List<String> collections(JsonNode in) {
-    return AdminApi.stringList(in, "collections").stream().map(String::strip).toList();
+    return AdminApi.selectedCollections(in).stream().map(String::strip).toList();
   }
 
   private static ObjectNode json(Member member) {
@@ -243,7 +282,7 @@ final class MembersApi {
 
   private void grant(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     String member = AdminApi.requiredString(in, "member");
-    Role role = MemberFormatter.role(AdminApi.requiredString(in, "role"));
+    Role role = role(in);
     members(in).grant(member, role, collections(in));
     out.send(Json.node("member", member, "role", MemberFormatter.name(role)));
   }

@@ -147,6 +147,7 @@ final class PageApi {
       throw new Failures.BadInputException(
           "the link of a public database always allows reading and writing: omit 'role'");
     }
+    MembersApi.rejectLimitedPublicLink(database, in);
     Invite invite =
         database.isPrivate() ? database.members().invite(inviteTerms(in)) : database.invite();
     out.send(MembersApi.toJson(node, node.withSignals(invite), List.of()));
@@ -160,7 +161,7 @@ final class PageApi {
               + role.word()
               + "': use 'pleach client database invite'");
     }
-    return InviteTerms.of(role).withName(in.path("name").asText("").strip());
+    return MembersApi.inviteTerms(in);
   }
 
   private static String key(Database database) {
