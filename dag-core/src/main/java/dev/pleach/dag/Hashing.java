@@ -33,14 +33,14 @@ final class Hashing {
     return digest(copy(SHA_512), parts);
   }
 
-  static byte[] digest(MessageDigest digest, byte[]... parts) {
+  private static byte[] digest(MessageDigest digest, byte[]... parts) {
     for (byte[] part : parts) {
       digest.update(part);
     }
     return digest.digest();
   }
 
-  static MessageDigest newSha256() {
+  private static MessageDigest newSha256() {
     return copy(SHA_256);
   }
 
@@ -61,9 +61,6 @@ final class Hashing {
   }
 
   static byte[] hmacSha256(byte[] key, byte[]... parts) {
-    if (key.length > 0 && key.length <= KeyedHash.BLOCK_BYTES) {
-      return KeyedHash.computeOnce(key, parts);
-    }
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
       mac.init(new SecretKeySpec(key, "HmacSHA256"));

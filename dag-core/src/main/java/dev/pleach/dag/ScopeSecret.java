@@ -3,7 +3,6 @@ package dev.pleach.dag;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The 32-byte secret that the members of a scope share. The scope id, the tags and the document ids
@@ -14,12 +13,6 @@ import org.jspecify.annotations.Nullable;
 public final class ScopeSecret extends Id32<ScopeSecret> implements Comparable<ScopeSecret> {
   private static final int NONCE_BYTES = 16;
   private static final byte[] ID = ascii("id1");
-
-  /**
-   * Created lazily by the first call of {@link #idHash}. Two threads that race create equivalent
-   * instances.
-   */
-  private @Nullable KeyedHash idHasher;
 
   private ScopeSecret(byte[] bytes) {
     super(bytes);
@@ -46,12 +39,7 @@ public final class ScopeSecret extends Id32<ScopeSecret> implements Comparable<S
 
   /** Returns the keyed hash of a document's {@code _id}, given as canonical DAG-CBOR. */
   public Digest idHash(byte[] canonicalId) {
-    KeyedHash hasher = idHasher;
-    if (hasher == null) {
-      hasher = new KeyedHash(raw());
-      idHasher = hasher;
-    }
-    return Digest.of(hasher.compute(ID, canonicalId));
+    return Digest.of(Hashing.hmacSha256(raw(), ID, canonicalId));
   }
 
   /**

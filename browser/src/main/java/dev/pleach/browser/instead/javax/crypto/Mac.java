@@ -2,14 +2,15 @@ package dev.pleach.browser.instead.javax.crypto;
 
 import java.security.NoSuchAlgorithmException;
 import org.bouncycastle.crypto.digests.SHA256Digest;
+import org.bouncycastle.crypto.macs.HMac;
+import org.bouncycastle.crypto.params.KeyParameter;
 import org.teavm.classlib.java.security.TInvalidKeyException;
 import org.teavm.classlib.java.security.TKey;
 
-/** Replaces {@code javax.crypto.Mac} with an implementation of HMAC-SHA-256. */
+/** Replaces {@code javax.crypto.Mac} with Bouncy Castle's HMAC-SHA-256. */
 public class Mac implements Cloneable {
-  private SHA256Digest inner;
-  private byte[] outer;
-  private byte[] innerPad;
+  private final HMac hmac = new HMac(new SHA256Digest());
+  private KeyParameter key;
 
   private Mac() {}
 
@@ -19,40 +20,17 @@ public class Mac implements Cloneable {
   }
 
   public void init(TKey with) throws TInvalidKeyException {
-    byte[] key = with.getEncoded();
-    if (key.length > 64) {
-      SHA256Digest d = new SHA256Digest();
-      d.update(key, 0, key.length);
-      key = new byte[32];
-      d.doFinal(key, 0);
-    }
-    innerPad = new byte[64];
-    outer = new byte[64];
-    for (int i = 0; i < 64; i++) {
-      int k = i < key.length ? key[i] : 0;
-      innerPad[i] = (byte) (k ^ 0x36);
-      outer[i] = (byte) (k ^ 0x5c);
-    }
-    reset();
-  }
-
-  private void reset() {
-    inner = new SHA256Digest();
-    inner.update(innerPad, 0, 64);
+    key = new KeyParameter(with.getEncoded());
+    hmac.init(key);
   }
 
   public void update(byte[] part) {
-    inner.update(part, 0, part.length);
+    hmac.update(part, 0, part.length);
   }
 
   public byte[] doFinal() {
-    byte[] out = new byte[32];
-    inner.doFinal(out, 0);
-    SHA256Digest d = new SHA256Digest();
-    d.update(outer, 0, 64);
-    d.update(out, 0, 32);
-    d.doFinal(out, 0);
-    reset();
+    byte[] out = new byte[hmac.getMacSize()];
+    hmac.doFinal(out, 0);
     return out;
   }
 
@@ -61,12 +39,15 @@ public class Mac implements Cloneable {
     return doFinal();
   }
 
+  /**
+   * Returns an instance with the same key. Unlike the JDK's method, this method does not copy
+   * pending input, because Pleach clones only unused instances.
+   */
   @Override
   public Object clone() throws CloneNotSupportedException {
     Mac copy = new Mac();
-    copy.inner = new SHA256Digest(inner);
-    copy.outer = outer;
-    copy.innerPad = innerPad;
+    copy.key = key;
+    copy.hmac.init(key);
     return copy;
   }
 }
