@@ -8,6 +8,7 @@ import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.UpdateOptions;
@@ -84,6 +85,18 @@ final class PeerProgram {
               .get(0);
       case "revert" -> database().revert(List.of(Cid.parse(arguments.get(0)))).outcome();
       case "purge" -> collection().purgeHistory(Document.EMPTY);
+      case "subscribe" -> {
+        database().subscriptions(COLLECTION).subscribe("mine", Document.of("mine", true));
+        yield database().subscriptions(COLLECTION).awaitComplete(JOIN_TIMEOUT);
+      }
+      case "grant" -> {
+        database()
+            .members()
+            .grant(
+                database().members().list().get(1).id(), Role.valueOf(arguments.get(0)), List.of());
+        yield "";
+      }
+      case "acceptWrites" -> acceptWrites();
       case "syncState" -> syncState();
       case "documents" -> documents();
       default -> throw new IllegalArgumentException("unknown command: " + command);
@@ -94,6 +107,18 @@ final class PeerProgram {
   private Object syncState() {
     try {
       return Database.class.getMethod("syncState").invoke(database());
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private String acceptWrites() {
+    Members members = database().members();
+    try {
+      Members.class
+          .getMethod("acceptWrites", String.class)
+          .invoke(members, members.list().get(1).id());
+      return "";
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }
