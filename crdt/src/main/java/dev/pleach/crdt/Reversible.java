@@ -2,13 +2,16 @@ package dev.pleach.crdt;
 
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.DocumentDeletes;
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -101,8 +104,18 @@ public final class Reversible {
      */
     private final Map<Long, Long> incrementStarts = new HashMap<>();
 
+    /**
+     * The authors of the undone edits and of the undos. A device gets a new author id when it
+     * evicts a collection.
+     */
+    private final Set<AuthorId> localAuthors = new HashSet<>();
+
     /** Creates an empty mapping. */
     public Copies() {}
+
+    boolean isLocalAuthor(AuthorId author) {
+      return localAuthors.contains(author);
+    }
 
     /** Returns the fingerprint of the original of a copy, or the argument if it is not a copy. */
     long original(long copy) {
@@ -244,11 +257,13 @@ public final class Reversible {
       OpWriter out = new OpWriter(editor);
       UndoContext context =
           new UndoContext(editor.state(), from.getAsInt(), to.getAsInt(), copies, true);
+      copies.localAuthors.add(editor.events().author(to.getAsInt()));
       newMerge(editor, out, context, isUndo).mergeDocument(after, before, start.before);
       mark(RevertMarker.UNDO, editor, out);
       start.onMerged =
           causality -> {
             int event = causality.events().size() - 1;
+            copies.localAuthors.add(causality.events().author(event));
             context.copied.forEach(
                 (op, write) ->
                     copies.originals.put(causality.fingerprint(out.op(op, event)), write));

@@ -70,8 +70,7 @@ final class UndoContext {
   /** Returns true if the op is not in the causal past of the step, and must be preserved. */
   boolean isUnseenRemoteOp(long op) {
     return !isInOrBeforeStep(op)
-        && !(areLaterEditsReverted
-            && events.author(Causality.event(op)).equals(events.author(last)));
+        && !(areLaterEditsReverted && copies.isLocalAuthor(events.author(Causality.event(op))));
   }
 
   /** Returns the fingerprint of the original of a copy, or the argument if it is not a copy. */

@@ -684,8 +684,7 @@ public final class Database {
   public UndoManager undoManager(String... collections) {
     Set<String> names = new TreeSet<>();
     List.of(collections).forEach(name -> names.add(CollectionName.require(name)));
-    return new UndoManager(
-            replica, executor, transactions, undoManagers, catalogue().scope(), names)
+    return new UndoManager(replica, executor, transactions, undoManagers, this::catalogue, names)
         .open();
   }
 

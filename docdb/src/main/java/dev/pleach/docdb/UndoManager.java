@@ -5,7 +5,9 @@ import dev.pleach.crdt.Reversible;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.internal.access.TransactionRunner;
+import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.revert.ReopenedCollections;
 import dev.pleach.docdb.internal.revert.StepReverter;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.undo.UndoManagers;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +52,7 @@ public final class UndoManager implements AutoCloseable {
   private final EngineInvoker executor;
   private final TransactionRunner transactions;
   private final UndoManagers undoManagers;
+  private final ReopenedCollections reopened;
   private final ScopeId catalogue;
   private final Set<String> collections;
   private final UndoManagers.Listener listener = new WriteListener();
@@ -73,13 +77,14 @@ public final class UndoManager implements AutoCloseable {
       EngineInvoker executor,
       TransactionRunner transactions,
       UndoManagers undoManagers,
-      ScopeId catalogue,
+      Supplier<Catalogue> catalogue,
       Set<String> collections) {
     this.replica = replica;
     this.executor = executor;
     this.transactions = transactions;
     this.undoManagers = undoManagers;
-    this.catalogue = catalogue;
+    this.reopened = new ReopenedCollections(executor, catalogue);
+    this.catalogue = catalogue.get().scope();
     this.collections = collections;
   }
 
@@ -315,7 +320,8 @@ public final class UndoManager implements AutoCloseable {
       parts = step.newestFirst();
       isAllOrNone = step.hasTransaction();
     }
-    List<UndoStep.Part> remaining = parts.stream().filter(part -> !part.isObsolete()).toList();
+    List<UndoStep.Part> remaining =
+        parts.stream().filter(part -> reopened.isLocal(part.scope()) && !part.isErased()).toList();
     boolean isComplete = remaining.size() == parts.size();
     return new RevertibleStep(
         isAllOrNone && !isComplete ? List.of() : remaining, isAllOrNone, isComplete);
@@ -338,11 +344,11 @@ public final class UndoManager implements AutoCloseable {
         return UndoResult.NO_STEP;
       }
       RevertibleStep next = prepare(step.get());
+      List<UndoStep.Part> parts = next.parts().stream().map(reopened::withOpenCollection).toList();
       StepReverter.Result result;
       try {
         result =
-            new StepReverter(replica, executor, this::inverseOf)
-                .revert(next.parts(), next.isAllOrNone());
+            new StepReverter(replica, executor, this::inverseOf).revert(parts, next.isAllOrNone());
       } catch (InvalidDocumentException e) {
         throw new InvalidDocumentException(
             e.getMessage()

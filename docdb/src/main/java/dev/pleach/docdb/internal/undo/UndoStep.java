@@ -32,9 +32,9 @@ public final class UndoStep {
       DocumentName originalName,
       DocumentName name,
       Reversible change) {
-    /** Returns true if the document was erased, or its collection was evicted or dropped. */
-    public boolean isObsolete() {
-      return scope.isClosed() || !scope.idMapper().resolve(originalName).equals(name);
+    /** Returns true if the document was erased after the change. */
+    public boolean isErased() {
+      return !scope.idMapper().resolve(originalName).equals(name);
     }
   }
 
