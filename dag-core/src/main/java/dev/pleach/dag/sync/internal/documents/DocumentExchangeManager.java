@@ -60,6 +60,7 @@ public final class DocumentExchangeManager {
   private final TipListBuffer.TipQuota tipQuota = new TipListBuffer.TipQuota();
   private final TipSketchEstimator estimator = new TipSketchEstimator();
   private final DocumentBackoff backoff = new DocumentBackoff();
+  private final RefusedDocuments refused = new RefusedDocuments();
   private final PendingRequests requests = new PendingRequests();
 
   /** The open exchanges, indexed by document and by their recent ids. */
@@ -156,11 +157,14 @@ public final class DocumentExchangeManager {
 
   /** Returns when {@link #openScheduled} is due. At capacity, only an input can make it due. */
   public long nextOpenAt() {
-    return mayOpen() ? syncQueue.nextAt() : Long.MAX_VALUE;
+    return mayOpen() ? Math.min(syncQueue.nextAt(), refused.nextAt(context.now())) : Long.MAX_VALUE;
   }
 
   /** Opens the exchanges of the documents that are due, as far as the limits allow. */
   public void openScheduled() {
+    while (refused.nextAt(context.now()) <= context.now() && mayOpen()) {
+      retryRefused(refused.next(context.now()));
+    }
     while (syncQueue.size() > 0 && mayOpen()) {
       Optional<DocumentId> next = syncQueue.pollDue(context.now());
       if (next.isEmpty()) {
@@ -178,6 +182,20 @@ public final class DocumentExchangeManager {
     OpenExchange open = begin(document, scope.get(), Delivery.Origin.EXCHANGE, Optional.empty());
     open.openedAt = context.now();
     step(open, () -> open.exchange.open(context.now()), Optional.empty());
+  }
+
+  private void retryRefused(RefusedDocuments.Entry entry) {
+    DocumentId document = entry.name().documentId();
+    SharedScope scope = entry.scope();
+    if (!scopes.isShared(scope)
+        || !scope.receives()
+        || scope.view().filter(view -> !view.isErased(document.prefix64())).isEmpty()) {
+      refused.complete(document);
+    } else if (!byDocument.containsKey(document) && !context.outbox().isSuspended()) {
+      OpenExchange open =
+          begin(document, scope, Delivery.Origin.NEW_DOCUMENT, Optional.of(entry.name()));
+      step(open, () -> open.exchange.requestAll(context.now()), Optional.empty());
+    }
   }
 
   private void pushInExchange(SharedScope scope, DocumentView view) {
@@ -340,6 +358,9 @@ public final class DocumentExchangeManager {
       return ended.contains(reset.xid());
     }
     if (open.exchange.xid() == reset.xid()) {
+      if (reset.code() == ErrorCode.NO_DOC.number()) {
+        refused.complete(open.exchange.document());
+      }
       apply(open, open.exchange.onReset(reset.code()), Optional.empty());
     }
     return true;
@@ -414,7 +435,13 @@ public final class DocumentExchangeManager {
   // ---- local events ----
 
   public void onStored(DeliveryResult result) {
+    Optional<DocumentName> name = deliveries.nameOf(result.number());
     PendingDeliveries.PendingDelivery ended = deliveries.end(result.number());
+    if (result.isRefused()) {
+      name.ifPresent(present -> refused.add(ended.scope(), present, context.now()));
+    } else if (result.added() > 0 || !result.rejections().isEmpty()) {
+      refused.complete(ended.document());
+    }
     if (result.added() > 0) {
       ended.scope().recordProgress(context.now());
       context.faults().recordSuccess(ended.document());
@@ -622,6 +649,7 @@ public final class DocumentExchangeManager {
     scope.recordProgress(context.now());
     context.faults().recordSuccess(document);
     backoff.recordSuccess(document);
+    refused.complete(document);
     withheld.recordPeerHasStubs(scope, document);
     context.output(new SessionOutput.DocumentInSync(document, heads));
   }
@@ -644,6 +672,9 @@ public final class DocumentExchangeManager {
   private void reportFailure(DocumentExchange exchange, ExchangeEffect.Failed failed) {
     DocumentId document = exchange.document();
     long retryAt = backoff.recordFailure(document, failed.isPeersFault(), context.now());
+    if (failed.isPeersFault()) {
+      refused.complete(document);
+    }
     if (exchange.isRefused()) {
       context.faults().recordExcusedExchange(document);
     } else {

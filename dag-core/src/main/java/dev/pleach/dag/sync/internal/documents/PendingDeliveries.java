@@ -37,6 +37,10 @@ final class PendingDeliveries {
 
   private final SessionContext context;
   private final Map<Long, PendingDelivery> pending = new HashMap<>();
+
+  /** The names of the documents that the pending deliveries introduce. */
+  private final Map<Long, DocumentName> names = new HashMap<>();
+
   private long nextNumber;
 
   PendingDeliveries(SessionContext context) {
@@ -56,6 +60,7 @@ final class PendingDeliveries {
       delivery.scope().markUnconfirmedBlocks();
     }
     pending.put(number, delivery);
+    name.ifPresent(present -> names.put(number, present));
     context.output(
         new SessionOutput.Deliver(
             new Delivery(
@@ -90,9 +95,15 @@ final class PendingDeliveries {
     if (delivery == null) {
       throw new IllegalArgumentException("no delivery " + number + " is pending");
     }
+    names.remove(number);
     delivery.scope().endWork();
     delivery.charge().release();
     return delivery;
+  }
+
+  /** Returns the name of the document, if a pending delivery introduces the document. */
+  Optional<DocumentName> nameOf(long number) {
+    return Optional.ofNullable(names.get(number));
   }
 
   boolean isEmpty() {

@@ -2,13 +2,16 @@ package dev.pleach.dag.sync.internal.exchange;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.sync.BlockHeader;
 import dev.pleach.dag.sync.DeliveryResult;
 import dev.pleach.dag.sync.DocumentView;
 import dev.pleach.dag.sync.ErrorCode;
+import dev.pleach.dag.sync.Heads;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.PackRecord;
+import dev.pleach.dag.sync.PackedItems;
 import dev.pleach.dag.sync.UnreadableDocumentException;
 import dev.pleach.dag.sync.internal.exchange.ExchangeState.Phase;
 import dev.pleach.dag.sync.internal.pack.Chains;
@@ -184,12 +187,33 @@ public final class DocumentExchange implements Exchange, BulkSource {
     return state.drain();
   }
 
-  /** Starts receiving a locally unknown document that the peer pushes under its own exchange id. */
-  public void receiveAll(long theirXid, long now) {
-    reset(theirXid, false, Optional.empty());
+  /** Starts receiving a locally unknown document that the peer sends under an exchange id. */
+  public void receiveAll(long xid, long now) {
+    reset(xid, false, Optional.empty());
     state.phase = Phase.TRANSFER;
     state.setup.timers().begin(now);
     state.in.expectAnswer();
+  }
+
+  /**
+   * Requests a document that this side may lack. The peer answers a DOC_OPEN without heads with all
+   * blocks.
+   */
+  public List<ExchangeEffect> requestAll(long now) {
+    if (!state.local.isAbsent()) {
+      return open(now);
+    }
+    receiveAll(state.setup.xids().getAsLong(), now);
+    PackedItems convicted = PackedItems.none(PackedItems.NAME_BYTES);
+    state.send(
+        new Message.DocOpen(
+            state.xid,
+            document(),
+            Heads.of(Frontier.EMPTY),
+            0,
+            convicted,
+            TipAdvertiser.none().list(0)));
+    return state.drain();
   }
 
   @Override
