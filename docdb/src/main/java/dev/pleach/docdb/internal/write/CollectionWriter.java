@@ -478,11 +478,13 @@ public final class CollectionWriter {
    * fields are preserved.
    */
   private static void replace(UpdateTarget updateTarget, Value value) {
-    Optional<Value> old = updateTarget.current().filter(current -> !current.equals(value));
+    Optional<Value> old = updateTarget.current();
+    if (old.equals(Optional.of(value))) {
+      return; // A write would discard the conflicts of the field, and compete with other edits.
+    }
     if (old.filter(PathValues::isObject).isEmpty() || !PathValues.isObject(value)) {
-      updateTarget.set(
-          value); // An array is atomic: mixing parts of two concurrently written arrays would give
-      // an array that no writer intended.
+      // An array is atomic, because no writer intends a mix of two concurrently written arrays.
+      updateTarget.set(value);
       return;
     }
     Map<String, Value> fields = ((Value.MapValue) value).entries();
