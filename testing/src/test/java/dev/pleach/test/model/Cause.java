@@ -14,17 +14,10 @@ enum Cause {
    */
   RESTORED_COPY,
   /**
-   * A redo inserts a copy of an element, which stays beside a concurrent undo or redo, or after a
-   * revocation.
+   * A redo inserts a copy of an element or a character, which stays beside a concurrent undo, redo
+   * or deletion of the original, or after a revocation.
    */
   REDONE_COPY,
-  /** An undo does nothing if its collection was closed and opened again after the write. */
-  REOPENED_COLLECTION,
-  /**
-   * A replacement sets an unchanged field that has a conflict, and so competes with concurrent
-   * edits of the field.
-   */
-  UNCHANGED_FIELD_REPLACED,
 
   /** The only remaining copy of an evicted write belongs to a removed member. */
   EVICTED_TO_REMOVED_MEMBER,
@@ -41,11 +34,7 @@ enum Cause {
   /**
    * A readmission does not restore the writes of a device that the member added during its removal.
    */
-  DEVICE_OF_READMITTED_MEMBER,
-  /**
-   * After a disk was full for long, an open connection waits for many minutes before it retries.
-   */
-  BACKOFF_AFTER_FULL_DISK;
+  DEVICE_OF_READMITTED_MEMBER;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

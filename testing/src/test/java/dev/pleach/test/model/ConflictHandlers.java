@@ -150,16 +150,8 @@ final class ConflictHandlers {
               .anyMatch(remover -> !isOverwrittenAsConflict(run, tag, remover, later))
           : removers.isEmpty()) {
         Optional<Cause> cause =
-            Cause.UNCHANGED_FIELD_REPLACED
-                .when(
-                    expected.edits.stream()
-                        .anyMatch(
-                            one ->
-                                one.past.contains(adder)
-                                    && one.write
-                                        .filter(run.model.replacements::contains)
-                                        .isPresent()))
-                .or(() -> new MergeCauses(expected, run).of(adder))
+            new MergeCauses(expected, run)
+                .of(adder)
                 .or(
                     () ->
                         Cause.PURGED_BASE.when(

@@ -101,15 +101,10 @@ final class DocumentChecks {
         && write.replaced().equals(document.text("last"))
         && expected.edits.stream()
             .noneMatch(undo -> undo.target.isPresent() && !edit.past.contains(undo))) {
-      boolean isBesideReplacement =
-          expected.edits.stream()
-              .anyMatch(
-                  other ->
-                      other.isConcurrentWith(edit)
-                          && other.write.filter(model.replacements::contains).isPresent());
+
       fail(
           Invariant.CAUSALITY,
-          Cause.UNCHANGED_FIELD_REPLACED.when(isBesideReplacement).or(() -> causes.of(edit)),
+          causes.of(edit),
           "the value that " + write + " has replaced is back");
     }
   }
@@ -137,22 +132,12 @@ final class DocumentChecks {
     } else if (!content.contains(added)) {
       if (!(isCharacter ? isDeleted : Exemption.TREE_NODE.covers(!deleters.isEmpty()))
           && !hasConflictWith(field, added)) {
-        fail(
-            Invariant.DURABILITY,
-            cause.or(() -> ofReplacedConflict(edit)),
-            added + " of " + write + " is missing");
+        fail(Invariant.DURABILITY, cause, added + " of " + write + " is missing");
       }
     } else if (isCharacter && isDeleted) {
       fail(
           Invariant.STAYS_REMOVED,
-          cause.or(
-              () ->
-                  Cause.RESTORED_COPY.when(
-                      deleters.stream()
-                          .anyMatch(
-                              one ->
-                                  !expected.undosOf(one).isEmpty()
-                                      && deleters.stream().anyMatch(one::isConcurrentWith)))),
+          cause.or(() -> causes.ofReturnedCharacter(edit, deleters)),
           "the deleted character " + added + " is back");
     } else if (model.marks.containsKey(write)
         && !lacksPurgedValue
@@ -177,15 +162,5 @@ final class DocumentChecks {
     if (!Exemption.NO_KEY.covers(run.rights.lacksKey(view))) {
       run.fail(invariant, cause, view + ": " + message + "; the document is " + document);
     }
-  }
-
-  private Optional<Cause> ofReplacedConflict(Edit edit) {
-    return Cause.UNCHANGED_FIELD_REPLACED.when(
-        expected.ofKind(Edit.Kind.CREATE).count() > 1
-            && expected.edits.stream()
-                .anyMatch(
-                    later ->
-                        later.past.contains(edit)
-                            && later.write.filter(model.replacements::contains).isPresent()));
   }
 }

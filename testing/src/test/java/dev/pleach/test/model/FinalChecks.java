@@ -76,7 +76,7 @@ final class FinalChecks {
     if (!before.equals(run.peers.stream().map(peer -> run.ledger.editsOn(peer.device)).toList())) {
       run.fail(
           Invariant.CONVERGENCE,
-          Cause.BACKOFF_AFTER_FULL_DISK.when(run.has(Feature.FULL_DISK)),
+          Optional.empty(),
           "the sync has continued only on a new connection");
     }
   }

@@ -68,6 +68,23 @@ final class MergeCauses {
         .or(() -> Cause.REDONE_COPY.when(isRedone && isDisturbed));
   }
 
+  /**
+   * Explains a deleted character that is visible, because an undo or a redo has inserted a copy.
+   */
+  Optional<Cause> ofReturnedCharacter(Edit insertion, Set<Edit> deleters) {
+    boolean isRestored =
+        deleters.stream()
+            .anyMatch(
+                one ->
+                    !expected.undosOf(one).isEmpty()
+                        && deleters.stream().anyMatch(one::isConcurrentWith));
+    boolean isRedone =
+        expected.undosOf(insertion).stream()
+            .filter(one -> !one.target.equals(Optional.of(insertion)))
+            .anyMatch(redo -> deleters.stream().anyMatch(one -> !one.past.contains(redo)));
+    return Cause.RESTORED_COPY.when(isRestored).or(() -> Cause.REDONE_COPY.when(isRedone));
+  }
+
   private boolean isBesideOtherEdit(Edit restore) {
     Edit delete = restore.target.orElseThrow();
     return rights.isContested(restore)

@@ -103,12 +103,10 @@ final class UndoActions {
         isRequired || !edits.isEmpty() ? UndoResult.REVERTED : UndoResult.NOTHING_TO_REVERT;
     if (result.get() != expected
         || edits.size() != (expected == UndoResult.REVERTED ? targets.size() : 0)) {
-      boolean wasClosed =
-          targets.stream().anyMatch(target -> peer.closed.contains(target.location().collection()));
+
       run.fail(
           Invariant.REVERTED,
-          Cause.REOPENED_COLLECTION.when(
-              wasClosed && result.get() == UndoResult.NOTHING_TO_REVERT && edits.isEmpty()),
+          Optional.empty(),
           peer
               + " reports "
               + result
