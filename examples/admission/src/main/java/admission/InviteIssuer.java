@@ -4,21 +4,21 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Member;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
-/** Issues one invite to a private database for each authenticated account on a guest list. */
+/**
+ * Admits the devices of the authenticated accounts on a guest list. Each account is one member,
+ * whose name is the account.
+ */
 public final class InviteIssuer {
   private static final Duration INVITE_LIFETIME = Duration.ofMinutes(10);
 
   private final Database database;
   private final Map<String, Role> guests;
-
-  /** The accounts that have received an invite. A real application stores this set durably. */
-  private final Set<String> admitted = new HashSet<>();
 
   /**
    * Creates an issuer.
@@ -28,27 +28,43 @@ public final class InviteIssuer {
    */
   public InviteIssuer(Database database, Map<String, Role> guests) {
     this.database = database;
-    this.guests = Map.copyOf(guests);
+    this.guests = new HashMap<>(guests);
   }
 
   /**
-   * Returns the invite for an account.
+   * Returns an invite for one device of an account.
    *
-   * @throws SecurityException if the account is not on the guest list, or has already received an
-   *     invite
+   * @throws SecurityException if the account is not on the guest list, or is disabled
    */
   public synchronized Invite admit(String account) {
     Role role = guests.get(account);
     if (role == null) {
       throw new SecurityException("the guest list does not contain " + account);
     }
-    if (!admitted.add(account)) {
-      throw new SecurityException(
-          account
-              + " has already received an invite; members invite their other devices themselves");
+    Optional<Duration> lifetime = Optional.of(INVITE_LIFETIME);
+    Optional<Member> member = findMember(account);
+    if (member.isEmpty()) {
+      return database
+          .members()
+          .invite(InviteTerms.of(role).withName(account).withExpires(lifetime));
     }
-    InviteTerms terms =
-        InviteTerms.of(role).withName(account).withExpires(Optional.of(INVITE_LIFETIME));
-    return database.members().invite(terms);
+    if (member.get().role().isEmpty()) {
+      throw new SecurityException("the account " + account + " is disabled");
+    }
+    return database.members().inviteDevice(member.get().id(), lifetime);
+  }
+
+  /** Removes all devices and open invites of an account, and refuses its later sign-ins. */
+  public synchronized void disable(String account) {
+    guests.remove(account);
+    findMember(account).ifPresent(member -> database.members().revoke(member.id()));
+  }
+
+  /**
+   * Finds a member by name. Every invite must have a name, because a member without a name chooses
+   * its own.
+   */
+  private Optional<Member> findMember(String account) {
+    return database.members().list().stream().filter(one -> one.name().equals(account)).findFirst();
   }
 }

@@ -9,8 +9,11 @@ import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.Member;
+import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
+import dev.pleach.docdb.Watch;
 import dev.pleach.port.KeyStore;
 import dev.pleach.replica.NotAllowedException;
 import java.nio.charset.StandardCharsets;
@@ -20,10 +23,14 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Admits two users to a private database. Bob authenticates with a web account and may write. Carol
- * authenticates with her wallet and may read.
+ * authenticates with her wallet and may read. Bob then signs in on a tablet and passes the tablet
+ * to Carol. Finally, his account is disabled.
  */
 public final class Main {
   private static final String ISSUER = "https://accounts.example";
@@ -39,8 +46,10 @@ public final class Main {
     InMemNetwork network = InMemNetwork.create();
     try (Pleach alice = open(network);
         Pleach bob = open(network);
-        Pleach carol = open(network)) {
-      Database garden = alice.createPrivateDatabase("Alice");
+        Pleach carol = open(network);
+        Pleach tablet = open(network)) {
+      // A real application shows the recoveryInvite() of the result to the owner.
+      Database garden = alice.createRecoverableDatabase("Alice").database();
       garden.createCollection("plans");
       InviteIssuer invites =
           new InviteIssuer(garden, Map.of(ISSUER + "#bob", Role.WRITE, carolsAccount, Role.READ));
@@ -61,6 +70,53 @@ public final class Main {
         throw new AssertionError("Carol could write although she may only read");
       } catch (NotAllowedException e) {
         System.out.println("Carol proved her key, and may read: " + e.getMessage());
+      }
+
+      String secondToken =
+          Provider.token(provider.getPrivate(), ISSUER, "garden", "bob", "nonce 2");
+      String bobsAccount = tokens.account(secondToken, "nonce 2");
+      Members onTablet = signIn(tablet, invites.admit(bobsAccount));
+      System.out.println("Bob has " + onTablet.self().orElseThrow().devices().size() + " devices");
+
+      tablet.sync(TIMEOUT); // Signing out revokes the writes that no other device has received.
+      onTablet.signOut();
+      challenge = wallets.challenge();
+      response = wallet.sign(challenge.getBytes(StandardCharsets.UTF_8)).bytes();
+      onTablet = signIn(tablet, invites.admit(wallets.account(carolsAccount, challenge, response)));
+      System.out.println(
+          "Bob signed out, and the tablet has Carol's role: "
+              + onTablet.self().flatMap(Member::role).orElseThrow().word());
+
+      invites.disable(bobsAccount);
+      Members onPhone = bob.database(garden.id()).members();
+      await(onPhone, () -> onPhone.self().flatMap(Member::role).isEmpty());
+      System.out.println("Bob's account is disabled, and his first device has no role");
+    }
+  }
+
+  private static Members signIn(Pleach device, Invite invite) throws InterruptedException {
+    Members members = device.join(invite).members();
+    await(
+        members,
+        () ->
+            members.self().stream()
+                    .flatMap(self -> self.devices().stream())
+                    .anyMatch(one -> one.isThis() && !one.isOut())
+                && members.joinFailure().isEmpty());
+    return members;
+  }
+
+  /** Waits until a condition about the members is true. */
+  private static void await(Members members, BooleanSupplier condition)
+      throws InterruptedException {
+    Semaphore changes = new Semaphore(0);
+    Watch watch = members.watch(changes::release);
+    try (watch) {
+      while (!condition.getAsBoolean()) {
+        if (!changes.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+          throw new IllegalStateException(
+              members.joinFailure().orElse("the members did not change"));
+        }
       }
     }
   }

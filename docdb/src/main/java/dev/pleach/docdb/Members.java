@@ -5,6 +5,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.Device;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.member.MemberEntries;
@@ -96,14 +97,22 @@ public final class Members {
     MemberState state = await(members::state);
     Map<ScopeId, String> collections = collectionNamesByScope();
     List<Member> found = new ArrayList<>();
-    for (dev.pleach.dag.member.Member member : state.members()) {
-      found.add(toApiMember(member, collections));
+    Accounts accounts = new Accounts(state);
+    List<dev.pleach.dag.member.Member> all = accounts.list();
+    // A device that has joined another member is also listed under its former member.
+    Optional<Cid> own =
+        state
+            .member(replica.peerId().key())
+            .map(dev.pleach.dag.member.Member::id)
+            .map(id -> all.stream().anyMatch(one -> one.id().equals(id)) ? id : accounts.idOf(id));
+    for (dev.pleach.dag.member.Member member : all) {
+      found.add(toApiMember(member, own.equals(Optional.of(member.id())), collections));
     }
     return found;
   }
 
   private Member toApiMember(
-      dev.pleach.dag.member.Member member, Map<ScopeId, String> collections) {
+      dev.pleach.dag.member.Member member, boolean isSelf, Map<ScopeId, String> collections) {
     PeerId self = replica.peerId();
     List<Member.Device> devices = new ArrayList<>();
     for (Device device : member.devices()) {
@@ -120,7 +129,7 @@ public final class Members {
         member.expiresMillis().isPresent()
             ? Optional.of(Instant.ofEpochMilli(member.expiresMillis().getAsLong()))
             : Optional.empty(),
-        devices.stream().anyMatch(Member.Device::isThis),
+        isSelf,
         member.invites().stream()
             .filter(invite -> !invite.equals(member.id()))
             .map(Members::id)
@@ -162,7 +171,8 @@ public final class Members {
 
   /**
    * Returns the reason why this device has not joined yet although it has accepted an invite, for
-   * example that it has not reached a member yet. Returns empty if the device has joined.
+   * example that it has not reached a member yet. Also reports an invite that had no effect because
+   * this device belongs to another member. Returns empty if the device has joined.
    */
   public Optional<String> joinFailure() {
     return await(members::trouble);
@@ -308,6 +318,47 @@ public final class Members {
   }
 
   /**
+   * Invites another device of any member, for example after the application has authenticated the
+   * user. The device is listed under the member, and has the member's id and role. See
+   * docs/how-to/accounts.md.
+   *
+   * @param member the member, identified as for {@link #grant}
+   * @param expires how long the invite is valid, or empty if it never expires
+   * @throws NotAllowedException if the member was removed, or if this device may not invite a
+   *     member with that role
+   */
+  public Invite inviteDevice(String member, Optional<Duration> expires) {
+    Cid id = findMemberId(member);
+    InviteSecret secret = newSecret();
+    Invite created = createInvite(secret, false);
+    executor.awaitWrite(
+        () ->
+            members.write(
+                (entries, state) ->
+                    List.of(entries.inviteToAccount(state, id, expires(expires), secret.bytes()))));
+    return created;
+  }
+
+  /**
+   * Removes this device from its member, so that the device can join with the invite of any member.
+   * The documents stay on the device. Sync first, because writes that no other device has received
+   * are revoked.
+   *
+   * @throws NotAllowedException if this device is the only owner device
+   */
+  public void signOut() {
+    executor.awaitWrite(members::signOut);
+  }
+
+  /**
+   * Returns true if the database was {@linkplain Pleach#createRecoverableDatabase created with a
+   * recovery link}. Returns false until this device has first synced with a member.
+   */
+  public boolean isRecoverable() {
+    return await(members::state).hasRecoveryKey();
+  }
+
+  /**
    * Returns the invite secret that is included in archives of this database. Every device that
    * restores such an archive becomes another device of the member that this device belongs to, with
    * no limit on the number of restores. Each call returns the same secret, until its invite is
@@ -337,6 +388,12 @@ public final class Members {
   }
 
   private InviteSecret newSecret() {
+    return newSecret(entropy)
+        .withKind(
+            isRecoverable() ? InviteSecret.Kind.INVITE_TO_RECOVERABLE : InviteSecret.Kind.INVITE);
+  }
+
+  static InviteSecret newSecret(Entropy entropy) {
     byte[] bytes = new byte[InviteSecret.BYTES];
     entropy.fill(bytes);
     return InviteSecret.of(bytes);
@@ -389,14 +446,7 @@ public final class Members {
    */
   public void grant(String member, Role role, List<String> collections) {
     Cid id = findMemberId(member);
-    dev.pleach.dag.member.Member found = await(members::state).member(id).orElseThrow();
-    if (!hasDeviceOrInvite(found)) {
-      throw new IllegalArgumentException(
-          "member '"
-              + member
-              + "' has no remaining device and no pending invite: invite the member again; if a"
-              + " removed device joins with the new invite, all of its writes take effect again");
-    }
+
     Set<ScopeId> allowedScopes = scopes(collections);
 
     if (role == Role.READ && !allowedScopes.isEmpty()) {
@@ -431,9 +481,11 @@ public final class Members {
     executor.runWrite(
         () -> {
           await(() -> members.decide(id, Optional.empty(), Set.of(), arriving));
-          if (await(members::state).member(id).orElseThrow().invites().contains(id)) {
-            revokeInvite(id); // Otherwise the old link would work again after a later grant.
-          }
+          // Otherwise the old links would work again after a later grant.
+          new Accounts(await(members::state))
+              .membersOf(id).stream()
+                  .filter(one -> one.invites().contains(one.id()))
+                  .forEach(one -> revokeInvite(one.id()));
           return id;
         });
     warnIfUnprotected();
@@ -491,8 +543,12 @@ public final class Members {
   }
 
   private Optional<Cid> findDeviceInvite(String id) {
-    return await(members::state).members().stream()
-        .flatMap(member -> member.invites().stream().filter(invite -> !invite.equals(member.id())))
+    Accounts accounts = new Accounts(await(members::state));
+    return accounts.list().stream()
+        .flatMap(
+            member ->
+                member.invites().stream()
+                    .filter(invite -> !invite.equals(accounts.idOf(member.id()))))
         .filter(invite -> id(invite).equals(id))
         .findFirst();
   }
@@ -509,7 +565,8 @@ public final class Members {
   private Cid findMemberId(String text) {
     MemberState state = await(members::state);
     String nameOrId = text.strip();
-    List<dev.pleach.dag.member.Member> all = state.members();
+    Accounts accounts = new Accounts(state);
+    List<dev.pleach.dag.member.Member> all = accounts.list();
     List<dev.pleach.dag.member.Member> found = new ArrayList<>();
     for (dev.pleach.dag.member.Member member : all) {
       if (nameOrId.equalsIgnoreCase(name(member))) {
@@ -524,8 +581,8 @@ public final class Members {
       found.removeIf(
           member -> !hasDeviceOrInvite(member)); // A member who lost all devices was re-invited.
     }
-    if (found.size() == 1) {
-      return found.get(0).id();
+    if (found.stream().map(one -> accounts.idOf(one.id())).distinct().count() == 1) {
+      return accounts.idOf(found.get(0).id());
     }
     if (found.isEmpty()) {
       throw new IllegalArgumentException(

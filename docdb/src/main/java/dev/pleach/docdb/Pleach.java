@@ -422,6 +422,35 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
+   * Durably creates a private database with a recovery link. A device that {@linkplain
+   * #join(Invite) joins} with the link outranks all other devices, so its removal of a stolen
+   * device or of the founder is final. Releases without recovery links cannot join the database.
+   */
+  public RecoverableDatabase createRecoverableDatabase(String owner) {
+    return createRecoverableDatabase(owner, false);
+  }
+
+  /**
+   * Calls {@link #createRecoverableDatabase(String)}, optionally with a {@linkplain
+   * #createPrivateDatabaseWithKeyPerCollection key per collection}.
+   */
+  public RecoverableDatabase createRecoverableDatabase(String owner, boolean hasKeyPerCollection) {
+    InviteSecret secret = Members.newSecret(options.entropy()).withKind(InviteSecret.Kind.RECOVERY);
+    return executor.runWrite(
+        () -> {
+          Database database =
+              joinDatabase(
+                  executor
+                      .await(
+                          () ->
+                              replica.createPrivateDatabase(
+                                  owner, hasKeyPerCollection, Optional.of(secret)))
+                      .database());
+          return new RecoverableDatabase(database, database.invite().withSecret(secret));
+        });
+  }
+
+  /**
    * Durably joins a database. From now on, and after each restart, the catalogue and the
    * collections are synced with every peer that has joined the same database. If the database is
    * already joined, the method just returns it.
@@ -440,7 +469,10 @@ public final class Pleach implements AutoCloseable {
    * again.
    *
    * <p>In a private database, this device becomes a member as soon as it reaches an existing
-   * member. Use {@link Database#awaitCollection} to wait for that.
+   * member. Use {@link Database#awaitCollection} to wait for that. A device that already belongs to
+   * another member keeps that member until the device {@linkplain Members#signOut signs out}: this
+   * method throws a {@link dev.pleach.replica.NotAllowedException}, or {@link Members#joinFailure}
+   * reports the conflict if the device has not received the invite's entry yet.
    *
    * <p>Addresses that no transport of this node can dial are ignored. The signalling servers and
    * the topic of the invite are ignored too, because they are configured with a transport.
@@ -515,7 +547,11 @@ public final class Pleach implements AutoCloseable {
         () ->
             replica
                 .members(database)
-                .thenCompose(members -> members.accept(secret.bytes(), device)));
+                .thenCompose(
+                    members ->
+                        secret.kind() == InviteSecret.Kind.RECOVERY
+                            ? members.recover(secret, device)
+                            : members.accept(secret.bytes(), device)));
   }
 
   /** Joins a database without blocking. See {@link #joinDatabase}. */

@@ -2,7 +2,6 @@ package dev.pleach.docdb;
 
 import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
@@ -79,18 +78,18 @@ class LostDeviceTest {
   }
 
   @Test
-  void removedDevice_newInvite_rejoinsWithAllItsWrites() {
+  void removedDevice_newInvite_rejoinsWithoutRevokedWrites() {
     network.cut(alice.peerId(), bob.peerId());
     bobTodos.insertOne(json("{'_id':'apart'}"));
     aliceDatabase.members().removeDevice(bob.peerId());
-    assertThatThrownBy(() -> aliceDatabase.members().grant("Bob", Role.WRITE, List.of()))
-        .hasMessageContaining("invite");
+
     Invite newInvite = aliceDatabase.members().invite(InviteTerms.of(Role.WRITE).withName("Bob"));
     network.mend(alice.peerId(), bob.peerId());
     bob.pleach().join(newInvite);
-    Eventually.contains(todos, json("{'_id':'apart'}"));
+    await("Bob has joined again").until(() -> bobTodos.findById("apart").isEmpty());
     bobTodos.insertOne(json("{'_id':'more'}"));
     Eventually.contains(todos, json("{'_id':'more'}"));
+    assertThat(todos.findById("apart")).isEmpty();
     aliceDatabase.members().grant("Bob", Role.READ, List.of());
     assertThat(aliceDatabase.members().list())
         .filteredOn(member -> member.role().equals(Optional.of(Role.READ)))

@@ -10,11 +10,13 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Device;
 import dev.pleach.dag.member.Extension;
 import dev.pleach.dag.member.Founding;
+import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.MemberEntries;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.OpenDecision;
 import dev.pleach.dag.member.Role;
+import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.engine.RevokedWriteScan;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -214,6 +217,39 @@ public final class MembersHandle {
   }
 
   /**
+   * Makes this device the owner device with the highest rank, as soon as the device has the member
+   * log. The secret is not stored, so a restart before that time requires another call.
+   */
+  public CompletionStage<Void> recover(InviteSecret secret, String name) {
+    return executor
+        .call(
+            () -> {
+              engine.members().recover(engine.memberLog(database), secret, name);
+              return true;
+            })
+        .thenAccept(done -> {});
+  }
+
+  /**
+   * Removes this device, and deletes its unused invites. Writes no entry if the device has no role.
+   */
+  public CompletionStage<Void> signOut() {
+    return executor
+        .call(
+            () -> {
+              LocalMemberLog log = engine.memberLog(database);
+              log.deleteUnusedInvites();
+              log.recovery().finish(Optional.empty());
+              return log.role().map(any -> log.self());
+            })
+        .thenCompose(
+            self ->
+                self.isPresent()
+                    ? removeDevice(self.get())
+                    : CompletableFuture.completedFuture(null));
+  }
+
+  /**
    * Appends entries to the member log atomically.
    *
    * @param entries creates the entries; called once, on the engine thread
@@ -246,7 +282,10 @@ public final class MembersHandle {
     return engine
         .writeMembers(
             database,
-            log -> engine.revocations().assign(log, member, role, allowedScopes, incompleteScopes))
+            log ->
+                engine
+                    .revocations()
+                    .assignAccount(log, member, role, allowedScopes, incompleteScopes))
         .thenAccept(done -> {});
   }
 
@@ -271,9 +310,13 @@ public final class MembersHandle {
 
   /** Creates the genesis entry of a new private database that this device owns. */
   static Founding createGenesisEntry(
-      ReplicaPorts ports, AuthorId author, String name, boolean hasKeyPerCollection) {
+      ReplicaPorts ports,
+      AuthorId author,
+      String name,
+      boolean hasKeyPerCollection,
+      Optional<InviteSecret> recovery) {
     return MemberEntries.found(
-        ports.keys().peerKey(), author, name, hasKeyPerCollection, ports.entropy()::fill);
+        ports.keys().peerKey(), author, name, hasKeyPerCollection, recovery, ports.entropy()::fill);
   }
 
   /** Writes the genesis entry to the member log. */

@@ -14,6 +14,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerAddress;
@@ -368,8 +369,19 @@ public final class Replica implements AutoCloseable {
    */
   public CompletionStage<MembersHandle> createPrivateDatabase(
       String name, boolean hasKeyPerCollection) {
+    return createPrivateDatabase(name, hasKeyPerCollection, Optional.empty());
+  }
+
+  /**
+   * Creates a private database, optionally with a random secret for {@link MembersHandle#recover}.
+   */
+  public CompletionStage<MembersHandle> createPrivateDatabase(
+      String name, boolean hasKeyPerCollection, Optional<InviteSecret> recovery) {
     return executor
-        .call(() -> MembersHandle.createGenesisEntry(ports, authorId(), name, hasKeyPerCollection))
+        .call(
+            () ->
+                MembersHandle.createGenesisEntry(
+                    ports, authorId(), name, hasKeyPerCollection, recovery))
         .thenCompose(genesis -> MembersHandle.writeGenesisEntry(this::members, genesis));
   }
 

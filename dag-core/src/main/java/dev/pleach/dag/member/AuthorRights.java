@@ -8,6 +8,7 @@ import dev.pleach.dag.ScopeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,9 +31,12 @@ public final class AuthorRights {
   AuthorRights(MemberState state, AuthorId author, ScopeId scope) {
     this.state = state;
     this.scope = scope;
-    DeviceRecord found = state.device(author).map(state.devices()::get).orElse(null);
+    DeviceRecord found =
+        Optional.ofNullable(state.authors().get(author)).map(state.devices()::get).orElse(null);
     if (found != null) {
-      for (Digest subject : List.of(found.member().digest(), Revocations.subjectOf(found.key()))) {
+      for (Digest subject :
+          List.of(
+              state.memberOf(author).orElseThrow().digest(), Revocations.subjectOf(found.key()))) {
         Revocations all = state.adminRecords().about(subject);
         all.decisions().stream()
             .filter(one -> !one.laterAuthors().contains(author))
@@ -43,7 +47,10 @@ public final class AuthorRights {
     writes =
         found == null
             ? Seen.NONE
-            : findWrites(found, Objects.requireNonNull(state.memberRecords().get(found.member())));
+            : findWrites(
+                found,
+                Objects.requireNonNull(
+                    state.memberRecords().get(state.memberOf(author).orElseThrow())));
   }
 
   /** Returns the blocks that count as writes. */
@@ -62,7 +69,7 @@ public final class AuthorRights {
         decisions.stream()
             .filter(
                 one ->
-                    one.subject().equals(row.member().digest())
+                    one.subject().equals(member.origin().cid().digest())
                         ? !member.mayWrite(scope)
                         : one.isCurrent() || !row.isActive())
             .filter(one -> one.deniesWriting(scope) && one.isDecided(scope))

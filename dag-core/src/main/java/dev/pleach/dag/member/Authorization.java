@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param invite the invite with which the device joined; empty for the device that created the
  *     database
  * @param prerequisites the entries that the authorization depends on
+ * @param rank the {@linkplain Recovery#rankOf rank} of the device
  */
 record Authorization(
     PublicKey device,
@@ -29,13 +30,15 @@ record Authorization(
     EntryNode roleSince,
     EntryNode deviceSince,
     Optional<EntryNode> invite,
-    List<EntryNode> prerequisites) {
+    List<EntryNode> prerequisites,
+    long rank) {
   /**
-   * Orders members by seniority: owners, then admins, then all others. Within a group, the member
-   * who entered the group earlier is senior.
+   * Orders members by seniority: recovered devices by rank, then owners, then admins, then all
+   * others. Within a group, the member who entered the group earlier is senior.
    */
   private static final Comparator<Authorization> BY_MEMBER_SENIORITY =
-      Comparator.comparing(
+      Comparator.comparingLong(Authorization::rank)
+          .thenComparing(
               (Authorization authorization) ->
                   authorization.role.mayInvite() ? authorization.role : Role.RELAY)
           .reversed()

@@ -4,6 +4,7 @@ import dev.pleach.dag.Cid;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,7 +31,7 @@ final class ConcurrentEntryResolver implements CausalContext {
   private final Set<EntryNode> invalidated = new HashSet<>();
   private final EntryNode commonBase;
 
-  private ConcurrentEntryResolver(List<EntryNode> heads) {
+  private ConcurrentEntryResolver(List<EntryNode> heads, Function<EntryNode, MemberState> after) {
     PriorityQueue<EntryNode> pending = new PriorityQueue<>(Collections.reverseOrder());
     Set<EntryNode> queued = new HashSet<>(heads);
     pending.addAll(queued);
@@ -46,17 +47,35 @@ final class ConcurrentEntryResolver implements CausalContext {
     commonBase = pending.remove();
     regionNodes = new HashSet<>(nodes);
     Collections.reverse(nodes);
+    applyRanks(new RecoveryPrecedence(after));
     applyRevocations();
   }
 
   /** Returns the member state after the given entries and all their ancestors. */
   static MemberState merge(List<EntryNode> heads, Function<EntryNode, MemberState> after) {
-    ConcurrentEntryResolver region = new ConcurrentEntryResolver(heads);
+    ConcurrentEntryResolver region = new ConcurrentEntryResolver(heads, after);
     MemberState state = after.apply(region.commonBase);
     for (EntryNode node : region.nodes) {
       state = EntryApplier.apply(state, node, region);
     }
     return state;
+  }
+
+  private void applyRanks(RecoveryPrecedence precedence) {
+    List<EntryNode> ranked =
+        nodes.stream()
+            .filter(node -> RecoveryPrecedence.rankOf(node) > 0)
+            .sorted(Comparator.comparingLong(RecoveryPrecedence::rankOf).reversed())
+            .toList();
+    for (EntryNode winner : ranked) {
+      if (takesEffect(winner)
+          && invalidateIfConcurrent(
+              winner,
+              nodes.stream().filter(other -> precedence.overrides(winner, other)).toList())) {
+        invalidateDependents(
+            nodes.stream().filter(node -> node.authorization().isPresent()).toList());
+      }
+    }
   }
 
   private void applyRevocations() {
@@ -96,12 +115,17 @@ final class ConcurrentEntryResolver implements CausalContext {
     Authorization authorization = revocation.authorization().orElseThrow();
     List<EntryNode> juniors =
         affected.stream()
+            .filter(node -> RecoveryPrecedence.rankOf(node) <= authorization.rank())
             .filter(node -> node.authorization().orElseThrow().isRevokedBy(revocation.entry()))
             .filter(
                 node ->
                     authorization.isSelfRevocation(revocation.entry())
                         || authorization.isSeniorTo(node.authorization().orElseThrow()))
             .toList();
+    return invalidateIfConcurrent(revocation, juniors);
+  }
+
+  private boolean invalidateIfConcurrent(EntryNode revocation, List<EntryNode> juniors) {
     if (juniors.isEmpty()) {
       return false;
     }

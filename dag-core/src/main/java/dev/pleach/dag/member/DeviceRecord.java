@@ -119,7 +119,7 @@ record DeviceRecord(
     return isInvite && !usedBy.isEmpty() && !isReusable();
   }
 
-  private boolean isReusable() {
+  boolean isReusable() {
     return effectiveChange()
         .invite()
         .filter(

@@ -19,6 +19,24 @@ sealed interface Entry {
       boolean hasKeyPerCollection,
       DeviceCertificate certificate,
       SealedName name,
+      WrappedKey wrappedKey,
+      Optional<RecoveryKey> recoveryKey)
+      implements Entry {}
+
+  /** The Ed25519 key and the X25519 key that are derived from the secret of a recovery link. */
+  record RecoveryKey(PublicKey key, byte[] point) {}
+
+  /**
+   * Makes a device the owner device with the highest rank.
+   *
+   * @param member the member of the device, or empty if the entry adds a member
+   */
+  record Recover(
+      long generation,
+      Optional<Cid> member,
+      Signature proof,
+      DeviceCertificate certificate,
+      SealedName name,
       WrappedKey wrappedKey)
       implements Entry {}
 

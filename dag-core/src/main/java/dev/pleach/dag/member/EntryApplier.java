@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -26,6 +27,8 @@ final class EntryApplier {
   private PersistentHashMap<Cid, MemberRecord> members;
   private KeyHistory keys;
   private AdminRecords adminRecords;
+  private Rejoins rejoins;
+  private Optional<Recovery> recovery;
   private CollectionKeyState collectionKeys;
   private MemberState.@Nullable PublishedScopes publishedScopes;
 
@@ -38,6 +41,8 @@ final class EntryApplier {
     this.members = before.memberRecords();
     this.keys = before.keys();
     this.adminRecords = before.adminRecords();
+    this.rejoins = before.rejoins();
+    this.recovery = before.recovery();
     this.collectionKeys = before.collectionKeys();
     this.publishedScopes = before.publishedScopes();
   }
@@ -66,6 +71,8 @@ final class EntryApplier {
             applier.keys,
             applier.collectionKeys,
             applier.adminRecords,
+            applier.rejoins,
+            applier.recovery,
             applier.publishedScopes);
     boolean leavesNoOwner =
         isRevocation && before.affectsOwner(entry) && after.ownerDevices().isEmpty();
@@ -81,7 +88,13 @@ final class EntryApplier {
       inviteDevice(invite);
     } else if (entry instanceof Entry.Join join) {
       join(join);
+    } else if (entry instanceof Entry.Recover recover) {
+      recover(recover);
     } else if (entry instanceof Entry.Author author) {
+      DeviceRecord device = requirePresent(devices.get(author.certificate().device()));
+      rejoins =
+          rejoins.withAuthorEntry(
+              device, requirePresent(members.get(device.member())), node, context);
       bindAuthor(author.certificate());
     } else if (entry instanceof Entry.AssignRole decide) {
       MemberRecord row = requirePresent(members.get(decide.member()));
@@ -114,17 +127,25 @@ final class EntryApplier {
             : CollectionKeyState.SINGLE_KEY;
     addMember(begin.name(), Role.OWNER, ALL_SCOPES, Optional.empty());
     DeviceRecord device = DeviceRecord.device(begin.certificate(), begin.name());
-    applyChange(
-        device,
-        new DeviceRecord.Change(node, true, node.cid(), Optional.empty()),
-        RevocationCutoff.NONE);
+    DeviceRecord.Change change = new DeviceRecord.Change(node, true, node.cid(), Optional.empty());
+    applyChange(device, change, RevocationCutoff.NONE);
+    recovery =
+        begin
+            .recoveryKey()
+            .map(
+                key ->
+                    DeviceRecord.invite(
+                        key.key(), key.point(), begin.name(), OptionalLong.empty(), change))
+            .map(key -> new Recovery(key, 0));
     bindAuthor(begin.certificate());
     recordWrappedKey(begin.wrappedKey(), Set.of());
   }
 
   private void invite(Entry.Invite invite) {
     Authorization authorization = node.authorization().orElseThrow();
-    addMember(invite.name(), invite.role(), invite.scopes(), Optional.of(authorization.member()));
+    SealedName name =
+        node.account().map(members::get).map(MemberRecord::name).orElse(invite.name());
+    addMember(name, invite.role(), invite.scopes(), Optional.of(authorization.member()));
     DeviceRecord.Change change = new DeviceRecord.Change(node, true, node.cid(), Optional.of(node));
     invites =
         invites.put(
@@ -172,14 +193,50 @@ final class EntryApplier {
     DeviceRecord device =
         known != null ? known : DeviceRecord.device(join.certificate(), join.name());
     if (!device.isActive() || device.changes().isEmpty()) {
+      rejoins = rejoins.withJoin(device, node, adminRecords, context);
       DeviceRecord.Change inviteChange = invite.effectiveChange();
       applyChange(
           device,
-          new DeviceRecord.Change(node, invite.isActive(), invite.member(), inviteChange.invite()),
+          new DeviceRecord.Change(
+              node,
+              invite.isActive() && context.takesEffect(node),
+              invite.member(),
+              inviteChange.invite()),
           RevocationCutoff.NONE);
     }
     bindAuthor(join.certificate());
     recordWrappedKey(join.wrappedKey(), Set.of());
+  }
+
+  /**
+   * Applies a recovery. The entry assigns the role again, so that the role depends on no earlier
+   * grant.
+   */
+  private void recover(Entry.Recover entry) {
+    recovery = recovery.map(old -> old.with(entry));
+    boolean takesEffect = context.takesEffect(node);
+    Cid member = entry.member().orElse(node.cid());
+    if (entry.member().isEmpty()) {
+      addMember(entry.name(), Role.OWNER, ALL_SCOPES, Optional.empty());
+    } else if (takesEffect) {
+      RoleAssignment owner = new RoleAssignment(node, Optional.of(Role.OWNER), ALL_SCOPES);
+      members =
+          members.put(
+              member,
+              requirePresent(members.get(member)).with(owner, RevocationCutoff.NONE, context));
+    }
+    DeviceRecord known = devices.get(entry.certificate().device());
+    if (known != null && !known.isActive()) {
+      rejoins = rejoins.withJoin(known, node, adminRecords, context);
+    }
+    if (known == null || takesEffect) {
+      applyChange(
+          known != null ? known : DeviceRecord.device(entry.certificate(), entry.name()),
+          new DeviceRecord.Change(node, takesEffect, member, Optional.empty()),
+          RevocationCutoff.NONE);
+    }
+    bindAuthor(entry.certificate());
+    recordWrappedKey(entry.wrappedKey(), Set.of());
   }
 
   /**
@@ -217,7 +274,9 @@ final class EntryApplier {
     invites = invites.put(id, invite.with(change, cutoff, context));
     for (PublicKey user : invite.usedBy()) {
       DeviceRecord device = requirePresent(devices.get(user));
-      if (device.isActive() && !context.happenedBefore(device.effectiveChange().node(), node)) {
+      if (device.isActive()
+          && Recovery.generationOf(device) == 0
+          && !context.happenedBefore(device.effectiveChange().node(), node)) {
         removeDevice(device, cutoff);
       }
     }
@@ -233,7 +292,9 @@ final class EntryApplier {
    * the log binds it to.
    */
   private void bindAuthor(DeviceCertificate certificate) {
-    adminRecords = adminRecords.withAuthor(certificate.device(), node, context);
+    if (!rejoins.retiredAuthors().containsKey(node.author())) {
+      adminRecords = adminRecords.withAuthor(certificate.device(), node, context);
+    }
     if (!authors.containsKey(node.author())) {
       authors = authors.put(node.author(), certificate.device());
       DeviceRecord device = requirePresent(devices.get(certificate.device()));

@@ -40,6 +40,9 @@ final class EntryCodec {
   private static final int GENESIS_KEY_PER_COLLECTION = 11;
   private static final int LABEL = 12;
   private static final int SHARE = 13;
+  private static final int GENESIS_RECOVERABLE = 14;
+  private static final int GENESIS_RECOVERABLE_KEY_PER_COLLECTION = 15;
+  private static final int RECOVER = 16;
 
   private static final int FORMER_KEY_BYTES =
       ContentKey.ID_BYTES + SivCipher.IV_BYTES + ContentKey.BYTES;
@@ -60,14 +63,15 @@ final class EntryCodec {
 
   private static Entry read(CborReader in) {
     in.startList();
-    int kind = (int) in.int64("kind of entry", 0, SHARE);
+    int kind = (int) in.int64("kind of entry", 0, RECOVER);
     Entry entry =
         switch (kind) {
-          case GENESIS, GENESIS_KEY_PER_COLLECTION -> {
-            DeviceCertificate certificate = readCertificate(in);
-            yield new Entry.Genesis(
-                kind != GENESIS, certificate, name(in, certificate.device()), readWrappedKey(in));
-          }
+          case GENESIS,
+              GENESIS_KEY_PER_COLLECTION,
+              GENESIS_RECOVERABLE,
+              GENESIS_RECOVERABLE_KEY_PER_COLLECTION ->
+              readGenesis(in, kind);
+          case RECOVER -> readRecovery(in);
           case INVITE -> invite(in);
           case INVITE_DEVICE, INVITE_DEVICE_REUSABLE ->
               new Entry.InviteDevice(
@@ -98,6 +102,56 @@ final class EntryCodec {
     return entry;
   }
 
+  private static Entry readGenesis(CborReader in, int kind) {
+    DeviceCertificate certificate = readCertificate(in);
+    return new Entry.Genesis(
+        kind == GENESIS_KEY_PER_COLLECTION || kind == GENESIS_RECOVERABLE_KEY_PER_COLLECTION,
+        certificate,
+        name(in, certificate.device()),
+        readWrappedKey(in),
+        kind < GENESIS_RECOVERABLE
+            ? Optional.empty()
+            : Optional.of(new Entry.RecoveryKey(publicKey(in), point(in))));
+  }
+
+  private static void writeGenesis(CborWriter out, Entry.Genesis begin) {
+    if (begin.recoveryKey().isPresent()) {
+      start(
+          out,
+          begin.hasKeyPerCollection()
+              ? GENESIS_RECOVERABLE_KEY_PER_COLLECTION
+              : GENESIS_RECOVERABLE,
+          5);
+    } else {
+      start(out, begin.hasKeyPerCollection() ? GENESIS_KEY_PER_COLLECTION : GENESIS, 3);
+    }
+    out.bytes(begin.certificate().bytes())
+        .bytes(begin.name().bytes())
+        .bytes(begin.wrappedKey().bytes());
+    begin.recoveryKey().ifPresent(key -> out.bytes(key.key().bytes()).bytes(key.point()));
+  }
+
+  private static Entry readRecovery(CborReader in) {
+    long generation = in.int64("generation", 1, Integer.MAX_VALUE);
+    Optional<Cid> member = Optional.empty();
+    if (in.atNull()) {
+      in.nil();
+    } else {
+      member = Optional.of(readBlockCid(in));
+    }
+    Signature proof = Signature.of(in.bytesOf("proof", Signature.BYTES));
+    DeviceCertificate certificate = readCertificate(in);
+    return new Entry.Recover(
+        generation, member, proof, certificate, name(in, certificate.device()), readWrappedKey(in));
+  }
+
+  private static void writeRecovery(CborWriter out, Entry.Recover recovery) {
+    start(out, RECOVER, 6).int64(recovery.generation());
+    recovery.member().ifPresentOrElse(id -> out.bytes(id.digest().bytes()), out::nil);
+    out.bytes(recovery.proof().bytes()).bytes(recovery.certificate().bytes());
+    out.bytes(recovery.name().bytes()).bytes(recovery.wrappedKey().bytes());
+  }
+
   private static Entry invite(CborReader in) {
     Role role = role(in);
     SortedSet<ScopeId> scopes = scopes(in);
@@ -109,10 +163,9 @@ final class EntryCodec {
 
   private static void write(CborWriter out, Entry entry) {
     if (entry instanceof Entry.Genesis begin) {
-      start(out, begin.hasKeyPerCollection() ? GENESIS_KEY_PER_COLLECTION : GENESIS, 3);
-      out.bytes(begin.certificate().bytes())
-          .bytes(begin.name().bytes())
-          .bytes(begin.wrappedKey().bytes());
+      writeGenesis(out, begin);
+    } else if (entry instanceof Entry.Recover recovery) {
+      writeRecovery(out, recovery);
     } else if (entry instanceof Entry.Invite invite) {
       start(out, INVITE, 7).int64(invite.role().ordinal());
       scopes(out, invite.scopes());

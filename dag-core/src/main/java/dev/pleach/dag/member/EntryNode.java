@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param authorization the authorization with which the entry was written, if the entry grants or
  *     revokes permissions
+ * @param account the account to which an invite links its member
  */
 record EntryNode(
     Cid cid,
@@ -21,7 +22,8 @@ record EntryNode(
     AuthorId author,
     List<EntryNode> links,
     Entry entry,
-    Optional<Authorization> authorization)
+    Optional<Authorization> authorization,
+    Optional<Cid> account)
     implements Comparable<EntryNode> {
   private static final Comparator<EntryNode> ORDER =
       Comparator.comparingLong(EntryNode::height).thenComparing(EntryNode::cid);

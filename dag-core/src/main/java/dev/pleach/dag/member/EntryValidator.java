@@ -47,6 +47,9 @@ final class EntryValidator {
     if (entry instanceof Entry.Join join) {
       return checkJoin(join);
     }
+    if (entry instanceof Entry.Recover recovery) {
+      return checkRecovery(recovery);
+    }
     if (entry instanceof Entry.Author binding) {
       return checkAuthorBinding(binding.certificate());
     }
@@ -72,10 +75,10 @@ final class EntryValidator {
       return checkInvite(invite.point(), invite.wrappedKey());
     }
     if (entry instanceof Entry.AssignRole decide) {
-      return checkRoleAssignment(decide);
+      return checkRoleAssignment(decide).or(() -> checkRank(entry, authorization.get()));
     }
     if (entry instanceof Entry.RemoveDevice removal) {
-      return checkDeviceRemoval(removal);
+      return checkDeviceRemoval(removal).or(() -> checkRank(entry, authorization.get()));
     }
     if (entry instanceof Entry.RevokeInvite revocation) {
       return checkInviteRevocation(revocation);
@@ -110,6 +113,11 @@ final class EntryValidator {
     required.flatMap(member::since).ifPresent(prerequisites::add);
     Optional<EntryNode> invite = device.effectiveChange().invite();
     invite.filter(node -> node.entry() instanceof Entry.InviteDevice).ifPresent(prerequisites::add);
+    long rank = Recovery.rankOf(before, device.key());
+    if (rank > 0) {
+      prerequisites.clear(); // The recovery key gives the role, so no earlier grant is needed.
+    }
+    prerequisites.add(device.effectiveChange().node());
     EntryNode roleSince =
         role.get().mayInvite() ? member.since(role.get()).orElse(member.origin()) : member.origin();
     return Optional.of(
@@ -121,7 +129,8 @@ final class EntryValidator {
             roleSince,
             device.effectiveChange().node(),
             invite,
-            List.copyOf(prerequisites)));
+            List.copyOf(prerequisites),
+            rank));
   }
 
   /**
@@ -250,6 +259,30 @@ final class EntryValidator {
       return reject("not signed by the key of the invite");
     }
     return checkCertificate(join.certificate()).or(() -> checkWrappedKey(join.wrappedKey()));
+  }
+
+  private Optional<String> checkRecovery(Entry.Recover entry) {
+    return before
+        .recovery()
+        .map(recovery -> recovery.validate(database, before, author, entry))
+        .orElseGet(() -> reject("the database has no recovery key"))
+        .or(() -> checkCertificate(entry.certificate()))
+        .or(() -> checkWrappedKey(entry.wrappedKey()));
+  }
+
+  private Optional<String> checkRank(Entry entry, Authorization authorization) {
+    long required = 0;
+    if (entry instanceof Entry.RemoveDevice removal) {
+      required = Recovery.rankOf(before, removal.device());
+    } else if (entry instanceof Entry.AssignRole decide
+        && !decide.role().equals(Optional.of(Role.OWNER))) {
+      required = Recovery.rankOf(before, decide.member());
+    }
+    return authorization.rank() < required
+        ? reject(
+            "a device that has used the recovery link outranks this device; join with the"
+                + " recovery link on this device first")
+        : VALID;
   }
 
   private Optional<String> checkAuthorBinding(DeviceCertificate certificate) {

@@ -11,10 +11,22 @@ public final class InviteSecret {
   /** The length of the secret, in bytes. */
   public static final int BYTES = 32;
 
-  private final byte[] bytes;
+  /** The purpose of a secret, which determines the format of its link. */
+  public enum Kind {
+    /** Admits a device to a database without a recovery key. */
+    INVITE,
+    /** Admits a device to a database with a recovery key. Earlier releases reject the link. */
+    INVITE_TO_RECOVERABLE,
+    /** Is the recovery key of a database. A device never stores such a secret. */
+    RECOVERY
+  }
 
-  private InviteSecret(byte[] bytes) {
+  private final byte[] bytes;
+  private final Kind kind;
+
+  private InviteSecret(byte[] bytes, Kind kind) {
     this.bytes = bytes;
+    this.kind = kind;
   }
 
   /**
@@ -27,7 +39,17 @@ public final class InviteSecret {
       throw new IllegalArgumentException(
           "the secret of an invite has " + BYTES + " bytes, got " + bytes.length);
     }
-    return new InviteSecret(bytes.clone());
+    return new InviteSecret(bytes.clone(), Kind.INVITE);
+  }
+
+  /** Returns a secret with the same bytes and the given kind. The kind does not affect equality. */
+  public InviteSecret withKind(Kind value) {
+    return new InviteSecret(bytes, value);
+  }
+
+  /** Returns the purpose of this secret. */
+  public Kind kind() {
+    return kind;
   }
 
   /** Returns a copy of the bytes. */

@@ -86,6 +86,8 @@ public final class Keyring {
       unwrapAndAdd(database, invite.wrappedKey());
     } else if (entry instanceof Entry.Join join) {
       unwrapAndAdd(database, join.wrappedKey());
+    } else if (entry instanceof Entry.Recover recovery) {
+      unwrapAndAdd(database, recovery.wrappedKey());
     } else if (entry instanceof Entry.Key key) {
       int id = key.wrappedKey().id();
       locked.computeIfAbsent(id, keyId -> new ArrayList<>()).addAll(key.formerKeys());

@@ -87,17 +87,41 @@ public final class MemberEntries {
       String name,
       boolean hasKeyPerCollection,
       Consumer<byte[]> random) {
+    return found(peerKey, author, name, hasKeyPerCollection, Optional.empty(), random);
+  }
+
+  /**
+   * Creates the genesis entry of a private database, optionally with a recovery key.
+   *
+   * @param recovery the secret for {@link #recover}; the entry contains only its public keys
+   */
+  public static Founding found(
+      SigningKey peerKey,
+      AuthorId author,
+      String name,
+      boolean hasKeyPerCollection,
+      Optional<InviteSecret> recovery,
+      Consumer<byte[]> random) {
+    Optional<Entry.RecoveryKey> recoveryKey =
+        recovery
+            .map(InviteSecret::bytes)
+            .map(
+                seed ->
+                    new Entry.RecoveryKey(
+                        SigningKey.ofSeed(seed).publicKey(), AgreementKey.ofSeed(seed).point()));
     ContentKey key = newContentKey(random);
     DeviceCertificate certificate =
         DeviceCertificate.sign(DeviceCertificate.NO_DATABASE, peerKey, author);
+    List<byte[]> points = new ArrayList<>(List.of(certificate.point()));
+    recoveryKey.ifPresent(one -> points.add(one.point()));
     byte[] entry =
         EntryCodec.encode(
             new Entry.Genesis(
                 hasKeyPerCollection,
                 certificate,
                 SealedName.encrypt(key, certificate.device(), name),
-                WrappedKey.wrap(
-                    DeviceCertificate.NO_DATABASE, key, List.of(certificate.point()), random)));
+                WrappedKey.wrap(DeviceCertificate.NO_DATABASE, key, points, random),
+                recoveryKey));
     return new Founding(MemberLog.databaseIdOf(entry), entry);
   }
 
@@ -117,6 +141,43 @@ public final class MemberEntries {
       OptionalLong expiresMillis,
       String name,
       byte[] inviteSeed) {
+    return inviteEntry(
+        state,
+        role,
+        allowedScopes,
+        expiresMillis,
+        key -> encryptName(state, key, name),
+        inviteSeed);
+  }
+
+  /**
+   * Creates an entry with which an admin invites a device to the account of a member. Call {@link
+   * #newKey} afterwards.
+   */
+  public byte[] inviteToAccount(
+      MemberState state, Cid member, OptionalLong expiresMillis, byte[] inviteSeed) {
+    Cid account = new Accounts(state).idOf(member);
+    MemberRecord row = state.memberRecords().get(account);
+    if (row == null || row.role().isEmpty()) {
+      throw new IllegalStateException(
+          "the member was removed; grant a role first, or invite a new member");
+    }
+    return inviteEntry(
+        state,
+        row.role().orElseThrow(),
+        row.scopes(),
+        expiresMillis,
+        key -> AccountLink.encode(key, account),
+        inviteSeed);
+  }
+
+  private byte[] inviteEntry(
+      MemberState state,
+      Role role,
+      Set<ScopeId> allowedScopes,
+      OptionalLong expiresMillis,
+      Function<PublicKey, SealedName> name,
+      byte[] inviteSeed) {
     boolean readsAll = role.mayWrite() || role.mayRead() && allowedScopes.isEmpty();
     PublicKey key = SigningKey.ofSeed(inviteSeed).publicKey();
     byte[] point = AgreementKey.ofSeed(inviteSeed).point();
@@ -128,7 +189,7 @@ public final class MemberEntries {
             expiresMillis,
             key,
             point,
-            encryptName(state, key, name),
+            name.apply(key),
             readsAll ? wrapCurrentKey(state, point) : WrappedKey.NONE));
   }
 
@@ -194,6 +255,35 @@ public final class MemberEntries {
     }
     throw new IllegalStateException(
         rejection.orElse("the log has no such invite here yet; wait for it, or ask for a new one"));
+  }
+
+  /**
+   * Creates the entry that makes this device the owner device with the highest rank.
+   *
+   * @throws IllegalStateException if the seed is not the recovery key of the database, or if this
+   *     device belongs to a member who is no owner
+   */
+  public byte[] recover(MemberLog log, byte[] recoverySeed, String name) {
+    MemberState state = log.now();
+    Recovery recovery =
+        state
+            .recovery()
+            .orElseThrow(() -> new IllegalStateException("the database has no recovery key"));
+    keys.addInvite(recoverySeed);
+    keys.read(log);
+    DeviceCertificate certificate = DeviceCertificate.sign(database, peerKey, author);
+    PublicKey device = certificate.device();
+    Optional<Cid> member = recovery.memberFor(state, device);
+    return validateAndEncode(
+        state,
+        new Entry.Recover(
+            recovery.generation() + 1,
+            member,
+            SigningKey.ofSeed(recoverySeed)
+                .sign(recovery.signedBytes(database, device, author, member)),
+            certificate,
+            encryptName(state, device, name),
+            wrapCurrentKey(state, certificate.point())));
   }
 
   /**
@@ -370,7 +460,7 @@ public final class MemberEntries {
    * and for all readers that are missing the same keys.
    */
   private Optional<byte[]> share(MemberState state, boolean isForAll, long nowMillis) {
-    Optional<Cid> own = state.memberId(author);
+    Optional<Cid> own = state.memberOf(author);
     List<CollectionKeyState.MissingKeys> allMissing =
         state.keyProblems().missingCollectionKeys().stream()
             .filter(missing -> isUnexpired(missing.reader(), nowMillis))

@@ -98,6 +98,7 @@ public final class MemberLog {
 
   private Optional<String> refusal(Entry.Genesis begin, Block block) {
     return databaseIdOf(block.payload()).equals(database)
+            && begin.recoveryKey().map(key -> AgreementKey.isUsable(key.point())).orElse(true)
             && begin.certificate().isValidFor(DeviceCertificate.NO_DATABASE, block.author())
         ? Optional.empty()
         : Optional.of("the first entry belongs to another database");
@@ -150,7 +151,8 @@ public final class MemberLog {
             entry,
             changesPermissions
                 ? new EntryValidator(database, before, block.author()).authorization(entry)
-                : Optional.empty());
+                : Optional.empty(),
+            AccountLink.decode(entry, before));
     nodes.put(node.cid(), node);
     stateAfter.put(node.cid(), EntryApplier.apply(before, node, CausalContext.SEQUENTIAL));
     insertionOrder.add(node);

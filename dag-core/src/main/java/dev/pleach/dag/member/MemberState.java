@@ -39,6 +39,8 @@ public final class MemberState {
           KeyHistory.EMPTY,
           CollectionKeyState.SINGLE_KEY,
           AdminRecords.EMPTY,
+          Rejoins.NONE,
+          Optional.empty(),
           null);
 
   private final PersistentHashMap<AuthorId, PublicKey> authors;
@@ -48,6 +50,8 @@ public final class MemberState {
   private final KeyHistory keys;
   private final CollectionKeyState collectionKeys;
   private final AdminRecords adminRecords;
+  private final Rejoins rejoins;
+  private final Optional<Recovery> recovery;
   private final @Nullable PublishedScopes scopes;
 
   /** Computed lazily. Threads that race compute the same value. */
@@ -64,6 +68,8 @@ public final class MemberState {
       KeyHistory keys,
       CollectionKeyState collectionKeys,
       AdminRecords adminRecords,
+      Rejoins rejoins,
+      Optional<Recovery> recovery,
       @Nullable PublishedScopes scopes) {
     this.authors = authors;
     this.devices = devices;
@@ -71,6 +77,8 @@ public final class MemberState {
     this.members = members;
     this.keys = keys;
     this.adminRecords = adminRecords;
+    this.rejoins = rejoins;
+    this.recovery = recovery;
     this.collectionKeys = collectionKeys;
     this.scopes = scopes;
   }
@@ -163,7 +171,7 @@ public final class MemberState {
     return found;
   }
 
-  private boolean isOpen(DeviceRecord invite) {
+  boolean isOpen(DeviceRecord invite) {
     return !invite.isSpent() && invite.isActive() && !hasExpired(invite);
   }
 
@@ -172,6 +180,19 @@ public final class MemberState {
     return row.isInvite()
         && row.expiresMillis().isPresent()
         && adminRecords.expiredInvites().containsKey(row.effectiveChange().node().cid());
+  }
+
+  /** Returns true if the database was created with a recovery key. */
+  public boolean hasRecoveryKey() {
+    return recovery.isPresent();
+  }
+
+  Optional<Recovery> recovery() {
+    return recovery;
+  }
+
+  Rejoins rejoins() {
+    return rejoins;
   }
 
   AdminRecords adminRecords() {
@@ -191,18 +212,28 @@ public final class MemberState {
 
   /**
    * Returns the peer key of the device that signs with this key, even if the device was removed.
+   * Returns empty once a removed device has joined again with another key.
    */
   public Optional<PublicKey> device(AuthorId author) {
-    return Optional.ofNullable(authors.get(author));
+    return rejoins.retiredAuthors().containsKey(author)
+        ? Optional.empty()
+        : Optional.ofNullable(authors.get(author));
   }
 
   /**
    * Returns the id of the member whose device signs with this key, even if the device was removed.
+   * All devices of an account have the same id.
    */
   public Optional<Cid> memberId(AuthorId author) {
-    PublicKey key = authors.get(author);
-    DeviceRecord device = key == null ? null : devices.get(key);
-    return device == null ? Optional.empty() : Optional.of(device.member());
+    return memberOf(author).map(id -> requireMember(id).origin().account().orElse(id));
+  }
+
+  /** Returns the primary or linked member that an author key belongs to. */
+  Optional<Cid> memberOf(AuthorId author) {
+    Rejoins.RetiredAuthor retired = rejoins.retiredAuthors().get(author);
+    return retired != null
+        ? Optional.of(retired.member())
+        : device(author).map(devices::get).map(DeviceRecord::member);
   }
 
   /**
@@ -216,8 +247,9 @@ public final class MemberState {
     List<MemberRecord> rows = new ArrayList<>();
     members.forEach(rows::add);
     rows.sort(Comparator.comparing(MemberRecord::origin));
+    Map<Cid, List<Device>> former = rejoins.formerDevices(this);
     return rows.stream()
-        .map(row -> member(row, byMember.getOrDefault(row.origin().cid(), List.of())))
+        .map(row -> member(row, byMember.getOrDefault(row.origin().cid(), List.of()), former))
         .toList();
   }
 
@@ -234,7 +266,7 @@ public final class MemberState {
             own.add(device);
           }
         });
-    return Optional.of(member(row, own));
+    return Optional.of(member(row, own, rejoins.formerDevices(this)));
   }
 
   /** Returns the member who owns the device with this peer key, even if the device was removed. */
@@ -248,10 +280,10 @@ public final class MemberState {
     invites.forEach(action);
   }
 
-  private Member member(MemberRecord row, List<DeviceRecord> own) {
+  private Member member(MemberRecord row, List<DeviceRecord> own, Map<Cid, List<Device>> former) {
     List<DeviceRecord> sorted = new ArrayList<>(own);
     sorted.sort(Comparator.comparing(device -> device.effectiveChange().node()));
-    List<Device> devices = new ArrayList<>();
+    List<Device> devices = new ArrayList<>(former.getOrDefault(row.origin().cid(), List.of()));
     List<Cid> invites = new ArrayList<>();
     OptionalLong expires = OptionalLong.empty();
     for (DeviceRecord device : sorted) {
@@ -366,6 +398,14 @@ public final class MemberState {
             (row.isInvite() ? invitesWithoutKey : devicesWithoutKey).add(row);
           }
         });
+    recovery.ifPresent(
+        one -> {
+          long recipientId = AgreementKey.recipientId(one.key().point());
+          unauthorizedHolders.remove(recipientId);
+          if (!holders.contains(recipientId)) {
+            devicesWithoutKey.add(one.key());
+          }
+        });
     limited.sort(Comparator.comparing(row -> row.effectiveChange().node()));
     return new KeyDistributionProblems(
         !unauthorizedHolders.isEmpty() || collectionKeys.isKeyOutdated(),
@@ -404,6 +444,7 @@ public final class MemberState {
             readers.add(row);
           }
         });
+    recovery.ifPresent(one -> readers.add(one.key()));
     readers.sort(Comparator.comparing(row -> row.effectiveChange().node()));
     return readers;
   }

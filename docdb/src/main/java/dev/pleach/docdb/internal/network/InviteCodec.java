@@ -40,6 +40,14 @@ public final class InviteCodec {
 
   private static final int FORMAT_PRIVATE = 2;
   private static final int FORMAT_PRIVATE_WITH_SECRET = 3;
+
+  /** The kinds of secrets, in the order of their formats. */
+  private static final List<InviteSecret.Kind> KINDS =
+      List.of(
+          InviteSecret.Kind.INVITE,
+          InviteSecret.Kind.INVITE_TO_RECOVERABLE,
+          InviteSecret.Kind.RECOVERY);
+
   private static final int HEADER_BYTES = 1 + 32;
   private static final int CHECKSUM_BYTES = 4;
 
@@ -100,7 +108,7 @@ public final class InviteCodec {
     byte[] secret = invite.secret().map(InviteSecret::bytes).orElse(new byte[0]);
     int format =
         secret.length > 0
-            ? FORMAT_PRIVATE_WITH_SECRET
+            ? FORMAT_PRIVATE_WITH_SECRET + KINDS.indexOf(invite.secret().orElseThrow().kind())
             : invite.database().isPrivate() ? FORMAT_PRIVATE : FORMAT_PUBLIC;
     ByteBuffer bytes =
         ByteBuffer.allocate(HEADER_BYTES + secret.length + compressed.length + CHECKSUM_BYTES);
@@ -192,13 +200,13 @@ public final class InviteCodec {
         || checksum(bytes) != ByteBuffer.wrap(bytes).getInt(bytes.length - CHECKSUM_BYTES)) {
       throw invalidInvite();
     }
-    if (bytes[0] < FORMAT_PUBLIC || bytes[0] > FORMAT_PRIVATE_WITH_SECRET) {
+    if (bytes[0] < FORMAT_PUBLIC || bytes[0] >= FORMAT_PRIVATE_WITH_SECRET + KINDS.size()) {
       throw new IllegalArgumentException(
           "this invite was made by a later version of Pleach: update this device");
     }
     byte[] id = Arrays.copyOfRange(bytes, 1, HEADER_BYTES);
     int headerLength =
-        HEADER_BYTES + (bytes[0] == FORMAT_PRIVATE_WITH_SECRET ? InviteSecret.BYTES : 0);
+        HEADER_BYTES + (bytes[0] >= FORMAT_PRIVATE_WITH_SECRET ? InviteSecret.BYTES : 0);
     if (bytes.length < headerLength + CHECKSUM_BYTES) {
       throw invalidInvite();
     }
@@ -208,8 +216,10 @@ public final class InviteCodec {
             decompress(
                 ByteBuffer.wrap(
                     bytes, headerLength, bytes.length - headerLength - CHECKSUM_BYTES)));
-    return bytes[0] == FORMAT_PRIVATE_WITH_SECRET
-        ? invite.withSecret(InviteSecret.of(Arrays.copyOfRange(bytes, HEADER_BYTES, headerLength)))
+    return bytes[0] >= FORMAT_PRIVATE_WITH_SECRET
+        ? invite.withSecret(
+            InviteSecret.of(Arrays.copyOfRange(bytes, HEADER_BYTES, headerLength))
+                .withKind(KINDS.get(bytes[0] - FORMAT_PRIVATE_WITH_SECRET)))
         : invite;
   }
 

@@ -10,6 +10,7 @@ import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.CollectionSecret;
 import dev.pleach.dag.member.ContentKey;
 import dev.pleach.dag.member.Keyring;
@@ -39,6 +40,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +61,9 @@ public final class LocalMemberLog {
   private static final String INVITE_PREFIX = StoreSchema.Records.INVITES;
   private static final String CONFIRMED_PREFIX = StoreSchema.Records.CONFIRMED_JOINS;
   private static final int SECRET_BYTES = 32;
+  private static final String OTHER_MEMBER =
+      "the invite is for another member, and this device keeps its current member and role;"
+          + " sign out first, or use one data directory for each user";
 
   /**
    * The maximum number of documents that are remembered as not decryptable when they were merged.
@@ -75,6 +80,11 @@ public final class LocalMemberLog {
   private Keyring keys;
   private final Set<DocumentId> undecrypted = new HashSet<>();
   private final List<AcceptedInvite> invites = new ArrayList<>();
+  private final PendingRecovery recovery = new PendingRecovery();
+
+  /** The secret of the invite that was last accepted in this process. */
+  private Optional<byte[]> latestSecret = Optional.empty();
+
   private MemberLog log;
   private MemberState currentState;
   private Optional<DatabaseId> namingSecret = Optional.empty();
@@ -337,7 +347,79 @@ public final class LocalMemberLog {
 
   /** Returns the reason why this device has not joined yet, if it was invited. */
   public Optional<String> joinFailure() {
-    return joinFailure;
+    return recovery.failure().or(() -> isJoined() ? ignoredInvite() : joinFailure);
+  }
+
+  /**
+   * Returns a message if this device is a member, and has accepted an invite that may be for
+   * another member.
+   */
+  private Optional<String> ignoredInvite() {
+    Accounts accounts = new Accounts(state());
+    Stream<byte[]> open =
+        invites.stream()
+            .map(AcceptedInvite::secret)
+            .filter(secret -> accounts.isUsableInvite(secret, millis()));
+    if (Stream.concat(latestSecret.stream(), open)
+        .anyMatch(secret -> accounts.isInviteOfOtherAccount(secret, self()))) {
+      return Optional.of(OTHER_MEMBER);
+    }
+    return latestSecret
+        .filter(secret -> !state().hasInvite(secret))
+        .map(
+            any ->
+                "this device already belongs to a member, and has not yet learned which member"
+                    + " the invite is for");
+  }
+
+  public PendingRecovery recovery() {
+    return recovery;
+  }
+
+  /**
+   * Returns true if a removal applies to the current author key, and this device is about to join
+   * again or has done so.
+   */
+  public boolean needsNewAuthor() {
+    Accounts accounts = new Accounts(state());
+    if (role().isPresent()) {
+      return accounts.isRetired(author.get());
+    }
+    return state().member(self()).isPresent()
+        && state().memberId(author.get()).isPresent()
+        && !accounts.belongsToRemovedMember(self())
+        && (recovery.isReady() || hasUsableInvite());
+  }
+
+  /** Ignores the local clock, which may be wrong. */
+  private boolean hasUsableInvite() {
+    Accounts accounts = new Accounts(state());
+    return invites.stream()
+        .anyMatch(invite -> accounts.isUsableInvite(invite.secret(), Long.MIN_VALUE));
+  }
+
+  /**
+   * Deletes the accepted invites that this device has not used, so that the device does not join
+   * again by itself.
+   */
+  public void deleteUnusedInvites() {
+    Accounts accounts = new Accounts(state());
+    Predicate<AcceptedInvite> isUnused =
+        invite -> !accounts.isInviteUsedBy(invite.secret(), self());
+    List<StateRecord> deletions =
+        invites.stream()
+            .filter(isUnused)
+            .map(invite -> StateRecord.delete(inviteRecordName(invite.secret())))
+            .toList();
+    if (!deletions.isEmpty()) {
+      ports.store().commit(Batch.ofStates(deletions));
+      invites.removeIf(isUnused);
+    }
+    latestSecret = Optional.empty();
+  }
+
+  private String inviteRecordName(byte[] secret) {
+    return inviteRecordPrefix() + Digest.sha256(secret).hex();
   }
 
   /**
@@ -409,12 +491,17 @@ public final class LocalMemberLog {
     byte[] nameBytes = ownName.getBytes(StandardCharsets.UTF_8);
     byte[] value = Arrays.copyOf(secret, SECRET_BYTES + nameBytes.length);
     System.arraycopy(nameBytes, 0, value, SECRET_BYTES, nameBytes.length);
-    String record = inviteRecordPrefix() + Digest.sha256(secret).hex();
+    String record = inviteRecordName(secret);
     if (ports.store().states().get(record).isEmpty()) {
+      if (isJoined() && new Accounts(state()).isInviteOfOtherAccount(secret, self())) {
+        throw new NotAllowedException(OTHER_MEMBER);
+      }
       ports.store().commit(Batch.ofStates(List.of(StateRecord.put(record, value))));
       addInvite(value);
       isStateStale = true;
     }
+    latestSecret = Optional.of(secret);
+    recovery.finish(Optional.empty());
   }
 
   /** Returns an error message if this device belonged to a member and was removed. */
@@ -468,12 +555,26 @@ public final class LocalMemberLog {
       joinFailure = Optional.of("no member of the database has been reached yet");
       return Optional.empty();
     }
+    Accounts accounts = new Accounts(state());
+    if (accounts.belongsToRemovedMember(self()) && hasUsableInvite()) {
+      joinFailure =
+          Optional.of("waiting for an admin device to remove this device from its former member");
+      return accounts.removalRequests().contains(self())
+          ? Optional.empty()
+          : Optional.of(entries().author());
+    }
     for (AcceptedInvite invite : invites) {
       try {
         return Optional.of(entries().join(log, invite.secret(), invite.name()));
       } catch (IllegalStateException e) {
         isInviteRefused = state().hasInvite(invite.secret());
-        joinFailure = removalMessage().or(() -> Optional.of(String.valueOf(e.getMessage())));
+        String reason = String.valueOf(e.getMessage());
+        boolean isNew = !accounts.isInviteUsedBy(invite.secret(), self());
+        joinFailure =
+            Optional.of(
+                removalMessage()
+                    .map(removal -> isNew ? removal + " (" + reason + ")" : removal)
+                    .orElse(reason));
       }
     }
     return Optional.empty();

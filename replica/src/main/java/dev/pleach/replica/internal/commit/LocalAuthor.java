@@ -123,10 +123,10 @@ public final class LocalAuthor {
   }
 
   /**
-   * Switches to a new key, because the next write cannot continue an evicted chain of the current
-   * key.
+   * Switches to a new key, because the next write cannot continue an evicted or revoked chain of
+   * the current key.
    */
-  public void renewAfterEviction() {
+  public void retireKey() {
     store.commit(
         Batch.ofStates(
             List.of(

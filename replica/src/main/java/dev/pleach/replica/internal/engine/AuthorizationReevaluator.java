@@ -7,6 +7,7 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Seen;
@@ -106,7 +107,13 @@ final class AuthorizationReevaluator {
 
     boolean differs(AuthorId author, ScopeId scope) {
       return !before(author, scope).equals(now.counting(author, scope))
-          || hasOtherRoles(author, scope);
+          || hasOtherRoles(author, scope)
+          || isNewlyRetired(author);
+    }
+
+    /** A device shows its own revoked writes only until the device joins again. */
+    private boolean isNewlyRetired(AuthorId author) {
+      return new Accounts(now).isRetired(author) && !new Accounts(before).isRetired(author);
     }
 
     boolean hasOtherRoles(AuthorId author, ScopeId scope) {
@@ -117,6 +124,7 @@ final class AuthorizationReevaluator {
       Seen authorizedBefore = before(tip.author(), scope);
       Seen authorizedNow = now.counting(tip.author(), scope);
       return missingKeys.scopesWithNewKeys().contains(scope)
+          || (isNewlyRetired(tip.author()) && !coversTip(authorizedNow, tip))
           || !authorizedBefore.equals(authorizedNow)
               && !(coversTip(authorizedBefore, tip) && coversTip(authorizedNow, tip));
     }

@@ -223,6 +223,7 @@ public final class Engine {
   }
 
   private void addFurtherListeners() {
+    events.addListener(new AccountTasks(jobs, scopes, commits, revocations()));
     events.addListener(new AdminTasks(ports, jobs, scopes, links, commits, revocations()));
     events.addListener(
         new TransactionPeerCheck(ports.ticker(), jobs, local, histories, gate, releaser, links));
@@ -238,6 +239,7 @@ public final class Engine {
         scopes,
         authorization,
         commits,
+        author,
         this::joinForMemberLog,
         links::readvertise);
   }

@@ -6,15 +6,19 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.member.CollectionSecret;
+import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.access.MemberLogs;
+import dev.pleach.replica.internal.access.PendingRecovery;
+import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
@@ -57,12 +61,16 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
   private final Consumer<List<ScopeId>> offer;
   private final LocalCommitQueue commits;
   private final Entropy entropy;
+  private final LocalAuthor author;
   private final Set<DatabaseId> changedLogs = new LinkedHashSet<>();
 
   /** The databases for which this device has scheduled a write of missing log entries. */
   private final Set<DatabaseId> scheduledWrites = new HashSet<>();
 
   private final Set<DatabaseId> scheduledRetries = new HashSet<>();
+
+  /** The databases with a recovery key whose log has been in sync with a peer. */
+  private final Set<DatabaseId> syncedLogs = new HashSet<>();
 
   /** The scopes that their member log did not list when the log was last processed. */
   private final Set<ScopeId> unlisted = new HashSet<>();
@@ -86,9 +94,11 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
       Scopes scopes,
       AuthorizationReevaluator authorization,
       LocalCommitQueue commits,
+      LocalAuthor author,
       Consumer<ScopeMembership> join,
       Consumer<List<ScopeId>> offer) {
     this.commits = commits;
+    this.author = author;
     this.scheduler = scheduler;
     this.entropy = entropy;
     this.scopes = scopes;
@@ -175,7 +185,11 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
     if (change.documents().size() == 1) {
       scopes.logs().all().stream()
           .filter(log -> log.name().scope().equals(change.scope()))
-          .forEach(LocalMemberLog::invalidate);
+          .forEach(
+              log -> {
+                log.invalidate();
+                syncedLogs.remove(log.database());
+              });
     }
   }
 
@@ -213,14 +227,71 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
     changedLogs.add(database);
   }
 
+  private void joinIfInvited(LocalMemberLog log) {
+    try {
+      recoverIfReady(log);
+      renewAuthorIfNeeded(log);
+    } catch (NotAllowedException | StoreException e) {
+      LOG.warn("this device could not join a database: {}", e.getMessage());
+      scheduleRetry(log.database());
+      return;
+    }
+    if (log.isJoinPending()) {
+      boolean keepsAuthor = log.needsNewAuthor(); // The key store cannot renew its key.
+      // If a removal arrives before the edit runs, the next call renews the key and joins.
+      write(
+          log,
+          found ->
+              found.needsNewAuthor() && !keepsAuthor
+                  ? List.of()
+                  : found.createJoinEntry().stream().toList());
+    }
+  }
+
+  private void renewAuthorIfNeeded(LocalMemberLog log) {
+    if (log.needsNewAuthor()) {
+      author.retireKey();
+    }
+  }
+
+  /**
+   * Starts a recovery. A device that the log already lists writes the recovery at once.
+   *
+   * @throws NotAllowedException if the log does not allow the recovery
+   */
+  public void recover(LocalMemberLog log, InviteSecret secret, String name) {
+    log.recovery()
+        .start(
+            secret,
+            name,
+            log.state().member(log.self()).isPresent() || syncedLogs.contains(log.database()));
+    recoverIfReady(log);
+  }
+
+  private void recoverIfReady(LocalMemberLog log) {
+    PendingRecovery recovery = log.recovery();
+    if (!recovery.isReady()) {
+      return;
+    }
+    try {
+      renewAuthorIfNeeded(log);
+      commits.commitNow(
+          List.of(MemberLogEdits.appendEntries(log, recovery::createEntries)), List.of());
+      recovery.finish(Optional.empty());
+    } catch (RuntimeException e) {
+      recovery.finish(Optional.of("the recovery has failed: " + e.getMessage()));
+      throw e;
+    } finally {
+      log.invalidate(); // The reloaded keyring lacks the recovery key.
+    }
+  }
+
   private void processChangedLogs() {
     List<DatabaseId> all = List.copyOf(changedLogs);
     changedLogs.clear();
     for (DatabaseId database : all) {
       LocalMemberLog log = scopes.logs().log(database);
-      if (log.isJoinPending()) {
-        write(log, found -> found.createJoinEntry().stream().toList());
-      }
+      joinIfInvited(log);
       unlistedScopes(log).forEach(membership -> unlisted.add(membership.scopeId()));
       scheduleMissingEntries(log);
       if (log.role().equals(Optional.of(Role.RELAY))) {
@@ -303,8 +374,20 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
         .filter(ScopeMembership::isMemberLog)
         .flatMap(ScopeMembership::closedDatabase)
         .map(scopes.logs()::log)
-        .filter(LocalMemberLog::confirmJoin)
-        .ifPresent(log -> notifyWatchers(log.database(), log.state()));
+        .ifPresent(this::onLogInSync);
+  }
+
+  private void onLogInSync(LocalMemberLog log) {
+    if (log.confirmJoin()) {
+      notifyWatchers(log.database(), log.state());
+    }
+    if (log.state().hasRecoveryKey()) {
+      syncedLogs.add(log.database());
+      log.recovery().onLogReceived();
+      if (log.recovery().isReady()) {
+        onLogChanged(log.database());
+      }
+    }
   }
 
   private void write(LocalMemberLog log, Function<LocalMemberLog, List<byte[]>> entries) {

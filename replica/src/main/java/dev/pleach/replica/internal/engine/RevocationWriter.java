@@ -4,7 +4,9 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.Device;
+import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.OpenDecision;
 import dev.pleach.dag.member.ReceivedBlocks;
@@ -18,6 +20,7 @@ import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PartialScopeRecord;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -69,10 +72,35 @@ public final class RevocationWriter {
             allowed,
             () -> {
               List<Device> devices = state.member(member).orElseThrow().devices();
-              return devices.stream().anyMatch(one -> one.key().equals(log.self()))
+              Accounts accounts = new Accounts(state);
+              return accounts.idOf(log.self()).equals(Optional.of(accounts.idOf(member)))
                   ? ReceivedBlocks.UNDECIDED
                   : received(log, devices, scope -> !incomplete.contains(scope));
             });
+  }
+
+  /** Returns the entries that change the role of a member and of its linked members. */
+  public List<byte[]> assignAccount(
+      LocalMemberLog log,
+      Cid account,
+      Optional<Role> role,
+      Set<ScopeId> allowed,
+      Set<ScopeId> incomplete) {
+    Accounts accounts = new Accounts(log.state());
+    List<Cid> members = accounts.membersOf(account).stream().map(Member::id).toList();
+    if (members.size() <= 1) {
+      return assign(log, account, role, allowed, incomplete);
+    }
+    if (accounts.hasAllOwnerDevices(account) && !role.equals(Optional.of(Role.OWNER))) {
+      throw new IllegalStateException(
+          "this would leave no owner; make another member an owner first");
+    }
+    // This device needs its role for the other entries, so its own member comes last.
+    Optional<Cid> own = log.state().member(log.self()).map(Member::id);
+    return members.stream()
+        .sorted(Comparator.comparing(id -> own.equals(Optional.of(id))))
+        .flatMap(id -> assign(log, id, role, allowed, incomplete).stream())
+        .toList();
   }
 
   /** Returns the entries that remove a device. */

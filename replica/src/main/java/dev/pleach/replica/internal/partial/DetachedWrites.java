@@ -113,7 +113,7 @@ public final class DetachedWrites implements ReplicaEvents.Listener {
   PartialSync.History prepareWrite(ScopeId scope, DocumentId document, boolean isFetched) {
     Optional<EvictedWrites.Entry> missing = missingHistory(scope, document);
     if (missing.filter(entry -> entry.isBy(author.id())).isPresent()) {
-      author.renewAfterEviction();
+      author.retireKey();
     }
     return missing
         .filter(any -> !isFetched && !stored.completeness().isComplete(scope))

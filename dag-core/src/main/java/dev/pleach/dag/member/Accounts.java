@@ -1,0 +1,199 @@
+package dev.pleach.dag.member;
+
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.SigningKey;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/**
+ * Groups the members of a state into accounts. An account consists of a primary member, and of one
+ * linked member for each device that an admin has added. Immutable.
+ *
+ * @hidden
+ */
+@InternalApi
+public final class Accounts {
+  private final MemberState state;
+
+  /** Creates the view of a state. */
+  public Accounts(MemberState state) {
+    this.state = state;
+  }
+
+  /** Returns the id of the primary member of a member's account. */
+  public Cid idOf(Cid member) {
+    MemberRecord record = state.memberRecords().get(member);
+    return record == null ? member : record.origin().account().orElse(member);
+  }
+
+  /** Returns the account of a device, even if the device was removed. */
+  public Optional<Cid> idOf(PublicKey device) {
+    return Optional.ofNullable(state.devices().get(device)).map(row -> idOf(row.member()));
+  }
+
+  /**
+   * Returns the primary member, followed by the linked members with an active device or an open
+   * invite. Linked owners are always included, so that a final removal also covers their former
+   * devices.
+   */
+  public List<Member> membersOf(Cid account) {
+    return state.members().stream()
+        .filter(
+            one ->
+                one.id().equals(account)
+                    || (idOf(one.id()).equals(account)
+                        && (isInUse(one) || one.role().equals(Optional.of(Role.OWNER)))))
+        .toList();
+  }
+
+  private static boolean isInUse(Member member) {
+    return !member.invites().isEmpty() || member.devices().stream().anyMatch(one -> !one.isOut());
+  }
+
+  /**
+   * Returns one member for each account, with all devices and invites of the account. A linked
+   * member whose rights differ is listed separately, so that the list shows the rights of every
+   * device.
+   */
+  public List<Member> list() {
+    Map<Cid, Member> found = new LinkedHashMap<>();
+    for (Member member : state.members()) {
+      Member primary = found.get(idOf(member.id()));
+      if (primary != null
+          && (!isInUse(member)
+              || (member.role().equals(primary.role()) && member.only().equals(primary.only())))) {
+        found.put(primary.id(), merge(primary, member));
+      } else {
+        found.put(member.id(), member);
+      }
+    }
+    return List.copyOf(found.values());
+  }
+
+  private static Member merge(Member primary, Member linked) {
+    Map<PublicKey, Device> devices = new LinkedHashMap<>();
+    Stream.concat(primary.devices().stream(), linked.devices().stream())
+        .forEach(
+            one ->
+                devices.merge(one.key(), one, (first, second) -> first.isOut() ? second : first));
+    return new Member(
+        primary.id(),
+        primary.name(),
+        primary.role(),
+        primary.only(),
+        List.copyOf(devices.values()),
+        devices.isEmpty() ? primary.expiresMillis() : OptionalLong.empty(),
+        primary.invitedBy(),
+        Stream.concat(primary.invites().stream(), linked.invites().stream()).toList());
+  }
+
+  /**
+   * Returns the linked members that have more rights than their primary member, and that a device
+   * may demote.
+   */
+  public List<Cid> findExcessRights(PublicKey admin) {
+    List<Cid> found = new ArrayList<>();
+    state
+        .memberRecords()
+        .forEach(
+            linked ->
+                linked
+                    .origin()
+                    .account()
+                    .map(state.memberRecords()::get)
+                    .filter(primary -> exceeds(linked, primary))
+                    .ifPresent(primary -> found.add(linked.origin().cid())));
+    if (found.isEmpty()) {
+      return List.of();
+    }
+    Optional<Role> role = state.role(admin).filter(Role::mayInvite);
+    return state.members().stream()
+        .filter(
+            one ->
+                found.contains(one.id()) && isInUse(one) && Recovery.rankOf(state, one.id()) == 0)
+        .filter(one -> role.isPresent() && role.get().compareTo(one.role().orElseThrow()) >= 0)
+        .map(Member::id)
+        .filter(id -> !hasAllOwnerDevices(idOf(id)))
+        .toList();
+  }
+
+  private static boolean exceeds(MemberRecord linked, MemberRecord primary) {
+    int order =
+        linked.role().map(Role::ordinal).orElse(-1) - primary.role().map(Role::ordinal).orElse(-1);
+    return order > 0
+        || (order == 0
+            && !primary.scopes().isEmpty()
+            && (linked.scopes().isEmpty() || !primary.scopes().containsAll(linked.scopes())));
+  }
+
+  /** Returns true if no other account has an owner device. */
+  public boolean hasAllOwnerDevices(Cid account) {
+    return state.ownerDevices().stream()
+        .allMatch(device -> idOf(device).equals(Optional.of(account)));
+  }
+
+  /**
+   * Returns true if a device is still active in a removed member, so that the device cannot join
+   * again.
+   */
+  public boolean belongsToRemovedMember(PublicKey device) {
+    DeviceRecord row = state.devices().get(device);
+    return row != null && row.isActive() && state.role(device).isEmpty();
+  }
+
+  /** Returns the devices of removed members that ask an admin for their own removal. */
+  public List<PublicKey> removalRequests() {
+    return state.rejoins().openRequests(state);
+  }
+
+  /**
+   * Returns true if the device of an author key was removed, and has joined again with another key.
+   */
+  public boolean isRetired(AuthorId author) {
+    return state.rejoins().retiredAuthors().containsKey(author);
+  }
+
+  /** Returns true if a new device could join with an invite at the given time. */
+  public boolean isUsableInvite(byte[] secret, long nowMillis) {
+    return invites(secret)
+        .anyMatch(
+            row ->
+                state.isOpen(row)
+                    && row.expiresMillis().orElse(Long.MAX_VALUE) >= nowMillis
+                    && Objects.requireNonNull(state.memberRecords().get(row.member()))
+                        .role()
+                        .isPresent());
+  }
+
+  /** Returns true if a device has ever joined with an invite. */
+  public boolean isInviteUsedBy(byte[] secret, PublicKey device) {
+    return invites(secret).anyMatch(row -> row.usedBy().contains(device));
+  }
+
+  /**
+   * Returns true if a device has not used an invite, and belongs to another account than the
+   * invite. The invite of an archive is exempt, because members may restore each other's archives.
+   */
+  public boolean isInviteOfOtherAccount(byte[] secret, PublicKey device) {
+    return invites(secret)
+        .anyMatch(
+            row ->
+                !row.isReusable()
+                    && !row.usedBy().contains(device)
+                    && !idOf(device).equals(Optional.of(idOf(row.member()))));
+  }
+
+  private Stream<DeviceRecord> invites(byte[] secret) {
+    return state.invitesWith(SigningKey.ofSeed(secret).publicKey()).stream()
+        .map(id -> Objects.requireNonNull(state.invites().get(id)));
+  }
+}

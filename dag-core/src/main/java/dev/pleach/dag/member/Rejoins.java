@@ -1,0 +1,100 @@
+package dev.pleach.dag.member;
+
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.PublicKey;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Tracks the devices that join again after a removal. Immutable. */
+record Rejoins(
+    PersistentHashMap<AuthorId, RetiredAuthor> retiredAuthors,
+    PersistentHashMap<PublicKey, Request> requests) {
+  static final Rejoins NONE = new Rejoins(PersistentHashMap.empty(), PersistentHashMap.empty());
+
+  /** An author key that stays with the member to which its device belonged before the removal. */
+  record RetiredAuthor(AuthorId author, PublicKey device, Cid member) {}
+
+  /**
+   * A request of a device for its own removal. The request ends with the next role assignment of
+   * the member.
+   */
+  record Request(PublicKey device, Cid member, List<RoleAssignment> assignments) {}
+
+  /**
+   * Retires the keys of a removed device if the device joins with a new key. Removals of earlier
+   * releases keep their results.
+   */
+  Rejoins withJoin(
+      DeviceRecord device, EntryNode join, AdminRecords records, CausalContext context) {
+    if (device.authors().contains(join.author())
+        || records.about(Revocations.subjectOf(device.key())).decisions().stream()
+            .noneMatch(one -> one.isCurrent() && context.happenedBefore(one.node(), join))) {
+      return this;
+    }
+    PersistentHashMap<AuthorId, RetiredAuthor> all = retiredAuthors;
+    for (AuthorId author : device.authors()) {
+      if (!all.containsKey(author)) {
+        all = all.put(author, new RetiredAuthor(author, device.key(), device.member()));
+      }
+    }
+    return new Rejoins(all, requests);
+  }
+
+  /** Records a request if a device binds a known key again after the removal of its member. */
+  Rejoins withAuthorEntry(
+      DeviceRecord device, MemberRecord member, EntryNode entry, CausalContext context) {
+    boolean isRequest =
+        member.role().isEmpty()
+            && device.authors().contains(entry.author())
+            && member.assignments().stream()
+                .allMatch(one -> context.happenedBefore(one.node(), entry));
+    return isRequest
+        ? new Rejoins(
+            retiredAuthors,
+            requests.put(
+                device.key(), new Request(device.key(), device.member(), member.assignments())))
+        : this;
+  }
+
+  List<PublicKey> openRequests(MemberState state) {
+    List<PublicKey> found = new ArrayList<>();
+    requests.forEach(
+        request -> {
+          DeviceRecord device = Objects.requireNonNull(state.devices().get(request.device()));
+          MemberRecord member = Objects.requireNonNull(state.memberRecords().get(request.member()));
+          if (device.isActive()
+              && device.member().equals(request.member())
+              && member.assignments().equals(request.assignments())) {
+            found.add(device.key());
+          }
+        });
+    found.sort(Comparator.comparing(PublicKey::hex));
+    return found;
+  }
+
+  /** Returns the devices that each member had before the devices joined another member. */
+  Map<Cid, List<Device>> formerDevices(MemberState state) {
+    Map<Cid, List<Device>> found = new HashMap<>();
+    retiredAuthors.forEach(
+        retired -> {
+          DeviceRecord row = Objects.requireNonNull(state.devices().get(retired.device()));
+          List<AuthorId> authors =
+              row.authors().stream()
+                  .filter(author -> state.memberOf(author).equals(Optional.of(retired.member())))
+                  .toList();
+          if (!row.member().equals(retired.member()) && authors.get(0).equals(retired.author())) {
+            found
+                .computeIfAbsent(retired.member(), any -> new ArrayList<>())
+                .add(new Device(row.key(), authors, row.name(), true));
+          }
+        });
+    found.values().forEach(devices -> devices.sort(Comparator.comparing(one -> one.key().hex())));
+    return found;
+  }
+}

@@ -1,0 +1,184 @@
+package dev.pleach.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.Member;
+import dev.pleach.docdb.Update;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests devices that an admin adds, signing out, and joining again. */
+class AccountsTest extends MemberFixture {
+  @BeforeEach
+  void createDatabase() {
+    fill(owner.pleach().createPrivateDatabaseWithKeyPerCollection("owner"));
+  }
+
+  private static Invite inviteBob(Database database) {
+    Invite invite = database.members().inviteDevice("bob", Optional.of(Duration.ofMinutes(10)));
+    return invite;
+  }
+
+  private TestDevice addPhone() {
+    return join(network.device("phone"), inviteBob(database(owner)));
+  }
+
+  @Test
+  void inviteDevice_firstDeviceStopped_addsDeviceWithSameMemberId() {
+    TestDevice bob = add("bob", Role.WRITE);
+    String id = self(bob).id();
+    bob.stop();
+    TestDevice phone =
+        network.device(
+            "phone",
+            options ->
+                options.rule(write -> write.role().mayInvite() || write.member().equals(id)));
+    insert(join(phone, inviteBob(database(owner))), "phone");
+    network.settle();
+
+    assertThat(members(owner).list()).extracting(Member::name).containsExactly("owner", "bob");
+    assertThat(self(phone).id()).isEqualTo(id);
+    assertThat(self(phone).devices())
+        .extracting(Member.Device::name)
+        .containsExactly("bob", "phone");
+    assertNotes(owner, "first", "phone");
+  }
+
+  @Test
+  void grantAndRevoke_addedDevice_applyToAllDevicesAndInvites() {
+    add("bob", Role.READ, "notes");
+    TestDevice phone = addPhone();
+    assertNotes(phone, "first");
+    assertThat(self(phone).collections()).containsExactly("notes");
+    members(owner).grant("bob", Role.WRITE, List.of());
+    network.settle();
+    insert(phone, "kept");
+    Invite unused = inviteBob(database(owner));
+    network.settle();
+
+    members(owner).revoke("bob");
+    assertThat(activeDevices(owner)).containsExactly("owner");
+    network.settle();
+    assertNotes(owner, "first", "kept");
+    assertThatThrownBy(() -> inviteBob(database(owner))).hasMessageContaining("was removed");
+
+    members(owner).grant("bob", Role.WRITE, List.of());
+    join(network.device("late"), unused);
+    assertThat(self(phone).devices()).hasSize(2);
+    assertThat(activeDevices(owner)).hasSize(3);
+  }
+
+  @Test
+  void revoke_concurrentWithAddedDevice_removesThatDeviceToo() {
+    TestDevice admin = add("admin", Role.ADMIN);
+    add("bob", Role.WRITE).stop();
+    TestDevice phone = network.device("phone");
+    network.partition(admin);
+    members(admin).revoke("bob");
+    join(phone, inviteBob(database(owner)));
+    assertThat(activeDevices(owner)).contains("phone");
+    heal();
+
+    assertThat(activeDevices(admin)).containsExactly("owner", "admin");
+  }
+
+  @Test
+  void revoke_lastOwnerWithAddedDevice_changesNothing() {
+    join(network.device("phone"), members(owner).inviteDevice("owner", Optional.empty()));
+
+    assertThatThrownBy(() -> members(owner).revoke("owner")).hasMessageContaining("no owner");
+    assertThat(activeDevices(owner)).containsExactly("owner", "phone");
+  }
+
+  @Test
+  void join_inviteOfOtherMember_isReportedUntilSignOut() {
+    TestDevice tablet = add("manager", Role.ADMIN);
+    insert(tablet, "kept");
+    Invite known = invite("known", Role.READ);
+    network.settle();
+    assertThatThrownBy(() -> tablet.pleach().join(known)).hasMessageContaining("another member");
+
+    network.partition(tablet);
+    Invite viewer = invite("viewer", Role.READ);
+    assertThat(tablet.pleach().join(viewer).members().joinFailure()).isPresent();
+    heal();
+    tablet.restart();
+    assertThat(members(tablet).joinFailure().orElseThrow()).contains("another member");
+
+    members(tablet).signOut();
+    network.settle();
+    assertThat(activeDevices(owner)).containsExactly("owner");
+    join(tablet, viewer);
+    assertThat(members(tablet).joinFailure()).isEmpty();
+    assertThat(self(tablet).name()).isEqualTo("viewer");
+    assertThat(self(tablet).role()).contains(Role.READ);
+
+    members(owner).revoke("manager");
+    members(owner).revoke("viewer");
+    network.settle();
+    assertNotes(owner, "first", "kept");
+  }
+
+  @Test
+  void signOut_thenSignInAtOnce_keepsMemberAndWrites() {
+    TestDevice bob = add("bob", Role.WRITE);
+    insert(bob, "before");
+    network.settle();
+    members(bob).signOut();
+    members(owner).grant("bob", Role.ADMIN, List.of());
+    insert(join(bob, inviteBob(database(owner))), "after");
+    network.settle();
+
+    assertThat(self(bob).devices()).extracting(Member.Device::isOut).containsExactly(false);
+    assertNotes(owner, "first", "before", "after");
+    network.assertConverged();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void join_afterRemoval_leavesRevokedWritesRevoked(boolean removesMember) {
+    TestDevice tablet = add("bob", Role.WRITE);
+    insert(tablet, "kept");
+    network.settle();
+    network.partition(tablet);
+    insert(tablet, "revoked");
+    notes(tablet).updateOne(Filter.eq("_id", "kept"), Update.set("revoked", true));
+    DeviceSnapshot oldCopy = tablet.snapshot();
+    if (removesMember) {
+      members(owner).revoke("bob");
+    } else {
+      members(owner).removeDevice(tablet.peerId());
+    }
+    heal();
+
+    join(tablet, invite("carol", Role.WRITE));
+    notes(tablet).updateOne(Filter.eq("_id", "kept"), Update.set("new", true));
+    network.settle();
+    assertThat(self(tablet).name()).isEqualTo("carol");
+    for (TestDevice device : List.of(owner, tablet)) {
+      assertNotes(device, "first", "kept");
+      assertThat(notes(device).findById("kept")).contains(Document.of("_id", "kept", "new", true));
+    }
+
+    tablet.restore(oldCopy);
+    network.settle();
+    insert(tablet, "restored");
+    network.settle();
+    assertNotes(owner, "first", "kept", "restored");
+
+    members(owner).acceptWrites("bob");
+    network.settle();
+    assertNotes(tablet, "first", "kept", "restored", "revoked");
+  }
+}
