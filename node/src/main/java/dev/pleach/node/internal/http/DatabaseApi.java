@@ -44,6 +44,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -222,8 +223,13 @@ final class DatabaseApi {
   }
 
   private void create(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    out.send(
-        databaseJson(NamedDatabases.create(pleach, name(in), () -> MembersApi.create(pleach, in))));
+    ObjectNode recovery = Json.node();
+    Consumer<Invite> addLink =
+        invite -> recovery.put("recoveryLink", node.withSignals(invite).link());
+    Database database =
+        NamedDatabases.create(pleach, name(in), () -> MembersApi.create(pleach, in, addLink));
+    ObjectNode answer = databaseJson(database).setAll(recovery);
+    out.send(answer);
   }
 
   /**

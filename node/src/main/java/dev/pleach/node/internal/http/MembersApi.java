@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Database;
@@ -14,6 +15,7 @@ import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.RecoverableDatabase;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
@@ -28,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Implements the HTTP endpoints that manage the members of private databases. */
@@ -47,23 +50,45 @@ final class MembersApi {
 
   Map<String, AdminServer.Handler> handlers() {
     return Map.of(
-        "database/invite", this::invite,
-        "database/members", (in, out) -> out.sendEach(members(in).list(), MembersApi::json),
-        "database/uncounted", this::revokedWrites,
-        "database/grant", this::grant,
-        "database/revoke", this::revoke);
+        "database/invite",
+        this::invite,
+        "database/members",
+        (in, out) -> out.sendEach(members(in).list(), MembersApi::json),
+        "database/uncounted",
+        this::revokedWrites,
+        "database/grant",
+        this::grant,
+        "database/revoke",
+        this::revoke,
+        "database/invite-device",
+        this::inviteDevice,
+        "database/sign-out",
+        this::signOut,
+        "database/revoked-writes",
+        this::revokedWritesOfMember,
+        "database/accept-writes",
+        this::acceptWrites);
   }
 
   /**
    * Creates the requested database. The database is public unless the request has {@code "private":
-   * true} or {@code "closed": true}.
+   * true} or {@code "closed": true}, or is recoverable.
+   *
+   * @param recoveryInvite receives the recovery link of a recoverable database
    */
-  static Database create(Pleach pleach, JsonNode in) {
+  static Database create(Pleach pleach, JsonNode in, Consumer<Invite> recoveryInvite) {
     String name = in.path("name").asText("");
     boolean hasKeyPerCollection = flag(in, "keyPerCollection");
     if (!hasKeyPerCollection) {
       Restriction.KEY_PER_COLLECTION.rejectMisspelling(in);
     }
+    if (flag(in, "recoverable")) {
+      RecoverableDatabase created =
+          pleach.createRecoverableDatabase(name.strip(), hasKeyPerCollection);
+      recoveryInvite.accept(created.recoveryInvite());
+      return created.database();
+    }
+    Restriction.RECOVERABLE.rejectMisspelling(in);
     if (flag(in, "closed") || (in.hasNonNull("private") && flag(in, "private"))) {
       return hasKeyPerCollection
           ? pleach.createPrivateDatabaseWithKeyPerCollection(name.strip())
@@ -129,7 +154,9 @@ final class MembersApi {
     if (role.isPresent()) {
       database.members().joinFailure().ifPresent(joinFailure -> json.put("waiting", joinFailure));
     }
-    if (role.equals(Optional.of(Role.OWNER)) && state.ownerDevices().size() == 1) {
+    if (role.equals(Optional.of(Role.OWNER))
+        && state.ownerDevices().size() == 1
+        && !state.hasRecoveryKey()) {
       json.put("onlyOwner", true);
     }
     ObjectNode revokedWrites = revokedWrites(replica, database);
@@ -165,14 +192,33 @@ final class MembersApi {
   }
 
   private void revokedWrites(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    sendIds(members(in).revokedLocalWrites(), out);
+  }
+
+  private void revokedWritesOfMember(JsonNode in, AdminServer.ResponseWriter out)
+      throws IOException {
+    sendIds(members(in).revokedWrites(AdminApi.requiredString(in, "member")), out);
+  }
+
+  private void acceptWrites(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    String member = AdminApi.requiredString(in, "member");
+    members(in).acceptWrites(member);
+    out.send(Json.node("member", member));
+  }
+
+  private void signOut(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    members(in).signOut();
+    out.send(Json.node("revoked", node.pleach().replica().peerId().toString()));
+  }
+
+  private static void sendIds(
+      Map<String, List<Value>> idsByCollection, AdminServer.ResponseWriter out) throws IOException {
     ObjectNode answer = Json.node();
-    members(in)
-        .revokedLocalWrites()
-        .forEach(
-            (collection, ids) -> {
-              ArrayNode all = answer.putArray(collection);
-              ids.forEach(id -> all.add(DatabaseApi.json(id)));
-            });
+    idsByCollection.forEach(
+        (collection, ids) -> {
+          ArrayNode all = answer.putArray(collection);
+          ids.forEach(id -> all.add(DatabaseApi.json(id)));
+        });
     out.send(answer);
   }
 
@@ -190,6 +236,16 @@ final class MembersApi {
     Members members = members(in);
     Invite invite =
         flag(in, "ownDevice") ? inviteOwnDevice(members, in) : members.invite(inviteTerms(in));
+    out.send(toJson(node, node.withSignals(invite), List.of()));
+  }
+
+  private void inviteDevice(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    String reason = "the device gets all rights of the member";
+    if (in.hasNonNull("role")) {
+      throw new Failures.BadInputException(reason + ": omit 'role'");
+    }
+    Restriction.rejectUnsupported(in, reason, Restriction.COLLECTIONS, Restriction.READ_ONLY);
+    Invite invite = members(in).inviteDevice(AdminApi.requiredString(in, "member"), expires(in));
     out.send(toJson(node, node.withSignals(invite), List.of()));
   }
 

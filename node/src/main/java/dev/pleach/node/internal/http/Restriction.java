@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 enum Restriction {
   PRIVATE("private", "priv(?!ileg).*|.*private.*|(is)?(encrypt.*|secret)"),
   CLOSED("closed", "isclosed?"),
+  RECOVERABLE("recoverable", ".*recover.*"),
   KEY_PER_COLLECTION("keyPerCollection", ".*(key.*coll|coll.*key).*"),
   COLLECTIONS("collections", ".*collection.*|coll?s?|scopes?|only|(reads|writes)only"),
   EXPIRES("expires", ".*expir.*|exp|(ttl|validfor|validuntil|lifetime|maxage).*"),

@@ -60,6 +60,8 @@ class RestrictionTest {
         "create | is_private | 'is_private':true",
         "create | private | 'private':'yes'",
         "create | close | 'close':true",
+        "create | recovery | 'private':true,'recovery':true",
+        "invite-device | role | 'database':'club','member':'Bob','role':'read'",
         "create | public | 'public':false",
         "create | keysPerColection | 'private':true,'keysPerColection':true",
         "invite | colection | 'database':'club','role':'write','colection':['notes']",

@@ -55,6 +55,12 @@ final class DatabaseCommands extends CommandGroup {
                       + " collections. Cannot be changed later.")
           boolean hasKeyPerCollection,
       @Option(
+              names = "--recoverable",
+              description =
+                  "With --private: also prints a recovery link, which makes the removal of a"
+                      + " stolen device final. Cannot be changed later.")
+          boolean isRecoverable,
+      @Option(
               names = "--name",
               paramLabel = "NAME",
               description = "With --private: your name as the owner of the database.")
@@ -69,7 +75,13 @@ final class DatabaseCommands extends CommandGroup {
     if (hasKeyPerCollection && !isClosed) {
       throw new Failures.BadInputException("--key-per-collection needs --private; add it");
     }
+    if (isRecoverable && !isClosed) {
+      throw new Failures.BadInputException("--recoverable needs --private; add it");
+    }
     ObjectNode arguments = isClosed ? Json.node("closed", true) : Json.node();
+    if (isRecoverable) {
+      arguments.put("recoverable", true);
+    }
     Optional.ofNullable(databaseName).ifPresent(given -> arguments.put("databaseName", given));
     if (hasKeyPerCollection) {
       arguments.put("keyPerCollection", true);
@@ -82,6 +94,9 @@ final class DatabaseCommands extends CommandGroup {
 
   private static void printCreated(JsonNode answer) {
     Json.print(answer);
+    if (answer.has("recoveryLink")) {
+      System.err.println("pleach: the recovery link is shown only once; keep the link on paper");
+    }
     if (answer.path("onlyOwner").asBoolean()) {
       System.err.println(
           "pleach: "
@@ -351,6 +366,44 @@ final class DatabaseCommands extends CommandGroup {
         "database/revoke",
         member == null ? "device" : "member",
         Objects.requireNonNullElse(member, device));
+  }
+
+  @Command(
+      name = "invite-device",
+      description = "Prints a link that adds one device to an existing member.")
+  void inviteDevice(
+      @Parameters(paramLabel = "MEMBER", description = MEMBER_HELP) String member,
+      @Option(
+              names = "--expires",
+              paramLabel = "TIME",
+              description = "How long the link is valid: 30m, 12h, 7d (the default), 4w or never.")
+          @Nullable String expires) {
+    ObjectNode arguments = Json.node("member", member);
+    Optional.ofNullable(expires).ifPresent(given -> arguments.put("expires", given));
+    client().stream("database/invite-device", arguments, DatabaseCommands::printInvite);
+  }
+
+  @Command(
+      name = "sign-out",
+      description = "Removes this node from its member. The documents stay on the disk.")
+  void signOut(@Mixin Confirmation confirmation) {
+    confirmation.require(
+        "This node will need a new invite, and its unsent writes will be revoked.");
+    call("database/sign-out");
+  }
+
+  @Command(
+      name = "revoked-writes",
+      description = "Lists the documents with revoked writes of a member.")
+  void revokedWrites(@Parameters(paramLabel = "MEMBER", description = MEMBER_HELP) String member) {
+    call("database/revoked-writes", "member", member);
+  }
+
+  @Command(
+      name = "accept-writes",
+      description = "Gives the revoked writes of a member effect, without changing the role.")
+  void acceptWrites(@Parameters(paramLabel = "MEMBER", description = MEMBER_HELP) String member) {
+    call("database/accept-writes", "member", member);
   }
 
   @Command(name = "rename", description = "Sets or changes the name of a database on this node.")

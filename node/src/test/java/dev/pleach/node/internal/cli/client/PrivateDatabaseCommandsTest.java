@@ -111,6 +111,25 @@ class PrivateDatabaseCommandsTest {
         .contains("this link grants no rights", "database invite");
   }
 
+  @Test
+  void accountCommands_recoverableDatabase_succeed() {
+    Path log = folder.resolve("office.log");
+    List<String> listen = List.of("--listen", "/ip4/127.0.0.1/tcp/0");
+    try (NodeProcess office = NodeProcess.start(folder.resolve("office"), log, listen)) {
+      JsonNode answer =
+          runForValue(office, "database", "create", "--private", "--recoverable", "--name", "Olga");
+      assertThat(
+              runForValue(office, "database", "join", answer.path("recoveryLink").asText())
+                  .has("waiting"))
+          .isFalse();
+      runForValue(office, "database", "invite-device", "Olga", "--expires", "10m");
+      assertThat(runForValue(office, "database", "members").path("invites")).hasSize(1);
+      assertThat(runForValue(office, "database", "revoked-writes", "Olga")).isEmpty();
+      runForValue(office, "database", "accept-writes", "Olga");
+      assertThat(runForError(office, "database", "sign-out", "--yes")).contains("no owner");
+    }
+  }
+
   private static String text(Path log) {
     try {
       return Files.readString(log);
