@@ -63,8 +63,8 @@ import java.util.stream.Stream;
  *
  * <p><b>Ids.</b> An {@code _id} is a string or byte string of length 1 to 1,024, an integer, a
  * UUID, an ObjectId or a date. An insert without an {@code _id} generates one of 20 random
- * characters. If two peers insert the same {@code _id}, the result is one document with merged
- * fields.
+ * characters, which follow the member's id if the {@linkplain Database#setRules rules} need a
+ * creator. If two peers insert the same {@code _id}, the result is one document with merged fields.
  *
  * <p><b>Deleting.</b> A delete hides a document until the document is inserted again. A concurrent
  * update overrides a delete: the complete document remains visible, including the update, until a
@@ -665,7 +665,9 @@ public final class Collection {
    * list element is null, and a character is U+FFFD. The concurrent edit is kept, and {@link
    * Pleach#purgeWarnings} names the document.
    *
-   * @return the number of matching documents, including those that had no former values
+   * @return the number of matching documents, including those that had no former values; 0 if this
+   *     device {@linkplain Database#matchesRecordedWriteRule lacks the write rule}, in which case
+   *     nothing is purged and a problem is reported
    * @throws PurgeIncompleteException if some documents cannot be purged now; the other documents
    *     are purged
    * @throws dev.pleach.replica.NotAllowedException if this device may not purge

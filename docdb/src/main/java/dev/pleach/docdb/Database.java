@@ -35,6 +35,7 @@ import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.CollectionRules;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.PeerSyncState;
 import dev.pleach.replica.PurgeProblem;
@@ -946,6 +947,59 @@ public final class Database {
    */
   public void eraseCollection(String name) {
     executor.awaitWrite(() -> catalogue().erase(CollectionName.require(name)));
+  }
+
+  /**
+   * Durably replaces the rules of a collection, which every device then applies to writes. Writes
+   * that a device has made before it received the rules keep their effect. The rules continue if
+   * the collection is dropped or erased, and created again. {@link CollectionRules#NONE} removes
+   * the rules. See docs/how-to/rules.md.
+   *
+   * @throws IllegalStateException if the database is public
+   * @throws UnknownCollectionException if the database has no such collection
+   * @throws dev.pleach.replica.NotAllowedException if this device is no admin
+   */
+  public void setRules(String collection, CollectionRules rules) {
+    executor.awaitWrite(() -> catalogueWith(collection).rules().set(collection, rules));
+  }
+
+  /**
+   * Returns the {@linkplain #setRules rules} of a collection, which need not be on this device.
+   *
+   * @throws UnknownCollectionException if the database has no such collection
+   */
+  public CollectionRules rules(String collection) {
+    return executor.await(() -> catalogueWith(collection).rules().read(collection));
+  }
+
+  private Catalogue catalogueWith(String collection) {
+    Catalogue catalogue = catalogue();
+    if (!catalogue.exists(collection)) {
+      throw ApiBridge.newUnknownCollectionException(collection);
+    }
+    return catalogue;
+  }
+
+  /**
+   * Records that all devices must have the version of this device's {@link WriteRule}, or no write
+   * rule if this device has none. An admin's device records the first rule and each higher version
+   * automatically, so call this method only to remove the rule, to add a rule after a removal, or
+   * to lower the version.
+   *
+   * @throws IllegalStateException if the database is public
+   * @throws dev.pleach.replica.NotAllowedException if this device is no admin
+   */
+  public void recordWriteRule() {
+    executor.awaitWrite(() -> catalogue().rules().recordWriteRule());
+  }
+
+  /**
+   * Returns false if this device's {@link WriteRule} is missing or differs from the {@linkplain
+   * #recordWriteRule recorded} rule. Such a device may show other documents than its peers, and
+   * does not purge.
+   */
+  public boolean matchesRecordedWriteRule() {
+    return executor.await(() -> catalogue().rules().matchesWriteRule());
   }
 
   /**

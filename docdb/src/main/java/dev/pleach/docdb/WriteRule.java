@@ -1,6 +1,8 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
@@ -10,7 +12,9 @@ import java.util.Set;
  * certain field. Install a rule with {@link PleachOptions.Builder#rule(WriteRule)}.
  *
  * <p>A rule must be a pure function of its argument. It must be identical in all applications that
- * ever open the database, because a node with a different rule sees different documents.
+ * ever open the database, because a node with a different rule sees different documents. Web pages
+ * and the command line cannot have such a rule, so prefer {@linkplain Database#setRules stored
+ * rules}.
  *
  * <p>A local write that violates the rule throws {@link dev.pleach.replica.NotAllowedException}. A
  * write from another peer that violates the rule has no effect.
@@ -28,7 +32,8 @@ public interface WriteRule {
    *
    * <p>The views and indexes of a private database depend on the rule. Without a version, a node
    * rebuilds them at every start. With a version, a node rebuilds them only if the version differs
-   * from the version of the previous start. The version is not shared with peers.
+   * from the version of the previous start. An admin's device {@linkplain Database#recordWriteRule
+   * records} the highest version in the database.
    */
   default OptionalInt version() {
     return OptionalInt.empty();
@@ -38,7 +43,7 @@ public interface WriteRule {
    * Returns this rule with a {@linkplain #version version}. Change the version whenever the rule
    * changes, or queries keep returning the documents that the previous rule produced.
    *
-   * @param version any number that no different rule has had
+   * @param version a number that is higher than the versions of all earlier rules
    */
   default WriteRule withVersion(int version) {
     WriteRule rule = this;
@@ -62,9 +67,23 @@ public interface WriteRule {
    * @param role the role that the member had at the time of the change
    * @param collection the name of the collection
    * @param fields the top-level fields that the change modifies, directly or in a nested value
-   * @param isDelete whether the change deletes the document
+   * @param isDelete whether the change deletes the document, or drops the collection
+   * @param id the {@code _id} of the document; empty for a drop, for a schema version, for a commit
+   *     that changes nothing, and until the {@code _id} has arrived
    */
-  record Write(String member, Role role, String collection, Set<String> fields, boolean isDelete) {
+  record Write(
+      String member,
+      Role role,
+      String collection,
+      Set<String> fields,
+      boolean isDelete,
+      Optional<Value> id) {
+    /** Creates a description without an {@code _id}. */
+    public Write(
+        String member, Role role, String collection, Set<String> fields, boolean isDelete) {
+      this(member, role, collection, fields, isDelete, Optional.empty());
+    }
+
     /** Creates a description with an immutable copy of the set. */
     public Write {
       fields = Set.copyOf(fields);

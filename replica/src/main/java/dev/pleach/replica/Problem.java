@@ -60,7 +60,13 @@ public record Problem(
      * The listener was too slow, so problems were dropped. The problem's count is the number of
      * dropped problems.
      */
-    MISSED
+    MISSED,
+
+    /**
+     * The write rule of this device is missing or differs from the rule that an admin has recorded.
+     * This device may show other documents than its peers, and does not purge.
+     */
+    WRITE_RULE_DIFFERS
   }
 
   /** Returns a problem with only a kind and a message. */

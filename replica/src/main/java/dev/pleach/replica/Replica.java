@@ -419,6 +419,16 @@ public final class Replica implements AutoCloseable {
     return run(() -> engine.setWriteRule(scope, rule));
   }
 
+  /**
+   * Returns the stored rules of a private database.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public RulesHandle rules(DatabaseId database) {
+    return new RulesHandle(executor, engine, database);
+  }
+
   /** Leaves all scopes of a private database, like {@link #leave} does for one scope. */
   public CompletionStage<Void> leaveClosed(DatabaseId database) {
     return run(() -> engine.scopes().scopesOf(database).forEach(engine::leave));

@@ -3,6 +3,7 @@ package dev.pleach.verification.compatibility;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -98,6 +99,7 @@ final class PeerProgram {
       }
       case "acceptWrites" -> acceptWrites();
       case "syncState" -> syncState();
+      case "setRules" -> setRules(Document.parse(arguments.get(0)));
       case "documents" -> documents();
       default -> throw new IllegalArgumentException("unknown command: " + command);
     };
@@ -118,6 +120,20 @@ final class PeerProgram {
       Members.class
           .getMethod("acceptWrites", String.class)
           .invoke(members, members.list().get(1).id());
+      return "";
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Uses reflection, because only the current build has rules. */
+  private String setRules(Document rules) {
+    try {
+      Class<?> type = Class.forName("dev.pleach.replica.CollectionRules");
+      Object parsed = type.getMethod("fromValue", Value.class).invoke(null, rules.toValue());
+      Database.class
+          .getMethod("setRules", String.class, type)
+          .invoke(database(), COLLECTION, parsed);
       return "";
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);

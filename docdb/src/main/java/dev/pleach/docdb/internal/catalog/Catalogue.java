@@ -91,6 +91,7 @@ public final class Catalogue {
   private final int collectionsMax;
   private final KnownSecrets knownSecrets;
   private final JoinedCollections joined;
+  private final DatabaseRules rules;
 
   /** Maps collection names to the documents of the list. Created on first use. */
   private volatile Optional<DocumentIdMapper> idMapper = Optional.empty();
@@ -134,6 +135,7 @@ public final class Catalogue {
     knownSecrets = baseSecrets.known();
     secrets = baseSecrets.withErasureCounts(this::timesErased);
     joined = new JoinedCollections(replica, resources, factory, prefetcher, secrets, selection);
+    rules = new DatabaseRules(replica, secrets, this::entryName, factory.writeRuleVersion());
   }
 
   private int timesErased(String name) {
@@ -156,6 +158,10 @@ public final class Catalogue {
 
   DatabaseId database() {
     return secrets.database();
+  }
+
+  public DatabaseRules rules() {
+    return rules;
   }
 
   public DatabaseSecrets secrets() {
@@ -235,6 +241,14 @@ public final class Catalogue {
       CompletionStage<Void> applied = onEngineThread(() -> joined.runSerialized(LISTING, work));
       JoinedCollections.logFailure("find", replica.syncStates().trackJoin(applied));
       resources.retryOnStoreFailure(commonScope(), applied, () -> refreshReadAccess(members));
+    }
+  }
+
+  /** Compares this device's write rule with the member log, after each change of the log. */
+  void compareWriteRule() {
+    if (!hasLeft) {
+      resources.retryOnStoreFailure(
+          commonScope(), rules.compareWriteRule(), this::compareWriteRule);
     }
   }
 
@@ -808,10 +822,11 @@ public final class Catalogue {
               if (heads.isEmpty()) {
                 throw ApiBridge.newUnknownCollectionException(name);
               }
-              return replica
-                  .erasures()
-                  .eraseScope(scope(), secrets.membership(name), List.of(entry));
+              return rules.prepareErasure(name);
             })
+        .thenCompose(
+            done ->
+                replica.erasures().eraseScope(scope(), secrets.membership(name), List.of(entry)))
         .thenCompose(done -> eraseHiddenScopes(name, erasuresBefore + 1))
         .thenCompose(done -> onEngineThread(joined::awaitOperations));
   }

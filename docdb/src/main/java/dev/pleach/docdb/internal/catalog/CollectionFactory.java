@@ -48,4 +48,8 @@ public final class CollectionFactory {
     return new LocalCollection(
         scope, resources, replica, executor, entropy, clock, events, transactions, undoManagers);
   }
+
+  long writeRuleVersion() {
+    return rules.recordedVersion();
+  }
 }

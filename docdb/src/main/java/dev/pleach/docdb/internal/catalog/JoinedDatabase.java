@@ -104,7 +104,12 @@ public final class JoinedDatabase {
             .thenCompose(access -> openIfReadable(opener, access))
             .thenAccept(
                 joined ->
-                    catalogueIfReadable().ifPresent(loaded -> loaded.refreshReadAccess(handle)));
+                    catalogueIfReadable()
+                        .ifPresent(
+                            loaded -> {
+                              loaded.refreshReadAccess(handle);
+                              loaded.compareWriteRule();
+                            }));
     resources.retryOnStoreFailure(
         commonScope(), replica.syncStates().trackJoin(opened), () -> openLater(resources, opener));
   }

@@ -14,10 +14,12 @@ import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.replica.Changes;
+import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.PurgeResult;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.Retention;
+import dev.pleach.replica.RulesHandle;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -148,7 +150,16 @@ public final class DocumentEraser {
       ids.put(scope.idMapper().currentName(id).documentId(), id);
       names.add(scope.idMapper().originalName(id));
     }
-    PurgeResult result = executor.awaitWrite(() -> replica.purges().purge(names));
+    PurgeResult result;
+    try {
+      result = executor.awaitWrite(() -> replica.purges().purge(names));
+    } catch (NotAllowedException e) {
+      if (!RulesHandle.isAboutWriteRule(e)) {
+        throw e;
+      }
+      executor.await(scope::reportOtherWriteRule);
+      return 0;
+    }
     Map<Value, String> skipped = new LinkedHashMap<>();
     result
         .skipped()

@@ -5,6 +5,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
@@ -33,6 +34,7 @@ public final class CollectionScope {
   private final DatabaseId database;
   private final String name;
   private final ScopeMembership membership;
+  private final ScopeSecret idSecret;
   private final DocumentIdMapper idMapper;
   private final ScopeId erasureListScope;
   private final DocumentMaterializer materializer;
@@ -54,9 +56,8 @@ public final class CollectionScope {
     this.name = name;
     database = secrets.database();
     membership = secrets.membership(name);
-    idMapper =
-        new DocumentIdMapper(
-            secrets.documentSecret(name), membership.scopeId(), replica.erasures());
+    idSecret = secrets.documentSecret(name);
+    idMapper = new DocumentIdMapper(idSecret, membership.scopeId(), replica.erasures());
     erasureListScope = secrets.membership("").scopeId();
     materializer = new DocumentMaterializer(idMapper);
     primaryIndex = new PrimaryIndex(materializer, idMapper, id -> snapshot(replica, executor, id));
@@ -69,6 +70,16 @@ public final class CollectionScope {
   /** Returns the name under which the collection owns its retention. An erasure keeps this name. */
   public String retentionOwner() {
     return MetadataRecords.retentionOwner(database, name);
+  }
+
+  /** Returns the prefix that the stored rules require of a generated {@code _id}. Thread-safe. */
+  public String idPrefix() {
+    return database.isPrivate() ? replica.rules(database).idPrefix(id()) : "";
+  }
+
+  /** Reports that this device lacks the recorded write rule. */
+  public CompletionStage<Void> reportOtherWriteRule() {
+    return replica.rules(database).reportOtherWriteRule(id());
   }
 
   public DocumentIdMapper idMapper() {
@@ -149,7 +160,7 @@ public final class CollectionScope {
   public CompletionStage<ScopeId> join() {
     CompletionStage<ScopeId> joined = resources.join(membership);
     return rules
-        .ruleFor(membership, name)
+        .ruleFor(membership, name, idSecret)
         .map(
             rule -> joined.thenCompose(scope -> replica.rule(scope, rule).thenApply(done -> scope)))
         .orElse(joined);

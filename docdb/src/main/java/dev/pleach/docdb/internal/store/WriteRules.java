@@ -4,13 +4,16 @@ import dev.pleach.crdt.ContainerRef;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.Payload;
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.WriteRule;
 import dev.pleach.port.Entropy;
 import dev.pleach.replica.MemberRule;
+import dev.pleach.replica.RulesHandle;
 import dev.pleach.replica.ScopeMembership;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -32,14 +35,46 @@ public final class WriteRules {
     return configured.filter(rule -> membership.closedDatabase().isPresent());
   }
 
+  /** Returns the version of the rule in the form that the member log records. */
+  public long recordedVersion() {
+    return configured
+        .map(WriteRule::version)
+        .map(version -> version.isPresent() ? version.getAsInt() : RulesHandle.UNVERSIONED)
+        .orElse(RulesHandle.NO_WRITE_RULE);
+  }
+
   /** Returns the rule that the replica enforces in a collection. */
-  Optional<MemberRule> ruleFor(ScopeMembership membership, String collection) {
+  Optional<MemberRule> ruleFor(
+      ScopeMembership membership, String collection, ScopeSecret idSecret) {
     return applicableTo(membership)
-        .map(
-            rule ->
-                (member, role, payload) ->
-                    rule.allows(
-                        describeWrite(ApiBridge.memberId(member), role, collection, payload)));
+        .map(rule -> new ScopeRule(rule, collection, Optional.of(idSecret), recordedVersion()));
+  }
+
+  /** The rule in one collection, or in the catalogue, whose name is empty. */
+  private record ScopeRule(
+      WriteRule rule, String collection, Optional<ScopeSecret> idSecret, long version)
+      implements MemberRule {
+    @Override
+    public boolean allows(Cid member, Role role, Payload payload) {
+      return allows(member, role, payload, Optional.empty());
+    }
+
+    @Override
+    public boolean allows(Cid member, Role role, Payload payload, Optional<Value> id) {
+      return rule.allows(describeWrite(ApiBridge.memberId(member), role, collection, payload, id));
+    }
+
+    @Override
+    public boolean allowsDrop(Cid member, Role role, Value id) {
+      return !collection.isEmpty()
+          || text(id)
+              .map(
+                  name ->
+                      rule.allows(
+                          new WriteRule.Write(
+                              ApiBridge.memberId(member), role, name, Set.of(), true)))
+              .orElse(true);
+    }
   }
 
   /**
@@ -68,14 +103,14 @@ public final class WriteRules {
   }
 
   private static WriteRule.Write describeWrite(
-      String member, Role role, String collection, Payload written) {
+      String member, Role role, String collection, Payload written, Optional<Value> id) {
     Set<String> fields = new TreeSet<>();
     boolean isDelete = false;
     for (Op op : written.ops()) {
       topLevelField(op).ifPresent(fields::add);
       isDelete |= op.kind() == OpKind.CLEAR && op.container().parent().isEmpty();
     }
-    return new WriteRule.Write(member, role, collection, fields, isDelete);
+    return new WriteRule.Write(member, role, collection, fields, isDelete, id);
   }
 
   /**

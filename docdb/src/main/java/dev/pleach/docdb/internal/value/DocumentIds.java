@@ -22,10 +22,10 @@ public final class DocumentIds {
 
   private DocumentIds() {}
 
-  public static Value generate(Entropy entropy) {
+  public static Value generate(String prefix, Entropy entropy) {
     byte[] random = new byte[RANDOM_BYTES];
     entropy.fill(random);
-    return Value.of(Multibase.base32(random));
+    return Value.of(prefix + Multibase.base32(random));
   }
 
   public static boolean isValid(Value id) {

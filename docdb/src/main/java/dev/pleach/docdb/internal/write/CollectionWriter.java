@@ -277,7 +277,7 @@ public final class CollectionWriter {
   }
 
   private Value newId() {
-    return DocumentIds.generate(entropy);
+    return DocumentIds.generate(scope.idPrefix(), entropy);
   }
 
   private DocumentEdit insertion(Value id, Document document, Change writeDocument) {

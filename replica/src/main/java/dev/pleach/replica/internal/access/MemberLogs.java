@@ -4,7 +4,7 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.store.BlockReader;
+import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.Collection;
 import java.util.Collections;
@@ -24,16 +24,22 @@ public final class MemberLogs {
 
   private final ReplicaPorts ports;
   private final Supplier<AuthorId> author;
-  private final BlockReader blocks;
+  private final LocalStore local;
+  private final BlockViews views;
   private final Map<DatabaseId, LocalMemberLog> logs = new TreeMap<>();
   private final ReplicaEvents events;
 
   public MemberLogs(
-      ReplicaPorts ports, Supplier<AuthorId> author, BlockReader blocks, ReplicaEvents events) {
+      ReplicaPorts ports,
+      Supplier<AuthorId> author,
+      LocalStore local,
+      BlockViews views,
+      ReplicaEvents events) {
     this.events = events;
     this.ports = ports;
     this.author = author;
-    this.blocks = blocks;
+    this.local = local;
+    this.views = views;
   }
 
   /** Returns the access rules of a scope. */
@@ -44,7 +50,7 @@ public final class MemberLogs {
     }
     return membership.isMemberLog()
         ? new MemberLogAccess(log.get())
-        : new PrivateScopeAccess(log.get(), membership.scopeId());
+        : new PrivateScopeAccess(log.get(), membership.scopeId(), local, views);
   }
 
   /** Returns the log of a private database. The local copy of the log may still be empty. */
@@ -56,7 +62,7 @@ public final class MemberLogs {
                 id,
                 ports,
                 author,
-                blocks,
+                local.blocks(),
                 () -> events.notifyListeners(any -> any.memberLogLoaded(id))));
   }
 

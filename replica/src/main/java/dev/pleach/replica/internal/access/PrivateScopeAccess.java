@@ -1,6 +1,6 @@
 package dev.pleach.replica.internal.access;
 
-import dev.pleach.crdt.Payload;
+import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.PublicKey;
@@ -14,6 +14,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.dag.member.Seen;
 import dev.pleach.replica.MemberRule;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.internal.store.LocalStore;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -31,13 +32,15 @@ final class PrivateScopeAccess implements ScopeAccess {
 
   private final RevocationFilter revocations;
 
-  private Optional<MemberRule> rule = Optional.empty();
+  private final RuleFilter rules;
+
   private Optional<PermissionResult> lastResult = Optional.empty();
 
-  PrivateScopeAccess(LocalMemberLog log, ScopeId scope) {
+  PrivateScopeAccess(LocalMemberLog log, ScopeId scope, LocalStore local, BlockViews views) {
     this.log = log;
     this.scope = scope;
     this.revocations = new RevocationFilter(log, scope);
+    this.rules = new RuleFilter(log, scope, local, () -> views.opener(scope, this));
   }
 
   /**
@@ -106,13 +109,7 @@ final class PrivateScopeAccess implements ScopeAccess {
       throw new NotAllowedException(
           "this device may write in other collections of the database, but not in this one");
     }
-    if (violatesRule(plain, log.state(), Map.of())) {
-      throw new NotAllowedException(
-          "the write rule of this database does not allow this device to make this"
-              + " change; its role is '"
-              + log.role().map(Role::word).orElse("none")
-              + "'");
-    }
+
     return log.currentKey(scope).seal(plain, log.heads());
   }
 
@@ -142,7 +139,7 @@ final class PrivateScopeAccess implements ScopeAccess {
   @Override
   public boolean isFullyAuthorized(AuthorId author) {
     return authorizedBlocks(author).isAll()
-        && !(hasWriteRule() && revocations.rights(author).hasLostRole());
+        && !(hasRules() && revocations.rights(author).hasLostRole());
   }
 
   @Override
@@ -197,7 +194,7 @@ final class PrivateScopeAccess implements ScopeAccess {
 
   @Override
   public Map<Cid, Role> reducedRoles(List<Block> blocks) {
-    return hasWriteRule() ? revocations.reducedRoles(blocks) : Map.of();
+    return hasRules() ? revocations.reducedRoles(blocks) : Map.of();
   }
 
   @Override
@@ -208,24 +205,27 @@ final class PrivateScopeAccess implements ScopeAccess {
 
   @Override
   public void setWriteRule(MemberRule writeRule) {
-    rule = Optional.of(writeRule);
+    rules.setWriteRule(writeRule);
   }
 
   @Override
   public boolean hasWriteRule() {
-    return rule.isPresent();
+    return rules.hasWriteRule();
   }
 
-  private boolean violatesRule(Block plain, MemberState stateAtWrite, Map<Cid, Role> reducedRoles) {
-    Optional<Cid> member = stateAtWrite.memberId(plain.author());
-    Optional<Role> role =
-        stateAtWrite
-            .role(plain.author())
-            .map(named -> reducedRoles.getOrDefault(plain.cid(), named));
-    return rule.isPresent()
-        && member.isPresent()
-        && role.isPresent()
-        && !rule.get().allows(member.get(), role.get(), Payload.of(plain));
+  @Override
+  public boolean hasRules() {
+    return rules.hasRules();
+  }
+
+  @Override
+  public boolean hasOtherWriteRule() {
+    return rules.hasOtherWriteRule();
+  }
+
+  @Override
+  public void requireAllowedByRules(List<Block> created, Optional<DocumentSnapshot> before) {
+    rules.requireAllowed(created, before);
   }
 
   @Override
@@ -263,7 +263,7 @@ final class PrivateScopeAccess implements ScopeAccess {
   }
 
   private Set<Cid> withRuleViolations(List<Block> blocks, Set<Cid> revoked) {
-    if (rule.isEmpty()) {
+    if (!hasRules()) {
       return revoked;
     }
     Set<Cid> all = new HashSet<>(revoked);
@@ -273,22 +273,14 @@ final class PrivateScopeAccess implements ScopeAccess {
 
   @Override
   public Set<Cid> ruleViolations(List<Block> blocks, Map<Cid, Role> reducedRoles) {
-    if (rule.isEmpty()) {
-      return Set.of();
-    }
-    Set<Cid> violations = new HashSet<>();
-    for (Block block : blocks) {
-      boolean isExempt = block.isStub() || block.payloadType() == Block.TYPE_PURGE;
-      if (!isExempt
-          && violatesRule(decrypt(block), log.log().at(block.fields().authority()), reducedRoles)) {
-        violations.add(block.cid());
-      }
-    }
-    return violations;
+    return rules.violations(blocks, reducedRoles);
   }
 
   @Override
   public boolean authorizesEarlierBlocks(Block block) {
+    if (rules.suppliesMissingId(block)) {
+      return true;
+    }
     AuthorRights rights = revocations.rights(block.author());
     boolean isLimited =
         !isFullyAuthorized(block.author())

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.access;
 
+import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.PublicKey;
@@ -21,6 +22,12 @@ import java.util.function.Supplier;
 public interface ScopeAccess {
   /** The rules of a public database: everyone who has the address may read and write. */
   ScopeAccess PUBLIC = new ScopeAccess() {};
+
+  /** The explanation for a device on which {@link #hasOtherWriteRule} is true. */
+  String OTHER_WRITE_RULE =
+      "this device's write rule is missing or differs from the recorded write rule of the"
+          + " database, so this device may show other documents and does not purge; install the"
+          + " same rule, or let an admin call Database.recordWriteRule";
 
   /**
    * Returns false if the block cannot be validated yet. Such a block is received again later.
@@ -97,10 +104,7 @@ public interface ScopeAccess {
    */
   default void requireAdmin() {}
 
-  /**
-   * Encrypts the contents of a purge record. Unlike {@link #encrypt}, this method ignores the write
-   * rule.
-   */
+  /** Encrypts the contents of a purge record. */
   default Block encryptPurgeContents(Block plain) {
     return plain;
   }
@@ -111,8 +115,8 @@ public interface ScopeAccess {
   }
 
   /**
-   * Returns the blocks that the write rule rejects. A stub always passes, because its values are
-   * blank.
+   * Returns the blocks of a document that a rule rejects. A stub always passes the application's
+   * write rule, because its values are blank.
    */
   default Set<Cid> ruleViolations(List<Block> blocks, Map<Cid, Role> reducedRoles) {
     return Set.of();
@@ -183,6 +187,25 @@ public interface ScopeAccess {
   default boolean hasWriteRule() {
     return false;
   }
+
+  /** Returns true if a write rule is set, or if the scope has ever had stored rules. */
+  default boolean hasRules() {
+    return false;
+  }
+
+  /** Returns true if the member log records a write rule that differs from this device's rule. */
+  default boolean hasOtherWriteRule() {
+    return false;
+  }
+
+  /**
+   * Checks the blocks of one local edit together, because any of the blocks may contain the {@code
+   * _id}.
+   *
+   * @param before the state before the edit, for a container document
+   * @throws dev.pleach.replica.NotAllowedException if a rule forbids a block
+   */
+  default void requireAllowedByRules(List<Block> created, Optional<DocumentSnapshot> before) {}
 
   /** Returns true if a peer may read the documents of the scope. */
   default boolean isReadableBy(PublicKey peer) {

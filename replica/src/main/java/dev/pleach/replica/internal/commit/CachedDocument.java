@@ -342,10 +342,12 @@ public final class CachedDocument {
         full -> append(type, finish(full, created.isEmpty() ? marker : Optional.empty()), created);
     DocumentEditor editor = DocumentEditor.on(state, appendBlock).useCurrentRules();
     long seconds = Math.floorDiv(clock.millis(), 1_000);
-    edit.apply(editor.writtenAt(Math.max(0, Math.min(seconds, SECONDS_MAX))), state.snapshot());
+    DocumentSnapshot before = state.snapshot();
+    edit.apply(editor.writtenAt(Math.max(0, Math.min(seconds, SECONDS_MAX))), before);
     if (!editor.isEmpty()) {
       appendBlock.accept(editor);
     }
+    access.requireAllowedByRules(created, Optional.of(before));
     if (edit instanceof DocumentEdit.EditWithHook hook) {
       runHook(hook, merged.as(type).state());
     }
@@ -389,6 +391,7 @@ public final class CachedDocument {
   <S, V, O> List<Block> edit(DataType<S, V, O> type, Function<V, O> edit) {
     List<Block> created = new ArrayList<>();
     append(type, edit.apply(view(type)), created);
+    access.requireAllowedByRules(created, Optional.empty());
     return created;
   }
 

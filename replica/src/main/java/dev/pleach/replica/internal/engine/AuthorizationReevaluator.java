@@ -273,7 +273,7 @@ final class AuthorizationReevaluator {
       Optional<DocumentId> target =
           local.name(document).flatMap(local.purges()::read).map(PurgeRecord::target);
       if (target.isPresent()
-          || scopes.access(scope).hasWriteRule()
+          || scopes.access(scope).hasRules()
           || document.equals(ScopeMembership.erasureListName(scope).documentId())) {
         return Stream.concat(
             Stream.of(document), target.filter(one -> local.name(one).isPresent()).stream());

@@ -84,6 +84,7 @@ import dev.pleach.replica.internal.remote.BlockingEngineCalls;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.PeerCopy;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
@@ -150,6 +151,7 @@ public final class Engine {
   private final RootHashCalculator roots;
   private final AuthorizationReevaluator authorization;
   private final MembershipChangeHandler members;
+  private final RuleChangeHandler rules;
   private final ErasureApplier erasures;
   private final PurgeService purges;
   private final DeferredLeaves leaves;
@@ -169,7 +171,9 @@ public final class Engine {
     author = new LocalAuthor(ports.keys(), store);
     pins = new PinnedDocuments(store);
     forks = new ForkTracker(local.rows());
-    scopes = new Scopes(new MemberLogs(ports, author::id, local.blocks(), events));
+    scopes =
+        new Scopes(
+            new MemberLogs(ports, author::id, local, BlockOpener.views(local.purges()), events));
     histories = new HistoryReader(local, scopes);
     documents = newDocumentCache(options, clocks);
     gate =
@@ -209,6 +213,7 @@ public final class Engine {
         new AuthorizationReevaluator(
             jobs, local, scopes, events, reevaluator::reevaluate, purges::reauthorize);
     members = newMembershipChangeHandler();
+    rules = new RuleChangeHandler(jobs, local, scopes, events, reevaluator::reevaluate);
     erasures = newErasureApplier();
     leaves = newDeferredLeaves();
 
@@ -224,6 +229,7 @@ public final class Engine {
 
   private void addFurtherListeners() {
     events.addListener(new AccountTasks(jobs, scopes, commits, revocations()));
+    events.addListener(rules);
     events.addListener(new AdminTasks(ports, jobs, scopes, links, commits, revocations()));
     events.addListener(
         new TransactionPeerCheck(ports.ticker(), jobs, local, histories, gate, releaser, links));
@@ -424,6 +430,10 @@ public final class Engine {
     scopes.require(scope);
     scopes.access(scope).setWriteRule(rule);
     documents.evictAll();
+  }
+
+  public RuleChangeHandler rules() {
+    return rules;
   }
 
   public MembershipChangeHandler members() {

@@ -8,6 +8,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
+import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.PurgeResult;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
@@ -243,6 +244,9 @@ final class PurgeWriter {
                 (document, blocks) -> blocks)),
         List.of());
     histories.access(scope).requireAdmin();
+    if (histories.access(scope).hasOtherWriteRule()) {
+      throw new NotAllowedException(ScopeAccess.OTHER_WRITE_RULE);
+    }
   }
 
   private boolean isStored(PurgePlan plan) {

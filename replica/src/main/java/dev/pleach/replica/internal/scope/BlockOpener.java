@@ -6,6 +6,7 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
+import dev.pleach.replica.internal.access.BlockViews;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord;
@@ -32,6 +33,11 @@ public final class BlockOpener {
     this.purges = purges;
     this.scope = scope;
     this.access = access;
+  }
+
+  /** Returns the factory of openers that the rules use. */
+  public static BlockViews views(PurgeIndex purges) {
+    return (scope, access) -> new BlockOpener(purges, scope, access)::open;
   }
 
   /** Returns the readable view of a block. */

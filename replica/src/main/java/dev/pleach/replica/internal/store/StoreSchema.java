@@ -170,6 +170,9 @@ public final class StoreSchema {
     /** The heads of each member log for which the documents were last reevaluated. */
     public static final String EVALUATED_MEMBER_LOGS = "counted/";
 
+    /** The rule changes with which the documents of a scope were merged. */
+    public static final String EVALUATED_RULES = "rules/";
+
     /** The content keys that this device lacked as a limited reader. */
     public static final String MISSING_KEYS = "missed/";
 

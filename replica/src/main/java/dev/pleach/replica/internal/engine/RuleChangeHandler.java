@@ -1,0 +1,206 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Extension;
+import dev.pleach.port.Batch;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.StateRecord;
+import dev.pleach.replica.Direction;
+import dev.pleach.replica.Problem;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.access.RuleRecords;
+import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.store.StoreSchema;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the consequences of changed rules. Documents are merged again if their blocks name a rule
+ * change that has lost or regained its effect, or that an earlier release has ignored.
+ *
+ * <p>A state record named {@code rules/}, the id of the log's scope, {@code /} and the id of a
+ * scope contains the digests of the extensions for which that work is complete. Must be used only
+ * on the engine thread, except for {@link #idPrefix}.
+ */
+public final class RuleChangeHandler implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(RuleChangeHandler.class);
+  private static final int ID_BYTES = 32;
+  private static final int PAGE_SIZE = 64;
+
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final ReplicaEvents events;
+  private final Consumer<List<DocumentId>> reevaluate;
+  private final JobRunner.Handle job;
+  private final Map<DatabaseId, Map<ScopeId, String>> idPrefixes = new ConcurrentHashMap<>();
+
+  /** The extensions of each scope that the finished and pending scans cover. */
+  private final Map<DatabaseId, Map<ScopeId, Set<Cid>>> covered = new HashMap<>();
+
+  private final Deque<Scan> scans = new ArrayDeque<>();
+  private byte[] position = new byte[0];
+
+  private record Scan(LocalMemberLog log, ScopeId scope, Set<Cid> before, Set<Cid> now) {
+    boolean isChangedAt(List<Cid> heads) {
+      return log.log().knows(heads)
+          && log.log().at(heads).extensions(Extension.Type.RULES).stream()
+              .anyMatch(one -> before.contains(one.entry()) != now.contains(one.entry()));
+    }
+  }
+
+  RuleChangeHandler(
+      JobRunner jobs,
+      LocalStore local,
+      Scopes scopes,
+      ReplicaEvents events,
+      Consumer<List<DocumentId>> reevaluate) {
+    this.local = local;
+    this.scopes = scopes;
+    this.events = events;
+    this.reevaluate = reevaluate;
+    this.job = jobs.register(JobRunner.Policy.RETRYING, this::step);
+  }
+
+  /** Returns the prefix of generated ids in a scope, which may be empty. Thread-safe. */
+  public String idPrefix(DatabaseId database, ScopeId scope) {
+    return idPrefixes.getOrDefault(database, Map.of()).getOrDefault(scope, "");
+  }
+
+  public void reportOtherWriteRule(ScopeId scope) {
+    LOG.warn("scope {}: {}", scope, ScopeAccess.OTHER_WRITE_RULE);
+    events.report(
+        new Problem(
+            Problem.Kind.WRITE_RULE_DIFFERS,
+            Optional.empty(),
+            Direction.BOTH,
+            Optional.of(scope),
+            Optional.empty(),
+            ScopeAccess.OTHER_WRITE_RULE,
+            Optional.empty(),
+            1));
+  }
+
+  @Override
+  public void scopeJoined(ScopeId scope) {
+    scopes
+        .find(scope)
+        .flatMap(ScopeMembership::closedDatabase)
+        .filter(database -> covered.getOrDefault(database, Map.of()).containsKey(scope))
+        .ifPresent(this::memberLogChanged);
+  }
+
+  @Override
+  public void memberLogChanged(DatabaseId database) {
+    LocalMemberLog log = scopes.logs().log(database);
+    RuleRecords records = RuleRecords.of(log.state());
+    idPrefixes.put(database, Map.copyOf(records.idPrefixes(log)));
+    Map<ScopeId, Set<Cid>> known = covered.computeIfAbsent(database, any -> readRecords(log));
+    records.scopes().forEach(scope -> known.putIfAbsent(scope, Set.of()));
+    for (Map.Entry<ScopeId, Set<Cid>> entry : known.entrySet()) {
+      Set<Cid> now = records.extensionsOf(entry.getKey());
+      if (!now.equals(entry.getValue()) && scopes.find(entry.getKey()).isPresent()) {
+        scans.add(new Scan(log, entry.getKey(), entry.getValue(), now));
+        entry.setValue(now);
+      }
+    }
+    if (!scans.isEmpty()) {
+      job.start();
+    }
+  }
+
+  private static String recordPrefix(LocalMemberLog log) {
+    return StoreSchema.Records.EVALUATED_RULES + log.name().scope().hex() + "/";
+  }
+
+  private Map<ScopeId, Set<Cid>> readRecords(LocalMemberLog log) {
+    Map<ScopeId, Set<Cid>> found = new TreeMap<>();
+    String prefix = recordPrefix(log);
+    local
+        .store()
+        .states()
+        .forEach(
+            prefix,
+            (name, bytes) -> {
+              Set<Cid> extensions = new HashSet<>();
+              for (int at = 0; at + ID_BYTES <= bytes.length; at += ID_BYTES) {
+                extensions.add(
+                    Cid.ofBlock(Digest.of(Arrays.copyOfRange(bytes, at, at + ID_BYTES))));
+              }
+              found.put(ScopeId.parse(name.substring(prefix.length())), extensions);
+            });
+    return found;
+  }
+
+  private boolean step() {
+    Scan scan = scans.peek();
+    if (scan == null) {
+      return false;
+    }
+    if (scopes.find(scan.scope()).isEmpty()) {
+      // The scan is repeated when the scope is joined again.
+      Objects.requireNonNull(covered.get(scan.log().database())).put(scan.scope(), scan.before());
+      scans.removeIf(one -> one.scope().equals(scan.scope()));
+      position = new byte[0];
+      return !scans.isEmpty();
+    }
+    List<DocumentId> page = local.rows().pageOfScope(scan.scope(), position, PAGE_SIZE);
+    List<DocumentId> affected =
+        page.stream().filter(document -> isAffected(scan, document)).toList();
+    if (!affected.isEmpty()) {
+      reevaluate.accept(affected);
+    }
+    if (page.size() == PAGE_SIZE) {
+      position = Arrays.copyOf(page.get(PAGE_SIZE - 1).bytes(), ID_BYTES + 1);
+      return true;
+    }
+    ByteBuffer digests = ByteBuffer.allocate(ID_BYTES * scan.now().size());
+    scan.now().forEach(extension -> digests.put(extension.digest().bytes()));
+    local
+        .store()
+        .commit(
+            Batch.ofStates(
+                List.of(
+                    StateRecord.put(
+                        recordPrefix(scan.log()) + scan.scope().hex(), digests.array()))));
+    position = new byte[0];
+    scans.remove();
+    return !scans.isEmpty();
+  }
+
+  private boolean isAffected(Scan scan, DocumentId document) {
+    Set<List<Cid>> states = new HashSet<>();
+    try {
+      local
+          .blocks()
+          .forEachPage(
+              document, page -> page.forEach(block -> states.add(block.fields().authority())));
+    } catch (CorruptDataException e) {
+      local.corruption().reportSuspect(document, e);
+      return false; // The repair merges the document again.
+    }
+    return states.stream().anyMatch(scan::isChangedAt);
+  }
+}
