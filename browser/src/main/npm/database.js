@@ -59,6 +59,10 @@ export class Database {
     return this.#call('dropCollection', { ...optionsOf('dropCollection', options, { everywhere: FLAG, discardUnsent: FLAG }), collection: name })
   }
 
+  rules (name) { return this.#call('rules', { name }) }
+
+  async setRules (name, rules) { await this.#call('setRules', { name, rules }) }
+
   transaction (work) { return runTransaction(this.#client, this.address, work) }
   subscriptions (name) { return new Subscriptions(this.#client, this.address, this.collection(name).collectionName) }
   backup () { return backUp(this.#client, this.address) }

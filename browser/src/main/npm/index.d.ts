@@ -503,6 +503,10 @@ export interface Database {
    * them back.
    */
   dropCollection (name: string, options?: { everywhere?: boolean, discardUnsent?: boolean }): Promise<boolean>
+  /** Returns the rules of a collection. */
+  rules (name: string): Promise<Required<CollectionRules>>
+  /** Replaces the rules of a collection on all devices; `{}` removes the rules. Requires an admin of a private database. */
+  setRules (name: string, rules: CollectionRules): Promise<void>
   /** Stops syncing the database on this device. Changes that no peer has are sent first, unless `discardUnsent` is set. */
   leave (options?: { discardUnsent?: boolean }): Promise<void>
   /** Sets the name by which `pleach.database(name)` opens the database on this device. The name must be unused. */
@@ -708,3 +712,13 @@ export function open (options?: {
   /** Set this to false if you call `navigator.storage.persist()` yourself. Firefox prompts the user on that call. */
   persist?: boolean
 }): Promise<Pleach>
+
+/** Restricts writes, never reads. A document's creator is the member whose id, followed by a colon, begins the `_id`. */
+export interface CollectionRules {
+  /** Only the creator and admins may insert, change and delete a document. */
+  creatorOnly?: boolean
+  /** Only the creator and admins may insert a document, and only admins may change and delete a document. */
+  insertOnly?: boolean
+  /** The lowest role that may write each top-level field. Deleting a document requires all these roles. */
+  fields?: Record<string, 'admin' | 'owner'>
+}

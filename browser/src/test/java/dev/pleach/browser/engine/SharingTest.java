@@ -64,6 +64,15 @@ class SharingTest {
   }
 
   @Test
+  void rules_areSetAndRead() {
+    alice.create("'closed': true, 'owner': 'Alice'");
+    alice.call("setRules", "'name': 'notes', 'rules': {'creatorOnly': true}");
+    assertThat(alice.call("setRules", "'name': 'notes', 'rules': {'creator': true}"))
+        .startsWith("InvalidArgument");
+    assertThat(alice.call("rules", "'name': 'notes'")).contains("\"creatorOnly\":true");
+  }
+
+  @Test
   void retention_isSetReadAndRemoved() {
     alice.create("");
     alice.call("setRetention", "'seconds': 3600, 'smallValues': true");

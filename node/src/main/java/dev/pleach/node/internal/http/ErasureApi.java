@@ -53,6 +53,9 @@ final class ErasureApi {
   private static final List<String> FIELDS =
       List.of("database", "collection", "wait", "partial", "dryRun", "expect");
 
+  private static final String LACKS_WRITE_RULE =
+      "this node lacks the write rule of the database; purge in a program that has the rule";
+
   private final Pleach pleach;
   private final DatabaseApi databaseApi;
 
@@ -112,6 +115,9 @@ final class ErasureApi {
 
   private void purgeHistory(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     check(in, "filter");
+    if (!databaseApi.database(in).matchesRecordedWriteRule()) {
+      throw new NotAllowedException(LACKS_WRITE_RULE);
+    }
     Filter filter = filter(in);
     Collection collection = databaseApi.collection(in);
     List<Value> ids = matchingIds(collection, filter);
@@ -156,6 +162,9 @@ final class ErasureApi {
     ObjectNode answer = Json.node("periodSeconds", retention.map(one -> one.period().getSeconds()));
     if (retention.isPresent()) {
       answer.put("smallValues", retention.get().includesSmallValues());
+      if (!databaseApi.database(in).matchesRecordedWriteRule()) {
+        answer.put("inactive", LACKS_WRITE_RULE);
+      }
       missingRight(in).ifPresent(reason -> answer.put("inactive", reason));
     }
     out.send(answer);
@@ -230,7 +239,7 @@ final class ErasureApi {
                     .formatted(own.word()));
   }
 
-  private static void requireKnownFields(JsonNode in, List<String> known) {
+  static void requireKnownFields(JsonNode in, List<String> known) {
     for (Map.Entry<String, JsonNode> field : in.properties()) {
       if (!known.contains(field.getKey())) {
         throw new Failures.BadInputException(

@@ -141,7 +141,8 @@ public final class ClientCommand extends CommandGroup {
       description = "Manages the collections of a database.",
       subcommands = {
         ErasingCommand.EraseCollection.class,
-        ErasingCommand.CollectionRetention.class
+        ErasingCommand.CollectionRetention.class,
+        RulesCommand.class
       })
   static final class CollectionGroup extends CommandGroup {
     @Command(name = "create", description = "Creates a collection.")

@@ -130,6 +130,18 @@ class PrivateDatabaseCommandsTest {
     }
   }
 
+  @Test
+  void rules_areSetPrintedAndRemoved() {
+    runForValue(alice, "collection", "rules", "todos", "{\"fields\": {\"price\": \"admin\"}}");
+    assertThat(runForError(alice, "collection", "rules", "todos", "{\"insertonly\": true}"))
+        .contains("'insertonly' is not a rule");
+    assertThat(
+            runForValue(alice, "collection", "rules", "todos").at("/rules/fields/price").asText())
+        .isEqualTo("admin");
+    assertThat(runForValue(alice, "collection", "rules", "todos", "{}").at("/rules/fields"))
+        .isEmpty();
+  }
+
   private static String text(Path log) {
     try {
       return Files.readString(log);
