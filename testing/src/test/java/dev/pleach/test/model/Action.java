@@ -71,7 +71,9 @@ enum Action {
   RESTRICT_REPLICATOR(3, NetworkActions::restrictReplicator, Feature.REPLICATORS),
   WAIT(8, WaitActions::await, Feature.WAITS),
   FAIL_AFTER_WRITE(4, DeviceActions::failAfterWrite, Feature.IN_DOUBT_COMMITS),
-  LIMIT_BANDWIDTH(3, NetworkActions::limitBandwidth, Feature.BANDWIDTH);
+  LIMIT_BANDWIDTH(3, NetworkActions::limitBandwidth, Feature.BANDWIDTH),
+  SET_RULES(4, RuleActions::setRules, Feature.STORED_RULES),
+  WRITE_UNDER_RULES(14, RuleActions::write, Feature.STORED_RULES);
 
   /** Performs an action, and chooses the action's arguments with the given random generator. */
   interface Body {

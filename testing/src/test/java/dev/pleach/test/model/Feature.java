@@ -78,7 +78,9 @@ enum Feature {
   WAITS,
   /** Lets a store write a batch and then throw. */
   IN_DOUBT_COMMITS,
-  BANDWIDTH;
+  BANDWIDTH,
+  /** Changes the stored rules of an additional collection, and writes in that collection. */
+  STORED_RULES;
 
   /** The features with which a device cannot always sync, or no device keeps all documents. */
   private static final Set<Feature> NOT_SEQUENTIAL =

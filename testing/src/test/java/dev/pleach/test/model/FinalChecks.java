@@ -122,6 +122,7 @@ final class FinalChecks {
     for (Peer peer : compared) {
       DocumentLocation.COLLECTIONS.forEach(peer.database()::createCollection);
     }
+    RuleActions.checkFinal(run, compared);
     awaitLostParts(run, compared);
     checkConvergence(compared);
     run.checkSettled();

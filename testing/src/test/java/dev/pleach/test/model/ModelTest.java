@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests Pleach against the model with scenarios from fixed seeds. */
 class ModelTest {
-  private static final int CANDIDATE_SEEDS = 3_000;
+  private static final int CANDIDATE_SEEDS = 2 * Scenario.FIRST_SEED_WITH_RULES;
   private static final int SEARCH_SCENARIOS_MAX = 500;
 
   /** Selects few seeds whose scenarios together contain every compatible pair of features. */
@@ -33,9 +33,13 @@ class ModelTest {
             .mapToObj(seed -> pairsOf(Scenario.featuresOf(seed)))
             .toList();
     LongStream.Builder seeds = LongStream.builder();
+    List<Set<Set<Feature>>> preferred = uncovered.subList(0, Scenario.FIRST_SEED_WITH_RULES);
     while (true) {
       Set<Set<Feature>> best =
-          Set.copyOf(Collections.max(uncovered, Comparator.comparingInt(Set::size)));
+          Set.copyOf(
+              Collections.max(
+                  preferred.stream().allMatch(Set::isEmpty) ? uncovered : preferred,
+                  Comparator.comparingInt(Set::size)));
       if (best.isEmpty()) {
         return seeds.build();
       }

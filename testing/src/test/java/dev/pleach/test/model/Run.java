@@ -152,7 +152,8 @@ final class Run {
             Feature.ADMINS,
             Feature.RELAY,
             Feature.OWN_DEVICES,
-            Feature.WRITE_RULES)
+            Feature.WRITE_RULES,
+            Feature.STORED_RULES)
         .anyMatch(this::has);
   }
 

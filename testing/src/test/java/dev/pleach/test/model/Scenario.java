@@ -13,6 +13,10 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
   static final int OPERATIONS = Integer.getInteger("pleach.model.steps", 50);
 
   private static final double SEQUENTIAL_SHARE = 0.1;
+  private static final double RULES_SHARE = 0.1;
+
+  /** Lower seeds never draw stored rules, so that the fixed seeds keep their steps. */
+  static final int FIRST_SEED_WITH_RULES = 3_000;
 
   /** The features that make a scenario several times slower, mostly because much time passes. */
   private static final Set<Feature> SLOW_FEATURES =
@@ -44,15 +48,19 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
 
   private static Set<Feature> drawFeatures(long seed, List<Feature> candidates) {
     SeededRandom random = SeededRandom.of(seed).split("features");
+    List<Feature> drawn = candidates.stream().filter(one -> one != Feature.STORED_RULES).toList();
     Set<Feature> features = EnumSet.noneOf(Feature.class);
     if (random.chance(SEQUENTIAL_SHARE)) {
       features.add(Feature.SEQUENTIAL);
     }
     for (int count = random.between(3, 6); features.size() < count; ) {
-      Feature feature = random.pick(candidates);
+      Feature feature = random.pick(drawn);
       if (features.stream().allMatch(feature::isCompatibleWith)) {
         features.add(feature);
       }
+    }
+    if (seed >= FIRST_SEED_WITH_RULES && random.chance(RULES_SHARE)) {
+      features.add(Feature.STORED_RULES);
     }
     return features;
   }

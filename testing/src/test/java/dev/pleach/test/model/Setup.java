@@ -28,6 +28,7 @@ final class Setup {
     run.recorder.setDatabase(database.id());
     DocumentLocation.COLLECTIONS.forEach(database::createCollection);
     DocumentLocation.ALL_AND_ACCOUNTS.forEach(location -> insert(run, location));
+    RuleActions.setUp(run);
     run.join("bob", Role.ADMIN, "*");
     Peer cat =
         run.join("cat", Role.WRITE, run.has(Feature.PARTIAL_DEVICE) ? DocumentLocation.JOBS : "*");
