@@ -26,7 +26,9 @@ class AccessAndBackupExamplesTest {
     try (Pleach alice = open();
         Pleach bob = open()) {
       // Alice creates the database, becomes its owner, and invites Bob as a writer.
-      Database garden = alice.createPrivateDatabase("Alice").setName("garden");
+      RecoverableDatabase created = alice.createRecoverableDatabase("Alice");
+      String linkForPaper = created.recoveryInvite().link();
+      Database garden = created.database().setName("garden");
       garden.createCollection("plans");
       Members members = garden.members();
       String link = members.invite(InviteTerms.of(Role.WRITE).withName("Bob")).link();
@@ -43,6 +45,7 @@ class AccessAndBackupExamplesTest {
       // Alice removes Bob. The document "gate" stays.
       members.revoke("Bob");
 
+      assertThat(Invite.parse(linkForPaper).database()).isEqualTo(garden.id());
       assertThat(isDelivered).isTrue();
       assertThat(garden.collection("plans").findById("gate")).isPresent();
       assertThat(members.list())

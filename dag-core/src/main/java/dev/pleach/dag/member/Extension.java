@@ -33,9 +33,7 @@ public record Extension(Cid entry, Type type, Value.ByteString payload) {
     /** Names invites that have expired. */
     EXPIRED_INVITES,
     /** Sets the rules of collections. */
-    RULES,
-    /** Relates members or devices to an account. */
-    ACCOUNT
+    RULES
   }
 
   static RevocationCutoff encode(Type type, byte[] payload) {
