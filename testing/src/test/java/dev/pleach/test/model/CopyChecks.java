@@ -131,8 +131,25 @@ final class CopyChecks {
     Document shown = run.owner().read(edit.location()).orElse(Document.EMPTY);
     run.check(
         !hidden.isInEffect(edit)
+            || Exemption.ERASED.covers(isRebaseErased(edit))
             || edit.write.stream().allMatch(run.model.writesIn(shown)::contains),
         Invariant.DURABILITY,
         () -> edit + " followed a revoked erasure, and is missing in " + shown);
+  }
+
+  /**
+   * Returns true if the author has rebased an edit onto a document that a later erasure has
+   * replaced.
+   */
+  private boolean isRebaseErased(Edit edit) {
+    TrackedDocument current = run.ledger.track(run.owner(), edit.location()).orElseThrow();
+    return run.ledger.edits().stream()
+        .anyMatch(
+            one ->
+                one.kind == Edit.Kind.BACKGROUND
+                    && one.author.equals(edit.author)
+                    && one.location().equals(edit.location())
+                    && !one.document.equals(current)
+                    && run.model.mayBeErased(one.document));
   }
 }

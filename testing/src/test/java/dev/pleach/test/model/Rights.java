@@ -47,10 +47,14 @@ final class Rights {
       Set<Cid> receivedByAll) {
     /** Returns true if another device may decide about an edit that it has not received. */
     boolean leavesToOthers(Edit edit) {
-      String name = edit.location().collection();
       return !role.mayWrite()
-          && (incomplete.contains(name) || unsynced.contains(name))
+          && isUndecided(edit)
           && !edit.call.stream().allMatch(part -> receivedByAll.contains(part.cid));
+    }
+
+    boolean isUndecided(Edit edit) {
+      String name = edit.location().collection();
+      return incomplete.contains(name) || unsynced.contains(name);
     }
 
     boolean hasMissed(Edit edit) {
@@ -286,7 +290,7 @@ final class Rights {
                 later ->
                     later.author.equals(edit.author)
                         && later.past.contains(edit)
-                        && decision.received.contains(later.cid)
+                        && (decision.received.contains(later.cid) || decision.isUndecided(edit))
                         && !view.expected().edits.contains(later));
   }
 }

@@ -77,7 +77,9 @@ public final class CollectionObservers implements DocumentListener {
   @Override
   public void beforeVisibilityChange(DocumentId document, DocumentSnapshot state) {
     if (!observations.isEmpty()) {
-      DocumentIdMapper.idOfErased(state).ifPresent(id -> rememberLastReported(id, document, state));
+      DocumentIdMapper.idOfErased(state)
+          .or(() -> materialize(document, state).flatMap(Document::id))
+          .ifPresent(id -> rememberLastReported(id, document, state));
     }
   }
 

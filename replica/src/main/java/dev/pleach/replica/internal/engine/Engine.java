@@ -53,6 +53,7 @@ import dev.pleach.replica.internal.commit.DocumentRemoval;
 import dev.pleach.replica.internal.commit.ForkTracker;
 import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
+import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.commit.PinnedDocuments;
 import dev.pleach.replica.internal.commit.Reevaluator;
 import dev.pleach.replica.internal.commit.Subscriptions;
@@ -466,7 +467,7 @@ public final class Engine {
       DatabaseId database, Function<LocalMemberLog, List<byte[]>> entries) {
     return executor
         .call(() -> MemberLogEdits.appendEntries(memberLog(database), entries))
-        .thenCompose(edit -> commits.submit(List.of(edit)));
+        .thenCompose(this::commitMemberEntries);
   }
 
   /** Appends extensions to a member log. May be called from any thread. */
@@ -474,7 +475,22 @@ public final class Engine {
       DatabaseId database, Extension.Type type, Function<LocalMemberLog, List<byte[]>> payloads) {
     return executor
         .call(() -> MemberLogEdits.appendExtensions(memberLog(database), type, payloads))
-        .thenCompose(edit -> commits.submit(List.of(edit)));
+        .thenCompose(this::commitMemberEntries);
+  }
+
+  /**
+   * The log is read from the store after a failure, so the documents must follow an in-doubt entry
+   * at once.
+   */
+  private CompletionStage<List<Boolean>> commitMemberEntries(LocalEdit<Boolean> edit) {
+    return commits
+        .submit(List.of(edit))
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                executor.run(commits::tryRecoverInDoubtCommits);
+              }
+            });
   }
 
   public RevocationWriter revocations() {

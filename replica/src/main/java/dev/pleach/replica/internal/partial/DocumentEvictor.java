@@ -160,7 +160,7 @@ final class DocumentEvictor {
     return !possiblyWanted.isEmpty();
   }
 
-  private void checkHidden(Collection<DocumentId> documents) {
+  void checkHidden(Collection<DocumentId> documents) {
     possiblyWanted.addAll(documents);
     if (isRevealing()) {
       revealJob.start();

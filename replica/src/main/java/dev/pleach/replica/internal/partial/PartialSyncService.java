@@ -314,6 +314,8 @@ public final class PartialSyncService implements ReplicaEvents.Listener {
     }
     if (change.cause() == ChangeCause.ERASED) {
       scope.resolveNames();
+      // A document may have arrived before the erasure that makes its name current.
+      evictor(id).ifPresent(evictor -> evictor.checkHidden(local.hidden().in(id)));
       scheduler.run(() -> onInterestChanged(id));
     } else if (!change.isRemoval() && scope.isPartial()) {
       if (change.cause() == ChangeCause.COMMITTED && change.from().isEmpty()) {
