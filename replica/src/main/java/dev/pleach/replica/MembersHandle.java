@@ -17,6 +17,7 @@ import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.OpenDecision;
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.engine.RevokedWriteScan;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
@@ -213,6 +214,14 @@ public final class MembersHandle {
               engine.acceptInvite(database, copy, name);
               return true;
             })
+        // The result follows the join entry, which the handler of the log submits in the next task.
+        .thenCompose(done -> executor.call(() -> true))
+        .thenCompose(
+            done ->
+                engine
+                    .commits()
+                    .submit(List.<LocalEdit<Boolean>>of())
+                    .handle((none, failure) -> true))
         .thenAccept(done -> {});
   }
 

@@ -13,6 +13,8 @@ import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Revision;
 import dev.pleach.docdb.Update;
+import dev.pleach.docdb.UpdateOptions;
+import dev.pleach.replica.CollectionRules;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.NotAllowedException;
 import java.time.Duration;
@@ -253,5 +255,36 @@ class RevocationRuleTest {
     sync();
     assertThat(ids(ann)).containsExactly("a", "b", "c");
     assertThat(notes(ann).countDocuments(Filter.eq("n", 1))).isOne();
+  }
+
+  @Test
+  void writeThatNeededTheFormerRole_isListedAndCanBeAccepted() {
+    team.database(ann).setRules(NOTES, CollectionRules.NONE.withField("price", Role.ADMIN));
+    sync();
+    grantBob(Role.WRITE);
+    notes(bob).updateOne(A, Update.set("price", 1));
+    sync();
+    assertThat(notes(ann).countDocuments(Filter.eq("price", 1))).isZero();
+    assertThat(members(ann).revokedWrites("bob")).containsOnlyKeys(NOTES);
+    members(ann).acceptWrites("bob");
+    sync();
+    assertThat(notes(bob).countDocuments(Filter.eq("price", 1))).isOne();
+  }
+
+  @Test
+  void addedDevice_createsDocumentsForItsMember_andCanSwitchTheUser() {
+    team.database(ann).setRules(NOTES, CollectionRules.NONE.withCreatorOnly());
+    TestDevice cat = team.join("cat");
+    TestDevice tablet = join("tablet", members(ann).inviteDevice("cat", Optional.empty()));
+    Invite next = members(ann).invite(InviteTerms.of(Role.WRITE).withName("dan"));
+    sync();
+    notes(tablet).insertOne(Document.of("n", 1));
+    notes(tablet).updateOne(Filter.eq("n", 2), Update.inc("v", 1), UpdateOptions.upsert());
+    sync();
+    assertThat(notes(cat).deleteMany(Filter.gte("n", 1)).deletedCount()).isEqualTo(2);
+    members(tablet).signOut();
+    sync();
+    tablet.pleach().join(next);
+    assertThat(members(tablet).joinFailure()).isEmpty();
   }
 }

@@ -171,6 +171,14 @@ class SubscriberWritesTest {
                         }))
         .isInstanceOf(ArithmeticException.class);
     assertThatThrownBy(() -> upsert("{'$max':{'c':0}}")).hasMessageContaining("was evicted");
+    assertThatThrownBy(
+            () ->
+                jobs(phone)
+                    .updateOne(
+                        Filter.and(X, Filter.eq("c", 0)),
+                        Update.inc("n", 1),
+                        UpdateOptions.upsert()))
+        .isInstanceOf(IllegalStateException.class);
     assertThat(onServer()).isEqualTo(json("{'b':2,'c':1}"));
   }
 
@@ -356,5 +364,14 @@ class SubscriberWritesTest {
     }
     network.pass(Duration.ofSeconds(5));
     assertThat(jobs(phone).countDocuments(Filter.eq("n", 1))).isOne();
+  }
+
+  @Test
+  void erase_fetchesItsDocument() {
+    team.database(ann).members().grant("phone", Role.ADMIN, List.of());
+    jobs(ann).insertMany(List.of(json("{'_id':'x'}"), json("{'_id':'y'}")));
+    network.settle();
+    assertThat(jobs(phone).erase(X)).isOne();
+    assertThat(jobs(phone).eraseById("y")).isTrue();
   }
 }

@@ -29,6 +29,8 @@ final class CallTargets {
           "findOneAndDelete",
           "bulkWrite",
           "restore",
+          "erase",
+          "forgetHistory",
           "mergeText",
           "editText",
           "observeText" ->

@@ -27,14 +27,12 @@ enum Cause {
 
   /** A conflict handler keeps a removed tag, because a purge has removed the base value. */
   PURGED_BASE,
+
   /**
-   * A second demotion applies the cutoff of the first to a collection that is dropped at that time.
+   * A conflict handler keeps a tag from before an overridden delete, although a later write has set
+   * the list without the tag.
    */
-  CUTOFF_OF_DROPPED_COLLECTION,
-  /**
-   * A readmission does not restore the writes of a device that the member added during its removal.
-   */
-  DEVICE_OF_READMITTED_MEMBER;
+  TAG_BEFORE_DELETE;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

@@ -156,7 +156,19 @@ final class ConflictHandlers {
                     () ->
                         Cause.PURGED_BASE.when(
                             !removers.isEmpty()
-                                && run.recorder.targets().contains(adder.document.id())));
+                                && run.recorder.targets().contains(adder.document.id())))
+                .or(
+                    () ->
+                        Cause.TAG_BEFORE_DELETE.when(
+                            !removers.isEmpty()
+                                && removers.stream()
+                                    .allMatch(
+                                        remover ->
+                                            remover.past.stream()
+                                                .anyMatch(
+                                                    one ->
+                                                        one.kind == Edit.Kind.DELETE
+                                                            && one.past.contains(adder)))));
         run.fail(
             removers.isEmpty() ? Invariant.DURABILITY : Invariant.STAYS_REMOVED,
             cause,

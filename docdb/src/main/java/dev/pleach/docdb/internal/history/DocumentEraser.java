@@ -11,10 +11,12 @@ import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.subscription.EncodedFilter;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.PurgeResult;
 import dev.pleach.replica.Replica;
@@ -29,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -64,6 +68,28 @@ public final class DocumentEraser {
    * device.
    */
   public long erase(List<Value> ids) {
+    return withDocuments(() -> ids, () -> eraseLocally(ids));
+  }
+
+  /** Makes documents local on a subscriber for the time of a call. */
+  private long withDocuments(Supplier<List<Value>> ids, LongSupplier call) {
+    if (!scope.needsLeases()) {
+      return call.getAsLong();
+    }
+    List<DocumentName> names =
+        ids.get().stream()
+            .filter(DocumentIds::isValid)
+            .map(scope.idMapper()::originalName)
+            .toList();
+    PartialSync.Lease lease = executor.awaitWrite(() -> scope.lease(names));
+    try {
+      return call.getAsLong();
+    } finally {
+      lease.release();
+    }
+  }
+
+  private long eraseLocally(List<Value> ids) {
     List<DocumentName> names =
         ids.stream().map(DocumentIds::require).map(scope.idMapper()::originalName).toList();
     return executor.awaitWrite(
@@ -71,9 +97,13 @@ public final class DocumentEraser {
   }
 
   public long erase(Filter filter) {
-    List<Value> ids = new ArrayList<>(access.ids(indexes.bind(filter)));
-    ids.addAll(deletedIds(filter));
-    return erase(ids);
+    return withDocuments(
+        () -> EncodedFilter.namedIds(filter),
+        () -> {
+          List<Value> ids = new ArrayList<>(access.ids(indexes.bind(filter)));
+          ids.addAll(deletedIds(filter));
+          return eraseLocally(ids);
+        });
   }
 
   /**
@@ -144,6 +174,10 @@ public final class DocumentEraser {
    * @throws PurgeIncompleteException if some documents were skipped
    */
   public long purgeHistory(Filter filter) {
+    return withDocuments(() -> EncodedFilter.namedIds(filter), () -> purgeLocally(filter));
+  }
+
+  private long purgeLocally(Filter filter) {
     Map<DocumentId, Value> ids = new HashMap<>();
     List<DocumentName> names = new ArrayList<>();
     for (Value id : access.ids(indexes.bind(filter))) {

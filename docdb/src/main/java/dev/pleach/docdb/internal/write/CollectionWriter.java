@@ -389,7 +389,7 @@ public final class CollectionWriter {
   }
 
   private DocumentEdit edit(Value id, Filter filter, Change change, Outcome outcome) {
-    lease.ifPresent(one -> one.requireApplicable(id, change));
+    lease.ifPresent(one -> one.requireApplicable(id, filter, change));
     Target target = new Target(id, indexes.bind(filter), change);
     return editOf(id, (editor, state) -> changeIfMatched(editor, state, target, outcome));
   }
@@ -523,7 +523,7 @@ public final class CollectionWriter {
     Value id = base.id().map(DocumentIds::require).orElseGet(this::newId);
     Document full = base.with(Document.ID, id);
     DocumentLimits.requireDocument(full);
-    lease.ifPresent(one -> one.requireApplicable(id, change));
+    lease.ifPresent(one -> one.requireApplicable(id, filter, change));
     boolean isUpdate = lacksContent(id);
     Outcome outcome = new Outcome(true);
     DocumentEdit edit =

@@ -2,11 +2,15 @@ package dev.pleach.docdb.internal.write;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.replica.PartialSync;
+import java.util.Set;
 
 /**
  * Keeps the documents of one write call on a subscriber, and checks the writes to documents whose
@@ -25,13 +29,15 @@ record WriteLease(CollectionScope scope, CollectionAccess access, PartialSync.Le
     return scope.idMapper().currentName(id).documentId();
   }
 
-  /** Refuses a change that would compute a wrong value from missing content. */
-  void requireApplicable(Value id, CollectionWriter.Change change) {
-    if (lacksContent(id) && change.assignedPaths().isEmpty()) {
+  /** Refuses a call whose filter or change depends on missing content. */
+  void requireApplicable(Value id, Filter filter, CollectionWriter.Change change) {
+    if (lacksContent(id)
+        && (change.assignedPaths().isEmpty()
+            || !ApiBridge.fields(filter).equals(Set.of(Document.ID)))) {
       throw new IllegalStateException(
           "the update needs the current values of document "
               + JsonText.abbreviated(id)
-              + ", which was evicted from this device; connect to a peer with the whole collection and repeat the call, or use only $set, $unset, $inc, $push and $currentDate on named fields");
+              + ", which was evicted from this device; connect to a peer with the whole collection and repeat the call, or filter only by _id and use only $set, $unset, $inc, $push and $currentDate on named fields");
     }
   }
 

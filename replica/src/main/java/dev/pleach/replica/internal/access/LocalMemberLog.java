@@ -267,6 +267,16 @@ public final class LocalMemberLog {
     return currentState;
   }
 
+  /** Returns the id under which rules and histories know the member of this device. */
+  public Optional<Cid> memberId() {
+    return state().member(self()).stream()
+        .flatMap(member -> member.devices().stream())
+        .filter(device -> device.key().equals(self()))
+        .flatMap(device -> device.authors().stream())
+        .reduce((first, second) -> second)
+        .flatMap(state()::memberId);
+  }
+
   public PublicKey self() {
     return ports.keys().peerKey().publicKey();
   }

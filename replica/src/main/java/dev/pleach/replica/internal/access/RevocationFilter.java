@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +72,7 @@ final class RevocationFilter {
       AuthorRights rights = rights(block.author());
       if (rights.hasLostRole() && log.log().knows(block.fields().authority())) {
         Set<Cid> listed =
-            Objects.requireNonNullElseGet(listedDescendants.remove(block.cid()), HashSet::new);
+            Optional.ofNullable(listedDescendants.remove(block.cid())).orElseGet(HashSet::new);
         if (rights.isListed(block.cid())) {
           listed.add(block.cid());
         }
@@ -89,7 +89,9 @@ final class RevocationFilter {
                   .filter(own -> own.compareTo(role) >= 0)
                   .map(own -> rights.actsAs(role, named))
                   .orElse(Seen.ALL);
-          if (!kept.isAll() && listed.stream().noneMatch(kept::names)) {
+          if (!kept.isAll()
+              && listed.stream().noneMatch(kept::names)
+              && !(isWrite(block) && listed.stream().anyMatch(rights::isAccepted))) {
             reduced.put(block.cid(), role == Role.OWNER ? Role.ADMIN : Role.WRITE);
           }
         }
@@ -109,5 +111,9 @@ final class RevocationFilter {
               }
             });
     return revoked;
+  }
+
+  private static boolean isWrite(Block block) {
+    return block.payloadType() != Block.TYPE_ERASURE && block.payloadType() != Block.TYPE_PURGE;
   }
 }

@@ -89,14 +89,13 @@ public final class RuleRecords {
   public Map<ScopeId, String> idPrefixes(LocalMemberLog log) {
     Map<ScopeId, String> prefixes = new HashMap<>();
     if (!byScope.isEmpty()) {
-      log.state()
-          .member(log.self())
+      log.memberId()
           .ifPresent(
               self ->
                   byScope.values().stream()
                       .filter(
                           row -> row.decrypt(log).filter(RuleRow.Content::needsCreator).isPresent())
-                      .forEach(row -> prefixes.put(row.scope, CheckedWrite.idPrefix(self.id()))));
+                      .forEach(row -> prefixes.put(row.scope, CheckedWrite.idPrefix(self))));
     }
     return prefixes;
   }

@@ -9,6 +9,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.DocumentChange;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -65,10 +66,16 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   void beforeNewBlocks(DocumentId id, WriteBatch.DocumentWrite write) {
     DocumentName name = write.name();
     if (needsStates(name, id)) {
+      boolean isMergedAgain =
+          !write.isNew() && write.storedState().isEmpty() && documents.findCached(id).isEmpty();
       write.stateBefore(
           write.isNew()
               ? documents.emptyState(name)
               : write.storedState().orElseGet(() -> documents.open(name).publishedState()));
+      if (isMergedAgain && histories.access(name.scope()) != ScopeAccess.PUBLIC) {
+        // The state may reflect a change of rights of which subscribers were not notified yet.
+        write.stateBefore().ifPresent(state -> beforeVisibilityChange(name, state));
+      }
       documents.trimBytes();
     }
   }

@@ -1,12 +1,16 @@
 package dev.pleach.replica.internal.engine;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.member.Role;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.BlockOpener;
@@ -89,7 +93,24 @@ public final class RevokedWriteScan {
         .filter(
             any ->
                 !name.equals(ScopeMembership.erasureListName(name.scope()))
-                    && !log.state().counting(tip.author(), name.scope()).names(tip.cid()));
+                    && (!log.state().counting(tip.author(), name.scope()).names(tip.cid())
+                        || needsFormerRole(name, tip.author())));
+  }
+
+  /** Returns true if a rule rejects a write only because its author was demoted concurrently. */
+  private boolean needsFormerRole(DocumentName name, AuthorId author) {
+    ScopeAccess access = scopes.access(name.scope());
+    if (access.isFullyAuthorized(author)) {
+      return false;
+    }
+    List<Block> history = local.blocks().history(name.documentId());
+    Map<Cid, Role> roles =
+        access.reducedRoles(
+            history.stream().filter(block -> block.author().equals(author)).toList());
+    return !roles.isEmpty()
+        && !access
+            .ruleViolations(history, Map.of())
+            .containsAll(access.ruleViolations(history, roles));
   }
 
   private interface Test {

@@ -259,7 +259,7 @@ public final class DetachedWrites implements ReplicaEvents.Listener {
             path ->
                 IntStream.range(1, path.size())
                     .noneMatch(length -> all.contains(path.subList(0, length))))
-        .forEach(path -> paths.add(Path.of(path.toArray(String[]::new))));
+        .forEach(path -> paths.add(new Path(path)));
     return paths;
   }
 

@@ -83,7 +83,7 @@ public final class DocumentLeases {
               Optional.ofNullable(unfinished.put(document, finished)).ifPresent(earlier::add));
     }
     var unused =
-        CompletableFuture.allOf(earlier.toArray(CompletableFuture[]::new))
+        CompletableFuture.allOf(earlier.toArray(new CompletableFuture<?>[0]))
             .thenCompose(ready -> lease.prepare(asksPeers))
             .whenComplete(
                 (done, failure) -> {
