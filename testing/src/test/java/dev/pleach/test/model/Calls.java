@@ -4,12 +4,14 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.WriteResult;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Makes the calls that edit tracked documents, records their edits, and checks their results. */
 final class Calls {
@@ -53,10 +55,13 @@ final class Calls {
     } catch (RuntimeException e) {
       List<Edit> edits = record(peer, before, earlier);
       if (Refusals.isRefusal(e)) {
+        // A decision may arrive while a subscriber waits for a document.
+        Set<Role> rolesDuringCall = EnumSet.copyOf(roles);
+        rolesDuringCall.addAll(run.rights.possibleRoles(peer));
         run.check(
             edits.isEmpty(), Invariant.CALL_RESULT, () -> "a refused call has stored " + edits);
         run.check(
-            Refusals.isJustified(run, e, roles, before),
+            Refusals.isJustified(run, e, rolesDuringCall, before),
             Invariant.CALL_RESULT,
             () -> peer + " refuses a valid call: " + e);
       } else if (!edits.isEmpty()) {
@@ -68,7 +73,9 @@ final class Calls {
     }
     List<Edit> edits = record(peer, before, earlier);
     run.check(
-        edits.isEmpty() || roles.stream().anyMatch(Role::mayWrite),
+        edits.isEmpty()
+            || Stream.concat(roles.stream(), run.rights.possibleRoles(peer).stream())
+                .anyMatch(Role::mayWrite),
         Invariant.RIGHTS,
         () -> peer + " writes as " + roles);
     before.forEach(
