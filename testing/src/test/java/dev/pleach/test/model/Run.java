@@ -7,6 +7,7 @@ import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.PleachOptions;
 import dev.pleach.port.StorageException;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.Replica;
@@ -130,10 +131,14 @@ final class Run {
         name,
         options -> {
           options.keepsAttachments(has(Feature.ATTACHMENTS) && name.equals("bob"));
-          if (has(Feature.WRITE_RULES)) {
-            options.rule(write -> !write.fields().contains("price") || write.role().mayInvite());
-          }
+          addWriteRule(options);
         });
+  }
+
+  void addWriteRule(PleachOptions.Builder options) {
+    if (has(Feature.WRITE_RULES)) {
+      options.rule(write -> !write.fields().contains("price") || write.role().mayInvite());
+    }
   }
 
   Peer add(TestDevice device, DatabaseId database, Role role) {

@@ -69,7 +69,7 @@ final class SharingActions {
   private static void checkBackup(Run run, Peer peer, byte[] archive) throws IOException {
     Map<String, List<Document>> expected = peer.readAll();
     try (TestNetwork elsewhere = TestNetwork.of(0)) {
-      TestDevice fresh = elsewhere.device("restored");
+      TestDevice fresh = elsewhere.device("restored", run::addWriteRule);
       Database database =
           fresh.pleach().restore(new ByteArrayInputStream(archive)).databases().get(0);
       elsewhere.settle();
