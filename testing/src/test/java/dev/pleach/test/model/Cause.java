@@ -22,7 +22,10 @@ enum Cause {
   /** The only remaining copy of an evicted write belongs to a removed member. */
   EVICTED_TO_REMOVED_MEMBER,
 
-  /** A demotion or a readmission affects only a part of a transaction. */
+  /**
+   * A demotion or a readmission affects only a part of a transaction, or a later listing omits a
+   * transaction.
+   */
   REVOKED_PART,
 
   /** A conflict handler keeps a removed tag, because a purge has removed the base value. */
@@ -32,7 +35,16 @@ enum Cause {
    * A conflict handler keeps a tag from before an overridden delete, although a later write has set
    * the list without the tag.
    */
-  TAG_BEFORE_DELETE;
+  TAG_BEFORE_DELETE,
+
+  /**
+   * A device that joins or is readmitted shows a part of a transaction before it syncs the
+   * collection of another part.
+   */
+  PART_BEFORE_JOIN,
+
+  /** A host keeps a purged value after an earlier purge of the document was revoked. */
+  PURGE_AFTER_REVOKED_PURGE;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

@@ -111,9 +111,18 @@ final class ConservationChecks {
 
           run.fail(
               Invariant.ATOMICITY,
-              Cause.REVOKED_PART.when(
-                  run.rights.wasDemoted(part.author)
-                      || views.stream().anyMatch(view -> view.expected().revoked.contains(other))),
+              Cause.REVOKED_PART
+                  .when(
+                      run.rights.wasDemoted(part.author)
+                          || views.stream()
+                              .anyMatch(view -> view.expected().revoked.contains(other)))
+                  .or(
+                      () ->
+                          Cause.PART_BEFORE_JOIN.when(
+                              (peer.hasJoinedLate || run.rights.wasDemoted(peer.name()))
+                                  && !part.location()
+                                      .collection()
+                                      .equals(other.location().collection()))),
               peer + " shows " + part + " without " + other);
         }
       }

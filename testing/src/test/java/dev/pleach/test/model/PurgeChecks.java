@@ -224,7 +224,15 @@ final class PurgeChecks {
       List<String> secrets, Predicate<String> isPresent, String place, Optional<Cause> cause) {
     for (String secret : secrets) {
       if (isPresent.test(secret)) {
-        run.fail(Invariant.PURGED_IS_GONE, cause, "the purged " + secret + " is on " + place);
+        run.fail(
+            Invariant.PURGED_IS_GONE,
+            cause.or(
+                () ->
+                    Cause.PURGE_AFTER_REVOKED_PURGE.when(
+                        place.endsWith("host")
+                            && run.model.purges.stream()
+                                .anyMatch(one -> run.rights.hasLostAdminRole(one.author())))),
+            "the purged " + secret + " is on " + place);
       }
     }
   }

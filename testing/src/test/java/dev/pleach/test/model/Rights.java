@@ -49,7 +49,11 @@ final class Rights {
     boolean leavesToOthers(Edit edit) {
       return !role.mayWrite()
           && isUndecided(edit)
-          && !edit.call.stream().allMatch(part -> receivedByAll.contains(part.cid));
+          && !edit.call.stream()
+              .allMatch(
+                  part ->
+                      receivedByAll.contains(part.cid)
+                          && (isUndecided(part) || received.contains(part.cid)));
     }
 
     boolean isUndecided(Edit edit) {
@@ -263,7 +267,10 @@ final class Rights {
                 known.stream().anyMatch(decision -> lacksCutoff(view, decision, edit)))) {
           run.fail(
               Invariant.RIGHTS,
-              Optional.empty(),
+              Cause.REVOKED_PART.when(
+                  edit.call.size() > 1
+                      && known.stream()
+                          .anyMatch(one -> !one.role.mayWrite() && one.isUndecided(edit))),
               view + ": " + edit + " is revoked without a valid decision");
         }
       } else if (!edit.author.equals(view.peer().name())

@@ -97,12 +97,19 @@ public final class DocumentIdMapper {
 
   /** Finds the {@code _id} among all values that were ever written to the field. */
   public Optional<Value> findIdInHistory(DocumentId document, Collection<Block> blocks) {
-    return find(
-        document,
-        blocks.stream()
-            .flatMap(block -> Payload.of(block).ops().stream())
-            .filter(DocumentIdMapper::setsId)
-            .map(op -> op.values().get(0)));
+    return find(document, writtenIds(blocks));
+  }
+
+  /** Returns the first {@code _id} that was written to an erased document whose state has none. */
+  public static Optional<Value> idOfErased(Collection<Block> blocks) {
+    return writtenIds(blocks).filter(DocumentIds::isValid).findFirst();
+  }
+
+  private static Stream<Value> writtenIds(Collection<Block> blocks) {
+    return blocks.stream()
+        .flatMap(block -> Payload.of(block).ops().stream())
+        .filter(DocumentIdMapper::setsId)
+        .map(op -> op.values().get(0));
   }
 
   private static boolean setsId(Op op) {

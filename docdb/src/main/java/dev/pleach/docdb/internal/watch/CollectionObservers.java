@@ -78,7 +78,11 @@ public final class CollectionObservers implements DocumentListener {
   public void beforeVisibilityChange(DocumentId document, DocumentSnapshot state) {
     if (!observations.isEmpty()) {
       DocumentIdMapper.idOfErased(state)
-          .or(() -> materialize(document, state).flatMap(Document::id))
+          .or(
+              () ->
+                  state.exists()
+                      ? DocumentIdMapper.idOfErased(replica.historyOnLane(document))
+                      : Optional.empty())
           .ifPresent(id -> rememberLastReported(id, document, state));
     }
   }

@@ -66,13 +66,14 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   void beforeNewBlocks(DocumentId id, WriteBatch.DocumentWrite write) {
     DocumentName name = write.name();
     if (needsStates(name, id)) {
-      boolean isMergedAgain =
-          !write.isNew() && write.storedState().isEmpty() && documents.findCached(id).isEmpty();
+
       write.stateBefore(
           write.isNew()
               ? documents.emptyState(name)
               : write.storedState().orElseGet(() -> documents.open(name).publishedState()));
-      if (isMergedAgain && histories.access(name.scope()) != ScopeAccess.PUBLIC) {
+      if (!write.isNew()
+          && write.storedState().isEmpty()
+          && histories.access(name.scope()) != ScopeAccess.PUBLIC) {
         // The state may reflect a change of rights of which subscribers were not notified yet.
         write.stateBefore().ifPresent(state -> beforeVisibilityChange(name, state));
       }

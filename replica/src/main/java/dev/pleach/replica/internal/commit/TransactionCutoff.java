@@ -12,7 +12,6 @@ import dev.pleach.dag.member.Seen;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.PartialScopeRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,9 +36,10 @@ public final class TransactionCutoff {
   private final TransactionGate gate;
 
   /**
-   * A part that is missing from such a scope may be outside the subscriptions, and exist on peers.
+   * A part that is missing from such a scope may exist on peers, because this device lacks some
+   * documents there.
    */
-  private final Set<ScopeId> partialScopes;
+  private final Set<ScopeId> partialScopes = new HashSet<>();
 
   private final Map<ScopeId, List<Cid>> result = new TreeMap<>();
 
@@ -85,7 +85,6 @@ public final class TransactionCutoff {
     this.local = local;
     this.histories = histories;
     this.gate = gate;
-    this.partialScopes = PartialScopeRecord.all(local.store());
   }
 
   /**
@@ -94,8 +93,9 @@ public final class TransactionCutoff {
    * @param members the state before the decision; blocks that are already revoked stay revoked
    */
   public Map<ScopeId, List<Cid>> lastBlocks(
-      List<ScopeId> scopes, Set<AuthorId> authors, MemberState members) {
-    partialScopes.retainAll(scopes);
+      List<ScopeId> scopes, List<ScopeId> complete, Set<AuthorId> authors, MemberState members) {
+    partialScopes.addAll(scopes);
+    complete.forEach(partialScopes::remove);
     for (ScopeId scope : scopes) {
       result.put(scope, new ArrayList<>());
       local.documentsOf(scope).forEach(document -> addChains(document, authors, members));

@@ -127,17 +127,19 @@ final class AdminTasks implements ReplicaEvents.Listener {
     boolean isOverdue =
         now - undecidedSinceNanos.computeIfAbsent(log.database(), any -> now)
             >= SYNC_WAIT_MAX.toNanos();
+    // A transaction may have parts in any collection.
+    boolean isSynced =
+        scopes.scopesOf(log.database()).stream()
+            .allMatch(
+                scope ->
+                    links.peersWithNothingToSend(scope).containsAll(links.peersSharing(scope)));
     write(
         log,
         Extension.Type.AMENDMENT,
         writer.amendments(
             log,
             (devices, scope) ->
-                writer.knowsAcceptedWork(log, devices, scope)
-                    && (isOverdue
-                        || links
-                            .peersWithNothingToSend(scope)
-                            .containsAll(links.peersSharing(scope)))));
+                writer.knowsAcceptedWork(log, devices, scope) && (isOverdue || isSynced)));
     return isOverdue ? Optional.empty() : Optional.of(SYNC_WAIT_MAX);
   }
 

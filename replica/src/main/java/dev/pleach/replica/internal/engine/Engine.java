@@ -688,6 +688,11 @@ public final class Engine {
       }
       ports.store().commit(Batch.ofStates(records));
       scopes.add(membership);
+      if (membership.closedDatabase().isPresent()
+          && !local.rows().pageOfScope(id, new byte[0], 1).isEmpty()) {
+        documents.evictAll(); // A document that was read while its scope was left could not be
+        // decrypted.
+      }
       stored.join(membership);
       partial.update(id);
       membership.closedDatabase().ifPresent(members::onLogChanged);

@@ -177,6 +177,7 @@ public final class RevocationWriter {
                     scopes.scopesOf(log.database()).stream()
                         .filter(scope -> !scope.equals(log.name().scope()))
                         .toList(),
+                    completeScopes(log),
                     authors,
                     log.state()));
     tips.keySet().removeAll(undecided);

@@ -69,17 +69,12 @@ public final class LocalEditRebaser {
 
   /**
    * Rebases all local edits onto a document whose erasure was reverted, in a separate durable
-   * commit. Does nothing if a new erasure has made the hidden document current again, or has erased
-   * the target in a restored scope.
+   * commit. Does nothing if a new erasure has made the hidden document current again.
    *
    * @return false if this device may not write now
    */
   boolean rebaseAfterRevert(DocumentName hidden, DocumentName target) {
-    boolean isErasedAgain =
-        local.tombstones().find(target).equals(Optional.of(Tombstones.Tombstone.ERASED));
-    if (isErasedAgain
-        && (!hidden.scope().equals(target.scope())
-            || local.tombstones().current(target).equals(hidden))) {
+    if (local.tombstones().current(target).equals(hidden)) {
       return true;
     }
     // An earlier rebase was lost if the erasure has taken effect again in the meantime.

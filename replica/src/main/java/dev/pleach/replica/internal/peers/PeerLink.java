@@ -486,6 +486,14 @@ public final class PeerLink {
     return sendsReports() && session.isPeerReportingDocuments();
   }
 
+  /**
+   * Returns true while a scope is suspended until the peer has applied the subscriptions of this
+   * device.
+   */
+  boolean isNegotiating(ScopeId scope) {
+    return session.isPeerServingSubscriptions() && subscriptions.flowLimit(scope) == Flow.NONE;
+  }
+
   boolean usesCurrentRules() {
     return session.isPeerUsingCurrentRules();
   }

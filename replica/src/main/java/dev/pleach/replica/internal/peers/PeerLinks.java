@@ -254,7 +254,8 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   /** Returns false if the peer is connected but this replica does not receive the scope from it. */
   public boolean mayReceiveFrom(PeerId peer, ScopeId scope) {
     PeerLink link = links.get(peer);
-    return link == null || link.shares(scope) && link.flow(scope).takes();
+    return link == null
+        || link.shares(scope) && (link.flow(scope).takes() || link.isNegotiating(scope));
   }
 
   /**

@@ -33,6 +33,9 @@ final class PeerSync {
   /** The scopes that the session lists as shared, although the peer has left them. */
   private final Set<ScopeId> declined = new HashSet<>();
 
+  /** The scopes of which the peer wants only some documents, so that local work may stay unsent. */
+  private final Set<ScopeId> filtered = new HashSet<>();
+
   private Optional<CompletableFuture<?>> lastQuestion = Optional.empty();
   private boolean hasAnswered;
   private boolean isFinished;
@@ -85,6 +88,11 @@ final class PeerSync {
     hasAnswered |= answer.has(Flag.SHARES) && links.sendsReports(peer);
     if (answer.isInSync() || answer.has(Flag.DECLINES)) {
       (answer.isInSync() ? confirmed : declined).add(scope);
+      if (links.stateOf(peer, scope).filter(state -> !state.peerRequestsAll()).isPresent()) {
+        filtered.add(scope);
+      } else {
+        filtered.remove(scope);
+      }
       stopAsking(scope);
     }
     onProgress.run();
@@ -138,7 +146,7 @@ final class PeerSync {
   }
 
   boolean hasConfirmed(ScopeId scope) {
-    return confirmed.contains(scope);
+    return confirmed.contains(scope) && !filtered.contains(scope);
   }
 
   SyncResult.UnfinishedPeer toUnfinished() {
