@@ -313,8 +313,8 @@ class SubscriptionsTest {
     SyncResult ofAnn = ann.pleach().sync(TIMEOUT);
     assertThat(ofAnn.synced()).containsExactly(phone.peerId());
     assertThat(ofAnn.unreachable().values())
-        .as("only Ann has the till and the bank")
-        .hasSize(2)
+        .as("only Ann has the till, the bank and most orders")
+        .hasSize(3)
         .allMatch(reason -> reason.startsWith("no peer has accepted"));
     subscriptions(ann).subscribe("mine", region(0));
     network.settle();

@@ -148,7 +148,7 @@ public final class SubscriptionFigures {
                 .mapToObj(id -> order(id, 1))
                 .toList());
       }
-      Device.await(() -> orders.countDocuments() == 0);
+      Device.await(() -> orders.find().limit(1).toList().isEmpty());
       long unused = bytesUntilInSync(phone);
       phone.store().compact();
       phone.close();
