@@ -10,7 +10,6 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Predicate;
 
 /**
@@ -187,19 +186,51 @@ final class BlockDraft {
         && leaf.value.equals(Value.NULL);
   }
 
-  ContainerRef leaf(Path path, ContainerType type) {
+  /**
+   * Works like {@link #getOrCreate}, but writes no op, because a counter or set exists through its
+   * content.
+   */
+  Draft leaf(Path path, ContainerType type) {
     if (path.isRoot()) {
       requireType(path, root, type);
-      return root.ref;
+      return root;
     }
     Draft.Location place = resolve(path);
     Draft visible = place.winner();
     if (visible != null && !isNullElement(place, visible)) {
       requireType(path, visible, type);
     }
-    ContainerRef ref = ref(path, place, type);
-    place.setWinner(new Draft.OfLeaf(type, ref, Value.NULL));
-    return ref;
+    ref(path, place, type);
+    Draft existing = place.candidate(type);
+    if (existing == null) {
+      return place.make(type);
+    }
+    place.setWinner(existing);
+    return existing;
+  }
+
+  void addToCounter(Path path, Value delta) {
+    Draft.OfLeaf counter = (Draft.OfLeaf) leaf(path, ContainerType.COUNTER);
+    emit(path, Op.value(OpKind.ADD, counter.ref, delta));
+    counter.add(delta);
+  }
+
+  void setMember(Path path, Value value, boolean isMember) {
+    Draft.OfSet set = (Draft.OfSet) leaf(path, ContainerType.SET);
+    Value member = normalize(path, value);
+    emit(path, Op.value(isMember ? OpKind.ADD : OpKind.REMOVE, set.ref, member));
+    set.set(member, isMember);
+  }
+
+  /** Returns the visible draft at a path, without writing an op. */
+  Optional<Draft> find(Path path) {
+    Optional<Draft> at = Optional.of(root);
+    for (String step : path.steps()) {
+      at =
+          at.flatMap(draft -> child(draft, step))
+              .flatMap(place -> Optional.ofNullable(place.winner()));
+    }
+    return at;
   }
 
   void requireType(Path path, Draft draft, ContainerType type) {
@@ -218,7 +249,8 @@ final class BlockDraft {
    */
   Draft.Location resolve(Path path) {
     Draft at = root;
-    for (String step : path.parent().steps()) {
+    for (int i = 0; i < path.steps().size() - 1; i++) {
+      String step = path.steps().get(i);
       Draft.Location place =
           step(path, at, step).orElseThrow(() -> fail(path, invalidStepMessage(step)));
       Draft visible = place.winner();
@@ -254,17 +286,21 @@ final class BlockDraft {
     if (at instanceof Draft.OfMap map) {
       return Optional.of(key(path, map, step));
     }
+    if (at instanceof Draft.OfList list) {
+      deleteLosingElements(path, list);
+    }
+    return child(at, step);
+  }
+
+  private static Optional<Draft.Location> child(Draft at, String step) {
+    if (at instanceof Draft.OfList list) {
+      int index = Node.OfList.index(step).orElse(list.size());
+      return index < list.size() ? Optional.of(list.element(index)) : Optional.empty();
+    }
     if (at instanceof TreeDraft tree) {
       return tree.fields(step);
     }
-    if (at instanceof Draft.OfList list) {
-      deleteLosingElements(path, list);
-      OptionalInt index = Node.OfList.index(step);
-      if (index.isPresent() && index.getAsInt() < list.size()) {
-        return Optional.of(list.element(index.getAsInt()));
-      }
-    }
-    return Optional.empty();
+    return at instanceof Draft.OfMap map ? Optional.of(map.key(step)) : Optional.empty();
   }
 
   /**

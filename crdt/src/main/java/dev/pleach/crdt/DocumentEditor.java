@@ -271,7 +271,8 @@ public final class DocumentEditor {
       throw block.fail(path, "the root is a " + block.root.type + ", not a " + valueType);
     }
     if (block.root instanceof Draft.OfLeaf leaf) {
-      block.emit(path, Op.value(OpKind.SET, leaf.ref, block.normalize(path, value)));
+      Value written = block.normalize(path, value);
+      leaf.set(written, OpRef.own(block.emit(path, Op.value(OpKind.SET, leaf.ref, written))));
     } else {
       if (!isBlank() || block.root.type == ContainerType.LIST) {
         clear();
@@ -290,20 +291,8 @@ public final class DocumentEditor {
    */
   public DocumentEditor clear() {
     block.emit(Path.ROOT, Op.plain(OpKind.CLEAR, block.root.ref));
-    clearDraft(block.root);
+    block.root.clear();
     return this;
-  }
-
-  private static void clearDraft(Draft draft) {
-    if (draft instanceof Draft.OfMap map) {
-      map.clear();
-    } else if (draft instanceof Draft.OfList list) {
-      list.clear();
-    } else if (draft instanceof Draft.OfText text) {
-      text.length = 0;
-    } else if (draft instanceof TreeDraft tree) {
-      tree.clear();
-    }
   }
 
   /**
@@ -355,22 +344,19 @@ public final class DocumentEditor {
 
   /** Adds to a counter, and creates the counter if it is missing. */
   public DocumentEditor addToCounter(Path path, long delta) {
-    ContainerRef ref = block.leaf(path, ContainerType.COUNTER);
-    block.emit(path, Op.value(OpKind.ADD, ref, Value.of(delta)));
+    block.addToCounter(path, Value.of(delta));
     return this;
   }
 
   /** Adds a member to a set, and creates the set if it is missing. */
   public DocumentEditor addToSet(Path path, Value member) {
-    ContainerRef ref = block.leaf(path, ContainerType.SET);
-    block.emit(path, Op.value(OpKind.ADD, ref, block.normalize(path, member)));
+    block.setMember(path, member, true);
     return this;
   }
 
   /** Removes a member from a set. */
   public DocumentEditor removeFromSet(Path path, Value member) {
-    ContainerRef ref = block.leaf(path, ContainerType.SET);
-    block.emit(path, Op.value(OpKind.REMOVE, ref, block.normalize(path, member)));
+    block.setMember(path, member, false);
     return this;
   }
 

@@ -2,7 +2,6 @@ package dev.pleach.crdt;
 
 import dev.pleach.crdt.internal.container.CanonicalReader;
 import dev.pleach.crdt.internal.container.Node;
-import dev.pleach.crdt.internal.container.TreeItem;
 import dev.pleach.crdt.internal.sequence.Span;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.Value;
@@ -134,8 +133,7 @@ public final class DocumentSnapshot {
         conflictsAt(path.index(i), list.slots().get(i), found);
       }
     } else if (node instanceof Node.OfTree tree) {
-      TreeItem.forEach(
-          tree.top(), (item, parent) -> conflictsWithin(path.key(item.id), item.fields, found));
+      tree.items().forEach(item -> conflictsWithin(path.key(item.id), item.fields, found));
     }
   }
 
@@ -195,7 +193,7 @@ public final class DocumentSnapshot {
       return Optional.ofNullable(map.slots().get(step));
     }
     if (node instanceof Node.OfTree tree) {
-      return tree.find(step).map(item -> new Node.Slot(List.of(item.fields)));
+      return tree.items().find(step).map(item -> new Node.Slot(List.of(item.fields)));
     }
     if (node instanceof Node.OfList list) {
       OptionalInt index = Node.OfList.index(step);

@@ -1,9 +1,13 @@
 package dev.pleach.crdt;
 
+import dev.pleach.crdt.internal.container.ListEntry;
 import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.container.Numbers;
 import dev.pleach.crdt.internal.graph.Causality;
-import dev.pleach.crdt.internal.sequence.Span;
+import dev.pleach.crdt.internal.sequence.PersistentList;
+import dev.pleach.crdt.internal.sequence.Rope;
+import dev.pleach.crdt.internal.sequence.RopeEdit;
+import dev.pleach.crdt.internal.sequence.SpanList;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -25,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * edit of a large document is cheap.
  */
 abstract sealed class Draft
-    permits Draft.OfMap, Draft.OfList, Draft.OfText, Draft.OfLeaf, TreeDraft {
+    permits Draft.OfMap, Draft.OfList, Draft.OfText, Draft.OfSet, Draft.OfLeaf, TreeDraft {
   final ContainerType type;
   final ContainerRef ref;
 
@@ -58,10 +62,14 @@ abstract sealed class Draft
       return new OfText(ref, text);
     }
     if (node instanceof Node.OfRegister register && register.writtenBy() >= 0) {
-      OfLeaf leaf = new OfLeaf(node.type(), ref, node.value(), opRefs.apply(register.writtenBy()));
+      Value value = register.text().isPresent() ? Value.of("") : node.value();
+      OfLeaf leaf = new OfLeaf(node.type(), ref, value, opRefs.apply(register.writtenBy()));
       leaf.edited = register.text().orElse(null);
       leaf.hasConflict = register.values().size() > 1;
       return leaf;
+    }
+    if (node instanceof Node.OfSet set) {
+      return new OfSet(ref, set);
     }
     if (node instanceof Node.OfTree tree) {
       return new TreeDraft(ref, tree, opRefs);
@@ -73,9 +81,14 @@ abstract sealed class Draft
     return of(ref, Node.empty(type), opRefs);
   }
 
+  /** Returns the JSON view with the ops of the current edit. */
+  abstract Value read();
+
+  abstract void clear();
+
   /** A location that contains containers, such as a map key or a list element. */
   abstract static class Location {
-    final List<Draft> candidates = new ArrayList<>();
+    final List<Draft> candidates = new ArrayList<>(2);
     boolean hasDecimalIncrements;
     private final Function<ContainerType, ContainerRef> refs;
     private final LongFunction<OpRef> opRefs;
@@ -104,6 +117,10 @@ abstract sealed class Draft
 
     @Nullable Draft winner() {
       return candidates.isEmpty() ? null : candidates.get(0);
+    }
+
+    Optional<Value> read() {
+      return Optional.ofNullable(winner()).map(Draft::read);
     }
 
     @Nullable Draft candidate(ContainerType type) {
@@ -138,14 +155,22 @@ abstract sealed class Draft
   }
 
   /** An element of a list. */
-  static final class Element extends Location {
+  static final class Element extends Location implements PersistentList.Item {
     final OfList list;
     final OpRef id;
+
+    /** The position in the list at the last call of {@link OfList#element}. */
+    int position;
 
     Element(OfList list, OpRef id, List<Node> nodes, LongFunction<OpRef> opRefs) {
       super(type -> list.ref.child(id, type.number()), nodes, opRefs);
       this.list = list;
       this.id = id;
+    }
+
+    @Override
+    public int weight(PersistentList.Measure measure) {
+      return measure == ListEntry.VISIBLE ? 1 : 0;
     }
   }
 
@@ -159,12 +184,12 @@ abstract sealed class Draft
      * The keys that contain only hidden values of objects that lost a conflict. A write to such a
      * key first removes these values.
      */
-    private final Set<String> hidden;
+    private Set<String> hidden;
 
     OfMap(ContainerRef ref, Node.OfMap node, LongFunction<OpRef> opRefs) {
       super(ContainerType.MAP, ref);
       this.base = node.slots();
-      this.hidden = new HashSet<>(node.hidden());
+      this.hidden = node.hidden().isEmpty() ? Set.of() : new HashSet<>(node.hidden());
       this.opRefs = opRefs;
     }
 
@@ -182,11 +207,24 @@ abstract sealed class Draft
      * the key is written.
      */
     boolean takeHidden(String key) {
-      return hidden.remove(key);
+      return !hidden.isEmpty() && hidden.remove(key);
     }
 
+    @Override
+    Value read() {
+      Map<String, Value> values = new HashMap<>();
+      base.forEach((key, slot) -> values.put(key, slot.visible().value()));
+      touched.forEach(
+          (key, place) ->
+              place
+                  .read()
+                  .ifPresentOrElse(value -> values.put(key, value), () -> values.remove(key)));
+      return Value.of(values);
+    }
+
+    @Override
     void clear() {
-      hidden.clear();
+      hidden = Set.of();
       base = new TreeMap<>(Value.KEY_ORDER);
       touched.clear();
     }
@@ -195,38 +233,21 @@ abstract sealed class Draft
   /** The draft of a list. */
   static final class OfList extends Draft {
     private final LongFunction<OpRef> opRefs;
-    private final Node.OfList base;
 
     /**
-     * All elements that the positions in ops refer to. An existing element is represented by its
-     * old index until the edit touches it. A hidden element is represented by the reason why it is
-     * hidden.
+     * All positions that ops refer to. An item is a {@link ListEntry} until the edit touches the
+     * element.
      */
-    private final List<Object> elements;
-
-    private int hiddenCount;
+    private PersistentList<PersistentList.Item> elements;
 
     OfList(ContainerRef ref, Node.OfList base, LongFunction<OpRef> opRefs) {
       super(ContainerType.LIST, ref);
-      this.base = base;
       this.opRefs = opRefs;
-      hiddenCount = base.hidden().size();
-      elements = new ArrayList<>(base.slots().size() + hiddenCount);
-      for (int i = 0; i < base.slots().size(); i++) {
-        addHidden();
-        elements.add(i);
-      }
-      addHidden();
-    }
-
-    private void addHidden() {
-      while (base.hidden().containsKey(elements.size())) {
-        elements.add(base.hidden().get(elements.size()));
-      }
+      elements = PersistentList.from(base.entries());
     }
 
     int size() {
-      return elements.size() - hiddenCount;
+      return elements.weight(ListEntry.VISIBLE);
     }
 
     /**
@@ -234,16 +255,7 @@ abstract sealed class Draft
      * position if no element has the index.
      */
     int position(int index) {
-      if (hiddenCount == 0) {
-        return index;
-      }
-      int at = 0;
-      for (int before = index; at < elements.size(); at++) {
-        if (!(elements.get(at) instanceof Node.Hidden) && before-- == 0) {
-          break;
-        }
-      }
-      return at;
+      return elements.indexAt(ListEntry.VISIBLE, index);
     }
 
     /**
@@ -251,30 +263,38 @@ abstract sealed class Draft
      */
     List<Integer> removeLosingElements() {
       List<Integer> positions = new ArrayList<>();
-      for (int position = elements.size() - 1; hiddenCount > 0 && position >= 0; position--) {
-        if (elements.get(position) == Node.Hidden.LOST) {
-          positions.add(position);
-        }
+      for (int i = elements.weight(ListEntry.LOSING) - 1; i >= 0; i--) {
+        int position = elements.indexAt(ListEntry.LOSING, i);
+        positions.add(position);
+        delete(position, 1);
       }
-      elements.removeIf(element -> element == Node.Hidden.LOST);
-      hiddenCount -= positions.size();
       return positions;
     }
 
     Element element(int index) {
       int position = position(index);
-      if (elements.get(position) instanceof Element element) {
-        return element;
+      if (elements.get(position) instanceof ListEntry old) {
+        elements =
+            elements.with(
+                position,
+                new Element(this, opRefs.apply(old.op()), old.slot().candidates(), opRefs));
       }
-      int old = (int) elements.get(position);
-      Element element =
-          new Element(this, opRefs.apply(base.id(old)), base.slots().get(old).candidates(), opRefs);
-      elements.set(position, element);
+      Element element = (Element) elements.get(position);
+      element.position = position;
       return element;
     }
 
-    int indexOf(Element element) {
-      return elements.indexOf(element);
+    @Override
+    Value read() {
+      return Value.of(
+          elements.stream()
+              .filter(item -> item.weight(ListEntry.VISIBLE) > 0)
+              .map(
+                  item ->
+                      item instanceof ListEntry old
+                          ? old.slot().visible().value()
+                          : ((Element) item).read().orElse(Value.NULL))
+              .toList());
     }
 
     void insert(int position, int firstOp, List<Value> values) {
@@ -289,83 +309,125 @@ abstract sealed class Draft
                 element.id));
         created.add(element);
       }
-      elements.addAll(position, created);
+      elements = elements.splice(position, position, created);
     }
 
     /** Moves an element and returns its new position. */
     int move(int position, int index) {
-      Object moved = elements.remove(position);
+      PersistentList.Item moved = elements.get(position);
+      delete(position, 1);
       int to = position(index);
-      elements.add(to, moved);
+      elements = elements.splice(to, to, List.of(moved));
       return to;
     }
 
     void delete(int position, int count) {
-      elements.subList(position, position + count).clear();
+      elements = elements.splice(position, position + count, List.of());
     }
 
+    @Override
     void clear() {
-      elements.clear();
-      hiddenCount = 0;
+      elements = PersistentList.empty();
     }
   }
 
-  /** The draft of a text, which tracks only the length and the marks. */
+  /** The draft of a text. */
   static final class OfText extends Draft {
     int length;
+    private SpanList marks;
+    private Rope rope;
 
-    /** The marks of the text. The list is empty if the text has no marks. */
-    private List<Span> spans;
-
-    /** For each character, the marks that would cover a character inserted directly after it. */
-    private List<Span> insertionSpans;
+    /** The edits that the rope lacks. Most edits never read their own text. */
+    private @Nullable RopeEdit pending;
 
     OfText(ContainerRef ref, Node.OfText node) {
       super(ContainerType.TEXT, ref);
-      this.length = node.text().codePointCount(0, node.text().length());
-      this.spans = node.spans();
-      this.insertionSpans = node.insertionSpans();
+      rope = node.rope();
+      length = rope.length();
+      marks = node.marks();
+    }
+
+    Rope rope() {
+      if (pending != null) {
+        for (RopeEdit edit : pending.toList()) {
+          rope = rope.splice(edit.index(), edit.deleted(), edit.inserted());
+        }
+        pending = null;
+      }
+      return rope;
     }
 
     /**
      * Returns the marks of the character at an index, or an empty map if the index is out of range.
      */
     SortedMap<String, Value> marksAt(int index) {
-      return Span.at(spans, index);
+      return marks.ofCharacter(index);
     }
 
     /** Returns the marks that would cover a character inserted at the index. */
     SortedMap<String, Value> marksBetween(int index) {
-      return Span.at(insertionSpans, index - 1);
+      return marks.ofGapBefore(index);
     }
 
-    void insert(int index, int count) {
-      List<Span> inserted = List.of(new Span(count, marksBetween(index)));
-      spans = Span.replaced(spans, length, index, index, inserted);
-      insertionSpans = Span.replaced(insertionSpans, length, index, index, inserted);
+    void insert(int index, String inserted, int count) {
+      marks = marks.insert(index, count, marksBetween(index));
+      pending = new RopeEdit(rope, pending, index, 0, inserted);
       length += count;
     }
 
     void delete(int index, int count) {
-      spans = Span.replaced(spans, length, index, index + count, List.of());
-      insertionSpans = Span.replaced(insertionSpans, length, index, index + count, List.of());
+      marks = marks.delete(index, count);
+      pending = new RopeEdit(rope, pending, index, count, "");
       length -= count;
     }
 
     void mark(int index, int count, String name, Value value, boolean expands) {
-      spans = Span.marked(spans, length, index, index + count, name, value);
-      int last = expands ? 0 : 1;
-      insertionSpans =
-          Span.marked(insertionSpans, length, index, index + count - last, name, value);
+      marks = marks.mark(2 * index, 2 * (index + count) - (expands ? 0 : 1), name, value);
+    }
+
+    @Override
+    Value.Text read() {
+      return Node.OfText.valueOf(rope());
+    }
+
+    @Override
+    void clear() {
+      delete(0, length);
+    }
+  }
+
+  /** The draft of a set. */
+  static final class OfSet extends Draft {
+    private Node.OfSet members;
+
+    OfSet(ContainerRef ref, Node.OfSet node) {
+      super(ContainerType.SET, ref);
+      members = node;
+    }
+
+    void set(Value value, boolean isMember) {
+      members = members.with(value, isMember);
+    }
+
+    @Override
+    Value read() {
+      return members.value();
+    }
+
+    @Override
+    void clear() {
+      members = (Node.OfSet) Node.empty(type);
     }
   }
 
   /** The draft of a container that has no children. */
   static final class OfLeaf extends Draft {
-    final Value value;
+
+    /** The value, or any string if the value is a string that was edited as a text. */
+    Value value;
 
     /** The op that wrote the value, or null if there is no such op. */
-    private final @Nullable OpRef writtenBy;
+    private @Nullable OpRef writtenBy;
 
     private Node.@Nullable OfText edited;
     private @Nullable OfText text;
@@ -400,8 +462,8 @@ abstract sealed class Draft
     Optional<OfText> text() {
       if (text == null && value instanceof Value.Text string && writtenBy != null) {
         ContainerRef ofText = ref.child(writtenBy, ContainerType.TEXT.number());
-        Node.OfText plain = new Node.OfText(string.value(), List.of(), List.of());
-        text = new OfText(ofText, edited == null ? plain : edited);
+        text =
+            new OfText(ofText, edited == null ? Node.OfText.of(string.value(), List.of()) : edited);
       }
       return Optional.ofNullable(text);
     }
@@ -409,6 +471,28 @@ abstract sealed class Draft
     /** Returns the numeric value, or 0 if the value is not a number. */
     BigDecimal number() {
       return Numbers.exact(value).orElse(BigDecimal.ZERO);
+    }
+
+    void add(Value delta) {
+      value = Numbers.toValue(number().add(Numbers.exact(delta).orElseThrow()));
+    }
+
+    /** Replaces the value of a root container. */
+    void set(Value written, @Nullable OpRef op) {
+      writtenBy = op;
+      value = written;
+      edited = null;
+      text = null;
+    }
+
+    @Override
+    Value read() {
+      return text != null ? text.read() : edited != null ? edited.value() : value;
+    }
+
+    @Override
+    void clear() {
+      set(Node.empty(type).value(), null);
     }
   }
 }

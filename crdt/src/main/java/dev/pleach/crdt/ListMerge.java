@@ -54,10 +54,8 @@ final class ListMerge {
     localToBase = Alignment.inverse(matchByIdentity(base, local), local.slots().size());
     baseToCurrent = merge.matchElements(base, current);
     List<Integer> lost = new ArrayList<>();
-    for (int place = 0, index = 0;
-        place < current.slots().size() + current.hidden().size();
-        place++) {
-      Node.Hidden reason = current.hidden().get(place);
+    for (int place = 0, index = 0; place < current.entries().size(); place++) {
+      Node.Hidden reason = current.entries().get(place).hidden();
       if (reason == Node.Hidden.LOST) {
         lost.add(order.size());
       } else {

@@ -24,6 +24,7 @@ final class NumberEdit {
       }
       block.requireType(path, block.root, ContainerType.NUMBER);
       block.emit(path, Op.value(OpKind.ADD, block.root.ref, Numbers.normalize(delta)));
+      ((Draft.OfLeaf) block.root).add(delta);
       return;
     }
     Draft.Location place = block.resolve(path);
@@ -36,8 +37,7 @@ final class NumberEdit {
     if (visible != null
         && visible.type == ContainerType.COUNTER
         && delta instanceof Value.Int integer) {
-      ContainerRef counter = block.leaf(path, ContainerType.COUNTER);
-      block.emit(path, Op.value(OpKind.ADD, counter, integer));
+      block.addToCounter(path, integer);
       return;
     }
     if (visible != null && visible.type != ContainerType.NUMBER) {

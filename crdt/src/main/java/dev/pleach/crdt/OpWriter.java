@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes any number of ops into the blocks of an editor, and starts a new block when the current
- * block is full. The writer bypasses the drafts of the editor, whose cost per op is proportional to
- * the size of the text or list.
+ * block is full. The writer bypasses the drafts of the editor.
  */
 final class OpWriter {
   /**

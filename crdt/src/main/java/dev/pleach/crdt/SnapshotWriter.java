@@ -4,7 +4,6 @@ import dev.pleach.crdt.OpWriter.OpId;
 import dev.pleach.crdt.OpWriter.Target;
 import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.container.Numbers;
-import dev.pleach.crdt.internal.container.TreeItem;
 import dev.pleach.crdt.internal.sequence.Span;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;
@@ -17,7 +16,6 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
-import org.jspecify.annotations.Nullable;
 
 /** Writes the ops that copy the visible content of snapshot nodes into empty containers. */
 final class SnapshotWriter {
@@ -335,19 +333,14 @@ final class SnapshotWriter {
   private void writeTree(Target tree, Node.OfTree node) {
     tree.emitPlain(OpKind.MAKE);
     Map<Value, byte[]> lastKeys = new HashMap<>();
-    TreeItem.forEach(
-        node.top(),
-        (item, parent) -> {
-          byte[] key = SiblingKey.between(lastKeys.get(id(parent)), null, item.id);
-          lastKeys.put(id(parent), key);
-          writePlacement(tree, item.id, id(parent), key);
-          writeFields(clearFields(tree, item.id), item.fields);
-        });
-  }
-
-  /** Returns the id of a tree node as ops encode it, or the null value for the top level. */
-  static Value id(@Nullable TreeItem item) {
-    return item == null ? Value.NULL : Value.of(item.id);
+    node.items()
+        .forEach(
+            item -> {
+              byte[] key = SiblingKey.between(lastKeys.get(item.parentValue()), null, item.id);
+              lastKeys.put(item.parentValue(), key);
+              writePlacement(tree, item.id, item.parentValue(), key);
+              writeFields(clearFields(tree, item.id), item.fields);
+            });
   }
 
   static void writePlacement(Target tree, String id, Value parent, byte[] key) {

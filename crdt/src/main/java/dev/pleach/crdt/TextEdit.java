@@ -90,7 +90,7 @@ final class TextEdit {
     Draft.OfText text = text();
     editor.block().emit(path, Op.insertText(text.ref, index, inserted));
     SortedMap<String, Value> coveringMarks = text.marksBetween(index);
-    text.insert(index, count);
+    text.insert(index, inserted, count);
     coveringMarks.keySet().stream()
         .filter(name -> !marks.containsKey(name))
         .forEach(name -> mark(text, index, count, name, Value.NULL));

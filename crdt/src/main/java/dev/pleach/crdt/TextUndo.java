@@ -95,7 +95,7 @@ final class TextUndo {
     Optional<Node.OfText> editedText =
         text instanceof Node.OfRegister string ? string.text() : Optional.of((Node.OfText) text);
     editedText.stream()
-        .flatMap(one -> Stream.concat(one.spans().stream(), one.insertionSpans().stream()))
+        .flatMap(one -> one.marks().all().stream())
         .forEach(span -> span.marks().keySet().forEach(name -> unmarked.put(name, Value.NULL)));
   }
 

@@ -379,10 +379,9 @@ sealed class ThreeWayMerge permits UndoMerge {
 
     private static Map<String, NodePosition> positions(Node.OfTree tree) {
       Map<String, NodePosition> all = new LinkedHashMap<>();
-      TreeItem.forEach(
-          tree.top(),
-          (item, in) ->
-              all.put(item.id, new NodePosition(item, SnapshotWriter.id(in), all.size())));
+      tree.items()
+          .forEach(
+              item -> all.put(item.id, new NodePosition(item, item.parentValue(), all.size())));
       return all;
     }
 

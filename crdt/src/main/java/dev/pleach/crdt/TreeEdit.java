@@ -1,9 +1,10 @@
 package dev.pleach.crdt;
 
+import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.container.TreeItem;
 import dev.pleach.dag.Value;
-import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the ops that add, move and remove the nodes of one tree. */
 final class TreeEdit {
@@ -19,14 +20,14 @@ final class TreeEdit {
 
   /** Adds a node. */
   void add(String id, Value.MapValue fields, TreePlace place) {
-    if (id.isEmpty() || tree.find(id).isPresent()) {
+    if (id.isEmpty() || tree.items.find(id).isPresent()) {
       throw block.fail(
           path,
           id.isEmpty() ? "a node id must not be empty" : "there is already a node '" + id + "'");
     }
-    place.node().ifPresent(this::find); // check first, or the new node could be its own anchor
-    TreeDraft.Branch added = tree.add(id);
-    put(added, place);
+    put(
+        new TreeItem(id, null, new byte[0], false, (Node.OfMap) Node.empty(ContainerType.MAP)),
+        place);
     // A deleted node retains its fields for authors who edit the node concurrently, so the fields
     // must be cleared.
     block.emit(path, Op.plain(OpKind.CLEAR, tree.ref.child(id, ContainerType.MAP)));
@@ -35,77 +36,64 @@ final class TreeEdit {
   }
 
   void move(String id, TreePlace place) {
-    TreeDraft.Branch moved = find(id);
-    TreeDraft.Branch formerParent = moved.parent;
-    requireNotBelow(moved, place);
-    formerParent.children.remove(moved);
-    put(moved, place);
-    restoreRetainedAncestors(formerParent);
-  }
-
-  private void requireNotBelow(TreeDraft.Branch moved, TreePlace place) {
-    if (place.node().isPresent()) {
-      TreeDraft.Branch other = find(place.node().get());
-      boolean isBelow = other.isInOrBelow(moved);
-      if (isBelow) {
-        throw block.fail(
-            path, "'" + moved.id + "' cannot be moved next to or into itself or its descendants");
-      }
+    TreeItem moved = find(id);
+    if (tree.pathToTop(place.node().orElse(null)).contains(moved)) {
+      throw block.fail(
+          path, "'" + id + "' cannot be moved next to or into itself or its descendants");
     }
+    tree.items = tree.items.with(id, null);
+    put(moved, place);
+    restoreRetainedAncestors(moved.parent);
   }
 
   /** Deletes a node and its subtree. */
   void remove(String id) {
-    TreeDraft.Branch removed = find(id);
-    List<TreeDraft.Branch> all = new ArrayList<>(List.of(removed));
-    for (int i = 0; i < all.size(); i++) {
-      all.addAll(all.get(i).children);
+    TreeItem removed = find(id);
+    for (List<TreeItem> level : tree.levelsFrom(removed)) {
+      for (TreeItem item : level) {
+        block.emit(path, Op.value(OpKind.REMOVE, tree.ref, Value.of(item.id)));
+        tree.remove(item.id);
+      }
     }
-    for (TreeDraft.Branch branch : all) {
-      block.emit(path, Op.value(OpKind.REMOVE, tree.ref, Value.of(branch.id)));
-    }
-    TreeDraft.Branch formerParent = removed.parent;
-    for (int i = all.size() - 1; i >= 0; i--) {
-      tree.remove(all.get(i));
-    }
-    restoreRetainedAncestors(formerParent);
+    restoreRetainedAncestors(removed.parent);
   }
 
-  private TreeDraft.Branch find(String id) {
-    return tree.find(id).orElseThrow(() -> block.fail(path, "there is no node '" + id + "'"));
+  private TreeItem find(String id) {
+    return tree.items.find(id).orElseThrow(() -> block.fail(path, "there is no node '" + id + "'"));
   }
 
-  private void put(TreeDraft.Branch branch, TreePlace place) {
-    TreeDraft.Branch other = place.node().map(this::find).orElse(tree.top);
+  private void put(TreeItem item, TreePlace place) {
+    TreeItem other = place.node().map(this::find).orElse(null);
     boolean isInto = place.side() == TreePlace.Side.INTO;
-    TreeDraft.Branch parent = isInto ? other : other.parent;
-    List<TreeDraft.Branch> siblings = parent.children;
+    String parent = other == null ? null : isInto ? other.id : other.parent;
+    List<TreeItem> siblings = tree.items.childrenOf(parent);
     int index =
-        isInto
+        other == null || isInto
             ? siblings.size()
-            : siblings.indexOf(other) + (place.side() == TreePlace.Side.AFTER ? 1 : 0);
-    requireDepthWithinLimit(branch, parent);
+            : tree.items.indexAmongSiblings(other) + (place.side() == TreePlace.Side.AFTER ? 1 : 0);
+    requireDepthWithinLimit(item, parent);
     byte[] key =
         SiblingKey.between(
             index == 0 ? null : siblings.get(index - 1).key,
             index == siblings.size() ? null : siblings.get(index).key,
-            branch.id);
-    Value parentId = parent == tree.top ? Value.NULL : Value.of(parent.id);
-    Value put = Value.of(List.of(Value.of(branch.id), parentId, Value.of(key)));
-    block.emit(path, Op.value(OpKind.PLACE, tree.ref, put));
-    branch.parent = parent;
-    branch.key = key;
-    branch.isRetained = false;
-    siblings.add(index, branch);
+            item.id);
+    Value parentId = parent == null ? Value.NULL : Value.of(parent);
+    block.emit(
+        path,
+        Op.value(
+            OpKind.PLACE, tree.ref, Value.of(List.of(Value.of(item.id), parentId, Value.of(key)))));
+    tree.place(item, parent, key);
   }
 
   /**
    * Enforces the depth limit. A subtree that a merge has made too deep may still be moved, but not
    * to a deeper level.
    */
-  private void requireDepthWithinLimit(TreeDraft.Branch branch, TreeDraft.Branch parent) {
-    int levels = parent.level() + branch.height();
-    if (levels > TreeItem.LEVELS_MAX && parent.level() > branch.parent.level()) {
+  private void requireDepthWithinLimit(TreeItem item, @Nullable String parent) {
+    int level = tree.pathToTop(parent).size();
+    int levels =
+        level > tree.pathToTop(item.parent).size() ? level + tree.levelsFrom(item).size() : 0;
+    if (levels > TreeItem.LEVELS_MAX) {
       throw block.fail(
           path, "a tree of " + levels + " levels, at most " + TreeItem.LEVELS_MAX + " are visible");
     }
@@ -115,11 +103,11 @@ final class TreeEdit {
    * Restores the deleted ancestors that were visible only because of a departing node, so that they
    * stay visible.
    */
-  private void restoreRetainedAncestors(TreeDraft.Branch formerParent) {
-    for (TreeDraft.Branch at = formerParent; at != tree.top; at = at.parent) {
+  private void restoreRetainedAncestors(@Nullable String formerParent) {
+    for (TreeItem at : tree.pathToTop(formerParent)) {
       if (at.isRetained) {
         block.emit(path, Op.plain(OpKind.MAKE, tree.ref.child(at.id, ContainerType.MAP)));
-        at.isRetained = false;
+        tree.place(at, at.parent, at.key);
       }
     }
   }

@@ -1,7 +1,6 @@
 package dev.pleach.crdt;
 
 import dev.pleach.crdt.internal.container.Node;
-import dev.pleach.crdt.internal.container.TreeItem;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
 import java.util.ArrayList;
@@ -170,7 +169,7 @@ final class UndoContext {
         collectPaths(path.index(i), list.slots().get(i).visible());
       }
     } else if (node instanceof Node.OfTree tree) {
-      TreeItem.forEach(tree.top(), (item, parent) -> collectPaths(path.key(item.id), item.fields));
+      tree.items().forEach(item -> collectPaths(path.key(item.id), item.fields));
     }
   }
 }

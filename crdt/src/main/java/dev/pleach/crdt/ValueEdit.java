@@ -142,7 +142,7 @@ final class ValueEdit {
       return;
     }
     clearLocation(path, element);
-    int index = element.list.indexOf(element);
+    int index = element.position;
     ContainerRef ref = element.ref(ContainerType.REGISTER);
     declareBound(path, ref, kind);
     int number = block.emit(path, Op.setAt(element.list.ref, index, value));

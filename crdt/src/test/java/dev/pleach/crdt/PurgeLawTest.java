@@ -3,7 +3,6 @@ package dev.pleach.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.crdt.internal.container.Node;
-import dev.pleach.crdt.internal.container.TreeItem;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
@@ -323,7 +322,7 @@ class PurgeLawTest {
     return UniqueEdits.itemsOf(
         Value.of(
             texts
-                .flatMap(text -> text.insertionSpans().stream())
+                .flatMap(text -> text.marks().all().stream())
                 .map(span -> (Value) Value.of(span.marks()))
                 .toList()));
   }
@@ -335,7 +334,7 @@ class PurgeLawTest {
       Node node = all.get(i);
       slotsOf(node).forEach(slot -> all.addAll(slot.candidates()));
       if (node instanceof Node.OfTree tree) {
-        TreeItem.forEach(tree.top(), (item, parent) -> all.add(item.fields));
+        tree.items().forEach(item -> all.add(item.fields));
       } else if (node instanceof Node.OfMap || node instanceof Node.OfList) {
         all.addAll(node.losers());
       }

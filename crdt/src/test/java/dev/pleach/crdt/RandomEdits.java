@@ -79,7 +79,7 @@ final class RandomEdits {
         shape(shape, path + "." + i, list.slots().get(i).visible());
       }
     } else if (node instanceof Node.OfTree tree) {
-      TreeItem.forEach(tree.top(), (item, in) -> shape(shape, path + "." + item.id, item.fields));
+      tree.items().forEach(item -> shape(shape, path + "." + item.id, item.fields));
     }
   }
 
@@ -162,7 +162,7 @@ final class RandomEdits {
 
   private void editTree(DocumentEditor editor, Path path, Node.OfTree tree) {
     List<TreeItem> items = new ArrayList<>();
-    TreeItem.forEach(tree.top(), (item, in) -> items.add(item));
+    tree.items().forEach(item -> items.add(item));
     TreePlace place = TreePlace.top();
     if (!items.isEmpty()) {
       String other = pick(items).id;

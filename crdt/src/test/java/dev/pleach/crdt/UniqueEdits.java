@@ -212,7 +212,7 @@ final class UniqueEdits {
 
   private void editTree(DocumentEditor editor, Path path, Node.OfTree tree) {
     List<TreeItem> items = new ArrayList<>();
-    TreeItem.forEach(tree.top(), (item, in) -> items.add(item));
+    tree.items().forEach(item -> items.add(item));
     TreePlace place = TreePlace.top();
     if (!items.isEmpty()) {
       String other = pick(items).id;

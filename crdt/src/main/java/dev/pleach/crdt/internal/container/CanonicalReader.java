@@ -6,9 +6,10 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,7 +75,7 @@ public final class CanonicalReader {
       case NUMBER ->
           new Node.OfNumber(list(content).stream().map(CanonicalReader::number).toList(), 0);
       case COUNTER -> new Node.OfCounter(number(content));
-      case SET -> new Node.OfSet(list(content));
+      case SET -> Node.OfSet.of(list(content));
       case TREE -> tree(list(content));
     };
   }
@@ -89,22 +90,25 @@ public final class CanonicalReader {
     return new Node.OfNumber(List.of(number(parts.get(2))), 0, sum);
   }
 
-  /**
-   * Decodes a tree. Each node precedes its descendants, so iterating backward builds the children
-   * before their parent.
-   */
+  /** Decodes a tree. The sibling keys are not stored, so the index of each node is its key. */
   private static Node tree(List<Value> nodes) {
-    Map<Value, List<TreeItem>> children = new HashMap<>();
-    for (int i = nodes.size() - 1; i >= 0; i--) {
-      List<Value> node = list(nodes.get(i));
-      List<TreeItem> childItems = children.getOrDefault(node.get(0), List.of());
-      if (!(node(node.get(2)) instanceof Node.OfMap fields)) {
-        throw new UnknownContentException(nodes.get(i));
+    List<TreeItem> items = new ArrayList<>();
+    Set<Value> ids = new HashSet<>();
+    for (Value encoded : nodes) {
+      List<Value> node = list(encoded);
+      if (!(node(node.get(2)) instanceof Node.OfMap fields) || !ids.add(node.get(0))) {
+        throw new UnknownContentException(encoded);
       }
-      TreeItem item = new TreeItem(text(node.get(0)), new byte[0], false, fields, childItems);
-      children.computeIfAbsent(node.get(1), parent -> new LinkedList<>()).add(0, item);
+      byte[] key = ByteBuffer.allocate(Integer.BYTES).putInt(items.size()).array();
+      items.add(
+          new TreeItem(
+              text(node.get(0)),
+              node.get(1).equals(Value.NULL) ? null : text(node.get(1)),
+              key,
+              false,
+              fields));
     }
-    return new Node.OfTree(List.copyOf(children.getOrDefault(Value.NULL, List.of())));
+    return new Node.OfTree(TreeItems.of(items));
   }
 
   private static Node map(Value content, List<Value> lost) {
@@ -123,12 +127,11 @@ public final class CanonicalReader {
   }
 
   /**
-   * Decodes a text with its marks. The marks that inserted characters would inherit are omitted,
+   * Decodes a text with its marks. The marks that inserted characters would inherit are not stored,
    * because only editors need them.
    */
   private static Node.OfText markedText(Value text, List<Value> spans) {
-    return new Node.OfText(
-        text(text), spans.stream().map(CanonicalReader::span).toList(), List.of());
+    return Node.OfText.of(text(text), spans.stream().map(CanonicalReader::span).toList());
   }
 
   private static Span span(Value value) {
@@ -157,9 +160,7 @@ public final class CanonicalReader {
     List<Node.Slot> slots = slots(content);
     List<List<Node.Slot>> others = new ArrayList<>();
     lost.forEach(array -> others.add(slots(array)));
-    long[] unknown = new long[slots.size()];
-    return new Node.OfList(
-        slots, unknown, unknown, new boolean[slots.size()], new TreeMap<>(), others);
+    return Node.OfList.ofSlots(slots, others);
   }
 
   private static List<Node.Slot> slots(Value encodedSlots) {

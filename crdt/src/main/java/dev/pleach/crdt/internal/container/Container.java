@@ -197,6 +197,11 @@ public abstract class Container {
     return greatest;
   }
 
+  /** Returns true if a live make has a greater order key than an op. */
+  final boolean isMadeAfter(long op) {
+    return !makes.isEmpty() && causality.compare(makes.op(0), op) > 0;
+  }
+
   final long maxOp(long op, long other) {
     if (op < 0 || other < 0) {
       return Math.max(op, other);

@@ -6,6 +6,7 @@ import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.IntList;
+import dev.pleach.crdt.internal.sequence.PersistentList;
 import dev.pleach.crdt.internal.sequence.SequenceLog;
 import dev.pleach.crdt.internal.sequence.SequenceWalker;
 import dev.pleach.dag.Value;
@@ -38,6 +39,7 @@ final class ListContainer extends SequenceContainer {
   /** The elements by walker id. The entry of a deleted element is null. */
   private final List<@Nullable Element> elements = new ArrayList<>();
 
+  private final ListEntries entries;
   private int count;
 
   /** The most recent op that started an atomic write of the list, or -1 if there is none. */
@@ -61,6 +63,7 @@ final class ListContainer extends SequenceContainer {
     super(ContainerType.LIST, causality);
     walker = new SequenceWalker(log, causality, 0, 0);
     nestedOps = new Antichain<>();
+    entries = new ListEntries();
     atomicWrites = new Antichain<>();
   }
 
@@ -73,6 +76,7 @@ final class ListContainer extends SequenceContainer {
           element == null ? null : copies.computeIfAbsent(element, one -> new Element(one, this)));
     }
     count = original.count;
+    entries = original.entries.copy();
     atomicWrites = original.atomicWrites.copy();
     atomicWrite = original.atomicWrite;
     nestedOps = original.nestedOps.copy();
@@ -92,6 +96,7 @@ final class ListContainer extends SequenceContainer {
       case OpKind.SET_AT -> {
         Element element = elementAt(first, run.position());
         if (element != null) {
+          entries.markChanged(element.placedAt);
           element.write(first, Op.value(OpKind.SET, ContainerRef.ROOT, run.values().get(0)));
         }
       }
@@ -111,6 +116,7 @@ final class ListContainer extends SequenceContainer {
   /** Treats all further insertions by the block of the op as one atomic array. */
   void beginAtomicWrite(long make) {
     atomicWrite = make;
+    entries.reset(null);
     if (causality.takesEffect(make) && causality.followsCurrentRules(make)) {
       atomicWrites.add(make, true, causality);
     }
@@ -118,6 +124,7 @@ final class ListContainer extends SequenceContainer {
 
   @Override
   void onCleared(long op) {
+    entries.reset(null);
     atomicWrites.removePast(op, causality);
   }
 
@@ -156,7 +163,9 @@ final class ListContainer extends SequenceContainer {
     if (id >= 0 && isIndex) {
       Element element = elements.get(id);
       if (element != null && causality.takesEffect(op)) {
+        entries.markChanged(element.placedAt);
         element.placedBy = maxOp(element.placedBy, op);
+        element.placedAt = element.placedBy == op ? elements.size() : element.placedAt;
       }
       elements.add(element);
       int to = (int) ((Value.Int) run.values().get(0)).int64();
@@ -168,7 +177,7 @@ final class ListContainer extends SequenceContainer {
   @Override
   void appendRun(SequenceLog.Kind kind, long first, int position, int length, String text) {
     int entry = log.add(kind, first, position, length);
-    walker.applyUntil(entry + 1, SequenceWalker.Effect.NONE);
+    walker.applyUntil(entry + 1, entries);
     if (kind.deletes() && log.takesEffect(entry)) {
       int[] targets = walker.targetsOf(entry);
       for (int i = 0; i < targets.length; i += 2) {
@@ -181,6 +190,7 @@ final class ListContainer extends SequenceContainer {
     for (int id = firstId; id < firstId + length; id++) {
       Element element = elements.get(id);
       if (element != null && !element.isDeleted) {
+        entries.markChanged(element.placedAt);
         element.delete();
         count--;
       }
@@ -213,39 +223,54 @@ final class ListContainer extends SequenceContainer {
    */
   @Override
   Node build() {
+    PersistentList<ListEntry> updated =
+        mayHaveDuplicates() ? null : entries.update(walker, this::entryOf);
+    return updated == null ? buildFromAllElements() : new Node.OfList(updated, List.of());
+  }
+
+  private Node buildFromAllElements() {
     IntList ids = walker.visibleIds();
-    Set<Long> losingArrays = losingArrays(ids);
-    boolean mayHaveLost = !losingArrays.isEmpty();
+    Set<Long> losingArrays = competingArrays(ids);
+    boolean isSettled =
+        losingArrays.size() < 2
+            && (atomicWrites.isEmpty()
+                || losingArrays.stream().allMatch(causality::followsCurrentRules));
+    long visible = losingArrays.stream().reduce(-1L, this::maxOp);
+    losingArrays.removeIf(one -> one == visible || areCombined(one, visible));
     DuplicateFinder duplicates = collectDuplicates(losingArrays);
-    List<Node.Slot> slots = new ArrayList<>(ids.size());
-    long[] ops = new long[ids.size()];
-    long[] fingerprints = new long[ids.size()];
-    boolean[] insertedIndividually = new boolean[ids.size()];
-    SortedMap<Integer, Node.Hidden> hidden = new TreeMap<>();
+    List<ListEntry> all = new ArrayList<>(ids.size());
     SortedMap<Long, List<Node.Slot>> lost =
         new TreeMap<>((left, right) -> causality.compare(right, left));
     losingArrays.forEach(array -> lost.put(array, new ArrayList<>()));
     for (int i = 0; i < ids.size(); i++) {
       Element element = elementPlacedAt(ids.get(i));
-      if (element == null) {
-        hidden.put(i, Node.Hidden.MOVED_OR_DELETED);
-      } else if (mayHaveLost && losingArrays.contains(element.atomicWrite)) {
-        hidden.put(i, Node.Hidden.LOST);
-        lost.computeIfAbsent(element.atomicWrite, atomicWrite -> new ArrayList<>())
-            .add(element.node());
-      } else if (mayBeDuplicate(element)
-          && element.isInsertOnce
-          && duplicates.isDuplicate(element.value(), element.op)) {
-        hidden.put(i, Node.Hidden.LOST);
+      if (element != null && losingArrays.contains(element.atomicWrite)) {
+        all.add(ListEntry.LOST);
+        lost.computeIfAbsent(element.atomicWrite, any -> new ArrayList<>()).add(element.node());
       } else {
-        ops[slots.size()] = element.op;
-        fingerprints[slots.size()] = element.fingerprint;
-        insertedIndividually[slots.size()] = element.atomicWrite < 0;
-        slots.add(element.node());
+        boolean isDuplicate =
+            element != null
+                && element.isInsertOnce
+                && mayBeDuplicate(element.id)
+                && duplicates.isDuplicate(element.value(), element.op);
+        all.add(isDuplicate ? ListEntry.LOST : entryOf(ids.get(i)));
       }
     }
-    return new Node.OfList(
-        slots, ops, fingerprints, insertedIndividually, hidden, List.copyOf(lost.values()));
+    PersistentList<ListEntry> built = PersistentList.from(all);
+    entries.reset(isSettled && !mayHaveDuplicates() ? built : null);
+    return new Node.OfList(built, List.copyOf(lost.values()));
+  }
+
+  private ListEntry entryOf(int id) {
+    Element element = elementPlacedAt(id);
+    return element == null
+        ? ListEntry.MOVED_OR_DELETED
+        : new ListEntry(
+            element.node(), element.op, element.fingerprint, element.atomicWrite < 0, null);
+  }
+
+  private boolean mayHaveDuplicates() {
+    return hasInsertOnce && mayBeDuplicate(elements.size());
   }
 
   private @Nullable Element elementPlacedAt(int id) {
@@ -257,11 +282,8 @@ final class ListContainer extends SequenceContainer {
     return isPlacedHere ? element : null;
   }
 
-  /** Returns the ops that started the atomic arrays that lost a conflict. */
-  private Set<Long> losingArrays(IntList ids) {
-    if (atomicWrite < 0) {
-      return Set.of();
-    }
+  /** Returns the ops that started the atomic arrays that are visible or in conflict. */
+  private Set<Long> competingArrays(IntList ids) {
     Set<Long> arrays = new HashSet<>();
     long last = -1;
     for (int i = 0; i < ids.size(); i++) {
@@ -284,11 +306,8 @@ final class ListContainer extends SequenceContainer {
                   && all.stream()
                       .anyMatch(
                           other -> causality.compare(other, one) > 0 && isEditedAfter(one, other)));
-      long visible = arrays.stream().reduce(-1L, this::maxOp);
-      arrays.removeIf(one -> one == visible || areCombined(one, visible));
-      return arrays;
     }
-    return Set.of();
+    return arrays;
   }
 
   /**
@@ -317,7 +336,7 @@ final class ListContainer extends SequenceContainer {
     DuplicateFinder duplicates = new DuplicateFinder(causality, this::mayHaveMissed);
     for (int id = 0; hasInsertOnce && id < elements.size(); id++) {
       Element element = elements.get(id);
-      boolean isCandidate = element != null && !element.isDeleted && mayBeDuplicate(element);
+      boolean isCandidate = element != null && !element.isDeleted && mayBeDuplicate(element.id);
       if (isCandidate
           && element.op == walker.opOf(id)
           && !losingArrays.contains(element.atomicWrite)) {
@@ -327,8 +346,8 @@ final class ListContainer extends SequenceContainer {
     return duplicates;
   }
 
-  private boolean mayBeDuplicate(Element element) {
-    return element.id >= firstConcurrentId
+  private boolean mayBeDuplicate(int id) {
+    return id >= firstConcurrentId
         || causality.deletes().anyOverriddenIgnoringSkipped()
         || log.skipped().size() > 0;
   }
@@ -376,7 +395,11 @@ final class ListContainer extends SequenceContainer {
         .flatMap(element -> causality.resolve(element, op))
         .flatMap(this::element)
         .filter(element -> Slot.supports(ref.type()))
-        .map(element -> element.slot.child(ref.type(), this));
+        .map(
+            element -> {
+              entries.markChanged(element.placedAt);
+              return element.slot.child(ref.type(), this);
+            });
   }
 
   /**
@@ -429,6 +452,9 @@ final class ListContainer extends SequenceContainer {
     /** The op that determines the current position of the element. */
     private long placedBy;
 
+    /** The walker id of the current position. */
+    private int placedAt;
+
     private boolean isDeleted;
 
     Element(ListContainer list, int id, long op, long atomicWrite, boolean isInsertOnce) {
@@ -438,6 +464,7 @@ final class ListContainer extends SequenceContainer {
       this.atomicWrite = atomicWrite;
       this.isInsertOnce = isInsertOnce;
       this.placedBy = op;
+      this.placedAt = id;
       slot = new Slot();
     }
 
@@ -449,6 +476,7 @@ final class ListContainer extends SequenceContainer {
       atomicWrite = original.atomicWrite;
       isInsertOnce = original.isInsertOnce;
       placedBy = original.placedBy;
+      placedAt = original.placedAt;
       isDeleted = original.isDeleted;
       slot = original.slot.copy(list.causality, list);
     }

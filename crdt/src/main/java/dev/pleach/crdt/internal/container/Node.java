@@ -4,10 +4,16 @@ import com.google.common.collect.Maps;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Decimals;
 import dev.pleach.crdt.DocumentState;
+import dev.pleach.crdt.internal.sequence.PersistentList;
+import dev.pleach.crdt.internal.sequence.Rope;
+import dev.pleach.crdt.internal.sequence.RopeEdit;
 import dev.pleach.crdt.internal.sequence.Span;
+import dev.pleach.crdt.internal.sequence.SpanList;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;
+import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +21,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +40,9 @@ public sealed interface Node {
   default boolean isNumber() {
     return this instanceof OfNumber
         || this instanceof OfCounter
-        || (this instanceof OfRegister && Decimals.isNumber(value()));
+        || (this instanceof OfRegister register
+            && register.text().isEmpty()
+            && Decimals.isNumber(value()));
   }
 
   /** Returns true if the visible value is a decimal. */
@@ -59,6 +66,20 @@ public sealed interface Node {
    */
   default List<Span> spans() {
     return List.of();
+  }
+
+  /** Returns the visible text or string as a text. */
+  default Optional<OfText> asText() {
+    if (this instanceof OfRegister register) {
+      return register
+          .text()
+          .or(
+              () ->
+                  value() instanceof Value.Text string
+                      ? Optional.of(OfText.of(string.value(), List.of()))
+                      : Optional.empty());
+    }
+    return this instanceof OfText text ? Optional.of(text) : Optional.empty();
   }
 
   /**
@@ -100,15 +121,13 @@ public sealed interface Node {
   static Node empty(ContainerType type) {
     return switch (type) {
       case MAP -> new OfMap(new TreeMap<>(Value.KEY_ORDER));
-      case LIST ->
-          new OfList(
-              List.of(), new long[0], new long[0], new boolean[0], new TreeMap<>(), List.of());
-      case TEXT -> new OfText("", List.of(), List.of());
+      case LIST -> OfList.ofSlots(List.of(), List.of());
+      case TEXT -> OfText.EMPTY;
       case REGISTER -> new OfRegister(List.of(), -1, Map.of());
       case NUMBER -> new OfNumber(List.of(), 0);
       case COUNTER -> new OfCounter(BigDecimal.ZERO);
-      case SET -> new OfSet(List.of());
-      case TREE -> new OfTree(List.of());
+      case SET -> new OfSet(PersistentList.empty());
+      case TREE -> new OfTree(TreeItems.EMPTY);
     };
   }
 
@@ -235,13 +254,9 @@ public sealed interface Node {
 
   /** The snapshot of a list. */
   final class OfList implements Node {
-    private static final Pattern INDEX = Pattern.compile("0|[1-9][0-9]{0,8}");
+    private static final int INDEX_DIGITS_MAX = 9;
 
-    private final List<Slot> slots;
-    private final long[] ids;
-    private final long[] fingerprints;
-    private final boolean[] insertedIndividually;
-    private final SortedMap<Integer, Hidden> hidden;
+    private final PersistentList<ListEntry> entries;
     private final List<List<Slot>> lost;
 
     /** The lazily computed value. Threads that race to compute the value produce equal results. */
@@ -250,42 +265,71 @@ public sealed interface Node {
     /**
      * Creates the node of a list.
      *
-     * @param hidden the hidden elements, by their index among all elements
      * @param lost the elements of each array that lost a conflict, by descending order key
      */
-    OfList(
-        List<Slot> slots,
-        long[] ids,
-        long[] fingerprints,
-        boolean[] insertedIndividually,
-        SortedMap<Integer, Hidden> hidden,
-        List<List<Slot>> lost) {
-      this.slots = List.copyOf(slots);
-      this.ids = ids;
-      this.fingerprints = fingerprints;
-      this.insertedIndividually = insertedIndividually;
-      this.hidden = hidden;
+    OfList(PersistentList<ListEntry> entries, List<List<Slot>> lost) {
+      this.entries = entries;
       this.lost = lost;
+    }
+
+    /** Creates a list whose inserting ops are unknown. */
+    static OfList ofSlots(List<Slot> slots, List<List<Slot>> lost) {
+      return new OfList(
+          PersistentList.from(
+              slots.stream().map(slot -> new ListEntry(slot, 0, 0, false, null)).toList()),
+          lost);
     }
 
     /** Parses a path step as an index. Returns an empty optional if the step is not an index. */
     public static OptionalInt index(String step) {
-      return INDEX.matcher(step).matches()
-          ? OptionalInt.of(Integer.parseInt(step))
-          : OptionalInt.empty();
+      boolean isIndex =
+          step.length() == 1
+              || (!step.isEmpty() && step.length() <= INDEX_DIGITS_MAX && step.charAt(0) != '0');
+      for (int i = 0; isIndex && i < step.length(); i++) {
+        isIndex = step.charAt(i) >= '0' && step.charAt(i) <= '9';
+      }
+      return isIndex ? OptionalInt.of(Integer.parseInt(step)) : OptionalInt.empty();
     }
 
-    public SortedMap<Integer, Hidden> hidden() {
-      return hidden;
+    /** Returns all positions that ops refer to, including those of hidden elements. */
+    public PersistentList<ListEntry> entries() {
+      return entries;
     }
 
+    private ListEntry entry(int index) {
+      return entries.get(entries.indexAt(ListEntry.VISIBLE, index));
+    }
+
+    /** Returns a view of the visible elements. */
     public List<Slot> slots() {
-      return slots;
+      return new AbstractList<>() {
+        @Override
+        public Slot get(int index) {
+          return entry(index).slot();
+        }
+
+        @Override
+        public int size() {
+          return entries.weight(ListEntry.VISIBLE);
+        }
+
+        @Override
+        public Iterator<Slot> iterator() {
+          List<Slot> all = new ArrayList<>(size());
+          entries.forEach(
+              entry -> {
+                if (entry.hidden() == null) {
+                  all.add(entry.slot());
+                }
+              });
+          return all.iterator();
+        }
+      };
     }
 
     /** Returns the op that inserted the element. */
     public long id(int index) {
-      return ids[index];
+      return entry(index).op();
     }
 
     /**
@@ -293,7 +337,7 @@ public sealed interface Node {
      * op is unknown.
      */
     public long fingerprint(int index) {
-      return fingerprints[index];
+      return entry(index).fingerprint();
     }
 
     /**
@@ -301,13 +345,13 @@ public sealed interface Node {
      * an atomic array.
      */
     public boolean isInsertedIndividually(int index) {
-      return insertedIndividually[index];
+      return entry(index).isIndividual();
     }
 
     /** Returns true if the list has elements, and none belongs to an atomic array. */
     public boolean hasOnlyIndividualElements() {
-      return !slots.isEmpty()
-          && IntStream.range(0, slots.size()).allMatch(this::isInsertedIndividually);
+      return !slots().isEmpty()
+          && IntStream.range(0, slots().size()).allMatch(this::isInsertedIndividually);
     }
 
     @Override
@@ -319,7 +363,7 @@ public sealed interface Node {
     public Value value() {
       Value cached = value;
       if (cached == null) {
-        cached = visible(slots);
+        cached = visible(slots());
         value = cached;
       }
       return cached;
@@ -331,17 +375,7 @@ public sealed interface Node {
 
     @Override
     public List<OfList> losers() {
-      return lost.stream()
-          .map(
-              one ->
-                  new OfList(
-                      one,
-                      new long[one.size()],
-                      new long[one.size()],
-                      new boolean[one.size()],
-                      new TreeMap<>(),
-                      List.of()))
-          .toList();
+      return lost.stream().map(one -> ofSlots(one, List.of())).toList();
     }
 
     /** Returns the distinct conflicting arrays. Authors who write equal arrays do not conflict. */
@@ -354,7 +388,7 @@ public sealed interface Node {
 
     @Override
     public Value canonical() {
-      Value content = canonical(slots);
+      Value content = canonical(slots());
       return lost.isEmpty()
           ? tagged(type(), content)
           : tagged(type(), content, Value.of(lost.stream().map(OfList::canonical).toList()));
@@ -366,28 +400,83 @@ public sealed interface Node {
   }
 
   /**
-   * The snapshot of a text.
-   *
-   * @param spans the marks of the text, or an empty list if the text has no marks
-   * @param insertionSpans for each character, the marks that would cover a character inserted
-   *     directly after it
+   * The snapshot of a text. The string and the spans are computed on first use, and threads that
+   * race produce equal results.
    */
-  record OfText(String text, List<Span> spans, List<Span> insertionSpans) implements Node {
+  final class OfText implements Node {
+    public static final OfText EMPTY = of("", List.of());
+
+    private final Rope rope;
+    private final SpanList marks;
+    private final @Nullable RopeEdit edits;
+    private Value.@Nullable Text value;
+    private @Nullable List<Span> spans;
+
+    OfText(Rope rope, SpanList marks, @Nullable RopeEdit edits) {
+      this.rope = rope;
+      this.marks = marks;
+      this.edits = edits;
+    }
+
+    public static OfText of(String text, List<Span> spans) {
+      return new OfText(
+          Rope.of(text), spans.isEmpty() ? SpanList.EMPTY : SpanList.ofCharacters(spans), null);
+    }
+
+    public Rope rope() {
+      return rope;
+    }
+
+    public SpanList marks() {
+      return marks;
+    }
+
+    /** Returns the recorded edits that have led to this text. */
+    public Optional<RopeEdit> edits() {
+      return Optional.ofNullable(edits);
+    }
+
+    public String text() {
+      return value().value();
+    }
+
+    /** Returns the string of a rope as readers see it. */
+    public static Value.Text valueOf(Rope rope) {
+      return new Value.Text(PurgedText.visible(rope.toString()));
+    }
+
     @Override
     public ContainerType type() {
       return ContainerType.TEXT;
     }
 
     @Override
-    public Value value() {
-      return Value.of(text);
+    public Value.Text value() {
+      Value.Text cached = value;
+      if (cached == null) {
+        cached = valueOf(rope);
+        value = cached;
+      }
+      return cached;
+    }
+
+    @Override
+    public List<Span> spans() {
+      List<Span> cached = spans;
+      if (cached == null) {
+        List<Span> all = marks.characters(0, rope.length());
+        cached =
+            all.stream().allMatch(span -> span.marks().isEmpty()) ? List.of() : List.copyOf(all);
+        spans = cached;
+      }
+      return cached;
     }
 
     @Override
     public Value canonical() {
-      return spans.isEmpty()
+      return spans().isEmpty()
           ? tagged(type(), value())
-          : tagged(type(), value(), Span.canonical(spans));
+          : tagged(type(), value(), Span.canonical(spans()));
     }
   }
 
@@ -401,10 +490,28 @@ public sealed interface Node {
    */
   record OfRegister(List<Value> values, long writtenBy, Map<Integer, OfText> edited, long write)
       implements Node {
-    private static final OfText UNMARKED = new OfText("", List.of(), List.of());
 
     public OfRegister(List<Value> values, long writtenBy, Map<Integer, OfText> edited) {
       this(values, writtenBy, edited, 0);
+    }
+
+    /**
+     * Compares the edited strings first, by identity, because reading their values takes linear
+     * time.
+     */
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other == this
+          || (other instanceof OfRegister that
+              && edited.equals(that.edited)
+              && writtenBy == that.writtenBy
+              && write == that.write
+              && values.equals(that.values));
+    }
+
+    @Override
+    public int hashCode() {
+      return Long.hashCode(writtenBy);
     }
 
     /**
@@ -449,7 +556,7 @@ public sealed interface Node {
       }
       List<Value> marked = new ArrayList<>();
       for (int i = 0; i < values.size(); i++) {
-        marked.add(Span.canonical(edited.getOrDefault(i, UNMARKED).spans()));
+        marked.add(Span.canonical(edited.getOrDefault(i, OfText.EMPTY).spans()));
       }
       return tagged(type(), Value.of(values), Value.of(marked));
     }
@@ -517,19 +624,19 @@ public sealed interface Node {
     }
   }
 
-  /** The snapshot of a tree, which consists of its top-level nodes. */
-  record OfTree(List<TreeItem> top) implements Node {
-    /** Finds the snapshot of a tree node by its id. */
-    public Optional<TreeItem> find(String id) {
-      List<TreeItem> found = new ArrayList<>(1);
-      TreeItem.forEach(
-          top,
-          (item, parent) -> {
-            if (item.id.equals(id)) {
-              found.add(item);
-            }
-          });
-      return found.stream().findFirst();
+  /** The snapshot of a tree. */
+  final class OfTree implements Node {
+    private final TreeItems items;
+
+    /** The lazily computed value. Threads that race to compute the value produce equal results. */
+    private @Nullable Value value;
+
+    OfTree(TreeItems items) {
+      this.items = items;
+    }
+
+    public TreeItems items() {
+      return items;
     }
 
     @Override
@@ -539,21 +646,22 @@ public sealed interface Node {
 
     @Override
     public Value value() {
-      return Value.of(top.stream().map(item -> item.value(1)).toList());
+      Value cached = value;
+      if (cached == null) {
+        cached = items.value(TreeItem::value);
+        value = cached;
+      }
+      return cached;
     }
 
     @Override
     public Value canonical() {
       List<Value> all = new ArrayList<>();
-      TreeItem.forEach(
-          top,
-          (item, parent) ->
+      items.forEach(
+          item ->
               all.add(
                   Value.of(
-                      List.of(
-                          Value.of(item.id),
-                          parent == null ? Value.NULL : Value.of(parent.id),
-                          item.fields.canonical()))));
+                      List.of(Value.of(item.id), item.parentValue(), item.fields.canonical()))));
       return tagged(type(), Value.of(all));
     }
   }
@@ -577,7 +685,37 @@ public sealed interface Node {
   }
 
   /** The snapshot of a set, whose members are sorted by their canonical bytes. */
-  record OfSet(List<Value> members) implements Node {
+  record OfSet(PersistentList<SetMember> entries) implements Node {
+
+    static OfSet of(List<Value> members) {
+      return new OfSet(PersistentList.from(members.stream().map(SetMember::new).sorted().toList()));
+    }
+
+    public List<Value> members() {
+      return entries.stream().map(SetMember::value).toList();
+    }
+
+    /** Returns a copy with or without a value. */
+    public OfSet with(Value value, boolean isMember) {
+      return with(new SetMember(value), isMember);
+    }
+
+    OfSet with(SetMember member, boolean isMember) {
+      return new OfSet(
+          entries.withSorted(other -> other.compareTo(member), isMember ? member : null));
+    }
+
+    /** Compares by identity, because comparing the members takes linear time. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other == this;
+    }
+
+    @Override
+    public int hashCode() {
+      return entries.size();
+    }
+
     @Override
     public ContainerType type() {
       return ContainerType.SET;
@@ -585,7 +723,7 @@ public sealed interface Node {
 
     @Override
     public Value value() {
-      return Value.of(members);
+      return Value.of(members());
     }
 
     @Override

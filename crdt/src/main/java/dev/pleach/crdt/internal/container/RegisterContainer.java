@@ -10,6 +10,7 @@ import dev.pleach.crdt.ValueOrder;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.PurgeTracker;
 import dev.pleach.dag.Value;
+import java.util.AbstractList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -217,6 +218,9 @@ public final class RegisterContainer extends Container {
         && isPresent(0)) { // the common case
       return nodeOf(List.of(only.value()), writes.op(0), Map.of());
     }
+    if (writes.size() == 1 && writes.content(0) instanceof EditedString only) {
+      return nodeOf(List.of(Value.NULL), only.writtenBy, Map.of(0, (Node.OfText) only.node()));
+    }
     return nodeOf(any -> true);
   }
 
@@ -235,12 +239,32 @@ public final class RegisterContainer extends Container {
     }
     long writtenBy =
         all.get(0) instanceof EditedString string ? string.writtenBy : writes.op(ranked.get(0));
-    return nodeOf(all.stream().map(WriteContent::value).toList(), writtenBy, Map.copyOf(edited));
+    return nodeOf(
+        all.stream().map(one -> one instanceof EditedString ? Value.NULL : one.value()).toList(),
+        writtenBy,
+        Map.copyOf(edited));
   }
 
+  /** The values have placeholders for the edited strings, which are built only for a reader. */
   private Node nodeOf(List<Value> values, long writtenBy, Map<Integer, Node.OfText> edited) {
     long write = Decimals.isNumber(values.get(0)) ? causality.fingerprint(writtenBy) : 0;
-    return new Node.OfRegister(values, writtenBy, edited, write);
+    return new Node.OfRegister(
+        edited.isEmpty() ? values : withStrings(values, edited), writtenBy, edited, write);
+  }
+
+  private static List<Value> withStrings(List<Value> values, Map<Integer, Node.OfText> edited) {
+    return new AbstractList<>() {
+      @Override
+      public Value get(int index) {
+        Node.OfText text = edited.get(index);
+        return text == null ? values.get(index) : text.value();
+      }
+
+      @Override
+      public int size() {
+        return values.size();
+      }
+    };
   }
 
   @Override
@@ -269,7 +293,8 @@ public final class RegisterContainer extends Container {
 
   /** Returns the visible string as a text. */
   public Optional<EditedString> text() {
-    return node() instanceof Node.OfRegister visible && visible.value() instanceof Value.Text
+    return node() instanceof Node.OfRegister visible
+            && (visible.text().isPresent() || visible.value() instanceof Value.Text)
         ? string(visible.writtenBy())
         : Optional.empty();
   }

@@ -65,6 +65,6 @@ final class ReplacedText {
                               .toArray());
               whole.appendCodePoint(run[found.index()]);
             });
-    return new Node.OfText(whole.toString(), List.of(), List.of());
+    return Node.OfText.of(whole.toString(), List.of());
   }
 }

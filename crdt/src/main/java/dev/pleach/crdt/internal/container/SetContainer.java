@@ -11,7 +11,6 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,12 +32,16 @@ final class SetContainer extends Container {
   /** The content of an add whose member is a token. The instance is compared by identity. */
   private static final Value PURGED = Value.of(new byte[1]);
 
+  /** The current snapshot, or null if the snapshot must be built from all members. */
+  private Node.@Nullable OfSet snapshot;
+
   SetContainer(Causality causality) {
     super(ContainerType.SET, causality);
   }
 
   private SetContainer(SetContainer original, Causality causality) {
     super(original, causality);
+    snapshot = original.snapshot;
     original.members.forEach((key, adds) -> members.put(key, adds.copy()));
   }
 
@@ -51,15 +54,24 @@ final class SetContainer extends Container {
   void applyOwn(long first, Op run) {
     if (run.kind() == OpKind.ADD && !causality.purges().isBlank(first)) {
       Value value = run.values().get(0);
+      byte[] key = keyOf(first, value);
       members
-          .computeIfAbsent(keyOf(first, value), key -> new Antichain<>())
+          .computeIfAbsent(key, any -> new Antichain<>())
           .add(first, causality.purges().isToken(first, value) ? PURGED : value, causality);
+      updateSnapshot(key, value, true);
     } else if (run.kind() == OpKind.REMOVE) {
       byte[] key = keyOf(first, run.values().get(0));
       Antichain<Value> adds = members.get(key);
       if (adds != null && adds.removePast(first, causality) && adds.isEmpty()) {
         members.remove(key);
+        updateSnapshot(key, run.values().get(0), false);
       }
+    }
+  }
+
+  private void updateSnapshot(byte[] key, Value value, boolean isMember) {
+    if (snapshot != null) {
+      snapshot = snapshot.with(new SetMember(key, value), isMember);
     }
   }
 
@@ -88,6 +100,7 @@ final class SetContainer extends Container {
 
   @Override
   void clearOwn(long op) {
+    snapshot = null;
     members.values().forEach(adds -> adds.removePast(op, causality));
     members.values().removeIf(Antichain::isEmpty);
   }
@@ -131,6 +144,9 @@ final class SetContainer extends Container {
 
   @Override
   Node build() {
+    if (snapshot != null) {
+      return snapshot;
+    }
     List<Value> shown = new ArrayList<>(members.size());
     for (Antichain<Value> adds : members.values()) {
       if (isShown(adds)) {
@@ -138,14 +154,8 @@ final class SetContainer extends Container {
         shown.add(member == null ? DocumentState.PURGED_VALUE : member);
       }
     }
-    if (causality.purges().nameTokens().isEmpty()) {
-      return new Node.OfSet(List.copyOf(shown));
-    }
-    return new Node.OfSet(
-        shown.stream()
-            .map(member -> Map.entry(DagCbor.encode(member), member))
-            .sorted(Map.Entry.comparingByKey(Backports::compareUnsigned))
-            .map(Map.Entry::getValue)
-            .toList());
+    Node.OfSet built = Node.OfSet.of(shown);
+    snapshot = causality.purges().nameTokens().isEmpty() ? built : null;
+    return built;
   }
 }

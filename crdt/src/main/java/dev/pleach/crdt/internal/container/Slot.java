@@ -64,6 +64,13 @@ public final class Slot {
    * is returned until the slot changes.
    */
   public Optional<Node.Slot> node(Causality causality) {
+    if (isNestedInElement() && containers.get(0).node().conflicts().equals(List.of(Value.NULL))) {
+      List<Node> nodes = List.of(containers.get(1).node(), containers.get(0).node());
+      if (cachedSnapshot == null || !cachedSnapshot.candidates().equals(nodes)) {
+        cachedSnapshot = new Node.Slot(nodes);
+      }
+      return cachedSnapshot();
+    }
     List<Container> ranked = ranked(causality);
     DecimalIncrements increments = decimalIncrements();
     if (ranked.isEmpty()) {
@@ -233,6 +240,9 @@ public final class Slot {
     if (containers.size() == 1) {
       return containers.get(0).isVisible() ? containers : List.of();
     }
+    if (isNestedInElement()) {
+      return List.of(containers.get(1), containers.get(0));
+    }
     List<Container> visible =
         new ArrayList<>(containers.stream().filter(Container::isVisible).toList());
     visible.sort((left, right) -> compare(left, right, causality));
@@ -270,5 +280,17 @@ public final class Slot {
     return leftOp < 0 || rightOp < 0
         ? Long.compare(rightOp, leftOp)
         : causality.compare(rightOp, leftOp);
+  }
+
+  /**
+   * Returns true for an object or array after its placeholder. The result needs no order key of the
+   * content, which takes linear time.
+   */
+  private boolean isNestedInElement() {
+    return containers.size() == 2
+        && containers.get(0) instanceof RegisterContainer register
+        && register.hasContent()
+        && (containers.get(1) instanceof MapContainer || containers.get(1) instanceof ListContainer)
+        && containers.get(1).isMadeAfter(register.greatest());
   }
 }

@@ -8,10 +8,11 @@ import dev.pleach.crdt.internal.graph.IntList;
 import dev.pleach.crdt.internal.payload.ShortFormRun;
 import dev.pleach.crdt.internal.sequence.Marks;
 import dev.pleach.crdt.internal.sequence.Rope;
+import dev.pleach.crdt.internal.sequence.RopeEdit;
 import dev.pleach.crdt.internal.sequence.SequenceLog;
 import dev.pleach.crdt.internal.sequence.SequenceWalker;
+import dev.pleach.crdt.internal.sequence.SpanList;
 import dev.pleach.crdt.internal.sequence.TextIds;
-import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -45,7 +46,14 @@ public final class TextContainer extends SequenceContainer {
    */
   private static final int RETAINED_CAPACITY = 1_024;
 
-  private final Rope rope;
+  private Rope rope = Rope.EMPTY;
+
+  /**
+   * The edits of the rope in the {@linkplain Causality#recording recording} {@link #recordedIn}.
+   */
+  private @Nullable RopeEdit edits;
+
+  private int recordedIn;
 
   /**
    * The entries that follow a critical version, in ascending order. The next field contains the
@@ -98,7 +106,7 @@ public final class TextContainer extends SequenceContainer {
    */
   TextContainer(Causality causality, String string, int writtenBy) {
     super(ContainerType.TEXT, causality);
-    rope = new Rope();
+
     criticalEntries = new IntList();
     criticalLengths = new IntList();
     log.startWith(writtenBy);
@@ -106,13 +114,13 @@ public final class TextContainer extends SequenceContainer {
       criticalEntries.add(0);
       criticalLengths.add(string.codePointCount(0, string.length()));
     } else if (!string.isEmpty()) {
-      rope.insert(0, new StringBuilder(string), string.codePointCount(0, string.length()));
+      rope = Rope.of(string);
     }
   }
 
   private TextContainer(TextContainer original, Causality causality) {
     super(original, causality);
-    rope = original.rope.copy();
+    rope = original.rope;
     clears = original.clears == null ? null : original.clears.copy();
     criticalEntries = original.criticalEntries.copy();
     criticalLengths = original.criticalLengths.copy();
@@ -296,7 +304,7 @@ public final class TextContainer extends SequenceContainer {
       applyDirectly(log.kind(entry), log.position(entry, end), log.length(entry, end));
     } else {
       walkerFrom(Math.min(pendingPastPrefix, log.firstSkipped()), entry)
-          .applyUntil(end, new RopeEffect(rope, pendingText));
+          .applyUntil(end, new RopeEffect());
     }
     pendingText.setLength(0);
     if (pendingText.capacity() > RETAINED_CAPACITY) {
@@ -322,9 +330,9 @@ public final class TextContainer extends SequenceContainer {
   private void applyDirectly(SequenceLog.Kind kind, int position, int length) {
     int start = Math.min(position, rope.length());
     switch (kind) {
-      case INSERT -> rope.insert(start, pendingText, length);
-      case DELETE -> rope.delete(start, Math.min(length, rope.length() - start));
-      case CLEAR -> rope.clear();
+      case INSERT -> splice(start, 0, pendingText.toString());
+      case DELETE -> splice(start, Math.min(length, rope.length() - start), "");
+      case CLEAR -> splice(0, rope.length(), "");
       case MOVE_FROM, MOVE_TO -> throw new IllegalStateException("a text has no elements to move");
     }
   }
@@ -369,11 +377,7 @@ public final class TextContainer extends SequenceContainer {
   @Override
   Node build() {
     flush();
-    String text =
-        causality.purges().hasPurged() ? PurgedText.visible(rope.toString()) : rope.toString();
-    return marks == null
-        ? new Node.OfText(text, List.of(), List.of())
-        : new Node.OfText(text, marks.spans(rope.length()), marks.insertionSpans(rope.length()));
+    return new Node.OfText(rope, marks == null ? SpanList.EMPTY : marks.spans(), edits);
   }
 
   @Override
@@ -392,7 +396,7 @@ public final class TextContainer extends SequenceContainer {
    * indexes.
    */
   void collectLive(LiveContent live, IntConsumer initialCharacters) {
-    live.addPurged(hasPurgedCharacters() || (marks != null && marks.lacksPurged(rope.length())));
+    live.addPurged(hasPurgedCharacters() || (marks != null && marks.lacksPurged()));
     if (live.collectsOps()) {
       TextIds all = ids();
       all.visibleIds()
@@ -405,21 +409,35 @@ public final class TextContainer extends SequenceContainer {
                 }
               });
       if (marks != null) {
-        marks.forEachEffective(rope.length(), live::addOp);
+        marks.forEachEffective(live::addOp);
       }
     }
   }
 
+  private void splice(int index, int deleted, String inserted) {
+    if (deleted == 0 && inserted.isEmpty()) {
+      return;
+    }
+    RopeEdit previous = recordedIn == causality.recording ? edits : null;
+    recordedIn = causality.recording;
+    edits =
+        recordedIn == 0
+            ? null
+            : new RopeEdit(
+                previous == null ? rope : previous.base(), previous, index, deleted, inserted);
+    rope = rope.splice(index, deleted, inserted);
+  }
+
   /** Applies the effects of ops to the rope. */
-  private record RopeEffect(Rope rope, StringBuilder text) implements SequenceWalker.Effect {
+  private final class RopeEffect implements SequenceWalker.Effect {
     @Override
     public void inserted(int index, int id, int length) {
-      rope.insert(index, text, length);
+      splice(index, 0, pendingText.toString());
     }
 
     @Override
     public void deleted(int index, int id, int length) {
-      rope.delete(index, length);
+      splice(index, length, "");
     }
   }
 }

@@ -6,15 +6,15 @@ import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Merges a tree whose nodes are maps of fields with ids. {@link PlacementLog} determines the
@@ -29,6 +29,13 @@ final class TreeContainer extends Container {
   private final TreeNode top;
   private int liveCount;
 
+  /**
+   * The last snapshot. The next field contains the ids of the nodes that may have changed since.
+   */
+  private TreeItems items = TreeItems.EMPTY;
+
+  private final Set<String> changedIds = new LinkedHashSet<>();
+
   TreeContainer(Causality causality) {
     super(ContainerType.TREE, causality);
     placements = new PlacementLog(causality);
@@ -42,12 +49,16 @@ final class TreeContainer extends Container {
     original.nodes.forEach((id, node) -> nodes.put(id, copyOf(node, copies)));
     Map<PlacementLog.Placement, PlacementLog.Placement> placed = new IdentityHashMap<>();
     placements = new PlacementLog(original.placements, causality, copies, placed);
-    copies.forEach((node, copy) -> copy.link(node, copies, placed));
+    copies.forEach((node, copy) -> copy.placement = placed.get(node.placement));
+    items = original.items;
+    changedIds.addAll(original.changedIds);
     liveCount = original.liveCount;
   }
 
   private TreeNode copyOf(TreeNode node, Map<TreeNode, TreeNode> copies) {
-    TreeNode copy = new TreeNode(node, (MapContainer) node.fields.copy(causality, this));
+    TreeNode copy =
+        new TreeNode(
+            node.id, (MapContainer) node.fields.copy(causality, this), node.touches.copy());
     copies.put(node, copy);
     return copy;
   }
@@ -63,26 +74,19 @@ final class TreeContainer extends Container {
   }
 
   private TreeNode node(String id) {
-    TreeNode existing = nodes.get(id);
-    if (existing == null) {
-      existing = newNode(id);
-      nodes.put(id, existing);
-      existing.attach(top);
-      existing.invalidateParent();
-    }
-    return existing;
+    return nodes.computeIfAbsent(id, this::newNode);
   }
 
   private void touch(TreeNode node, long op) {
     liveCount += node.touches.isEmpty() ? 1 : 0;
     node.touches.add(op, true, causality);
-    node.invalidate();
+    changedIds.add(node.id);
   }
 
   private void remove(TreeNode node, long op) {
     if (node.touches.removePast(op, causality)) {
       liveCount -= node.touches.isEmpty() ? 1 : 0;
-      node.invalidate();
+      changedIds.add(node.id);
     }
   }
 
@@ -156,7 +160,7 @@ final class TreeContainer extends Container {
       if (causality.takesEffect(op)) {
         touch(node, op);
       } else {
-        node.invalidate(); // a skipped op can supply the name of a purged key
+        changedIds.add(node.id); // a skipped op can supply the name of a purged key
       }
       invalidate(); // the node is live even if the op's lookup fails
       return Optional.of(node.fields);
@@ -166,56 +170,41 @@ final class TreeContainer extends Container {
 
   @Override
   public void collectLive(LiveContent live) {
-    TreeItem.forEach(
-        ((Node.OfTree) node()).top(), (item, parent) -> node(item.id).fields.collectLive(live));
+    ((Node.OfTree) node()).items().forEach(item -> node(item.id).fields.collectLive(live));
   }
 
   @Override
   public Optional<Container> visibleChild(String step) {
-    return ((Node.OfTree) node()).find(step).map(item -> node(item.id).fields);
+    return ((Node.OfTree) node()).items().find(step).map(item -> node(item.id).fields);
   }
 
   @Override
   Node build() {
-    List<TreeNode> moved =
-        placements.applyPending().stream()
-            .distinct()
-            .filter(node -> !node.isAttachmentCurrent())
-            .toList();
-    moved.forEach(TreeNode::detach);
-    moved.forEach(node -> node.attach(top));
-    moved.forEach(TreeNode::invalidateParent);
-    rebuildItems();
-    return new Node.OfTree(Objects.requireNonNull(top.item).children);
+    placements.applyPending().forEach(node -> changedIds.add(node.id));
+    while (!changedIds.isEmpty()) {
+      String id = changedIds.iterator().next();
+      changedIds.remove(id);
+      updateItem(node(id));
+    }
+    return new Node.OfTree(items);
   }
 
-  /** Rebuilds the snapshots of the changed nodes, children before parents. */
-  private void rebuildItems() {
-    Deque<TreeNode> stack = new ArrayDeque<>(List.of(top));
-    while (!stack.isEmpty()) {
-      TreeNode node = stack.peek();
-      List<TreeItem> children = new ArrayList<>();
-      boolean isReady = true;
-      for (TreeNode child : node.children()) {
-        if (child.item == null) {
-          stack.push(child);
-          isReady = false;
-        } else if (child.item != TreeItem.NONE) {
-          children.add(child.item);
-        }
-      }
-      if (isReady) {
-        node.item = item(node, children);
-        stack.pop();
-      }
+  private void updateItem(TreeNode node) {
+    TreeItem old = items.find(node.id).orElse(null);
+    TreeItem item =
+        node.touches.isEmpty() && items.childrenOf(node.id).isEmpty() ? null : node.toItem(top);
+    items = items.with(node.id, item);
+    if (old == null || item == null || !Objects.equals(old.parent, item.parent)) {
+      markDeletedParent(old);
+      markDeletedParent(item);
     }
   }
 
-  private TreeItem item(TreeNode node, List<TreeItem> children) {
-    boolean isLive = !node.touches.isEmpty();
-    return isLive || !children.isEmpty() || node == top
-        ? new TreeItem(node.id, node.key(), !isLive, (Node.OfMap) node.fields.node(), children)
-        : TreeItem.NONE;
+  /** The visibility of a deleted node depends on its children. */
+  private void markDeletedParent(@Nullable TreeItem item) {
+    if (item != null && item.parent != null && node(item.parent).touches.isEmpty()) {
+      changedIds.add(item.parent);
+    }
   }
 
   @Override

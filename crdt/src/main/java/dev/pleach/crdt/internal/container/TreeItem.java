@@ -1,21 +1,18 @@
 package dev.pleach.crdt.internal.container;
 
-import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.internal.sequence.PersistentList;
 import dev.pleach.dag.Value;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable snapshot of a tree node and its subtree. Snapshots of a document share an item while
- * it is unchanged.
+ * An immutable snapshot of one tree node, without its children. Snapshots of a document share an
+ * item while it is unchanged.
  */
-public final class TreeItem {
+public final class TreeItem implements PersistentList.Item {
+
   /**
    * The keys under which the JSON view of a node has its id and its children. These keys cannot be
    * used as field names.
@@ -30,94 +27,60 @@ public final class TreeItem {
    */
   public static final int LEVELS_MAX = 24;
 
-  /** The sentinel for a node that is not visible. */
-  static final TreeItem NONE =
-      new TreeItem("", new byte[0], true, (Node.OfMap) Node.empty(ContainerType.MAP), List.of());
-
   public final String id;
+
+  /** The id of the parent, or null at the top level. */
+  public final @Nullable String parent;
+
   public final byte[] key;
 
   /** True if the node was deleted and is visible only because it has live descendants. */
   public final boolean isRetained;
 
   public final Node.OfMap fields;
-  final List<TreeItem> children;
-  private final int height;
 
-  /** The lazily computed JSON view. Threads that race to compute the view produce equal results. */
-  private @Nullable Value value;
+  /** The last JSON view, which is reused while the children are the same. */
+  private @Nullable View view;
 
-  /** The lazily computed JSON view without the children. */
-  private @Nullable Value valueWithoutChildren;
+  private record View(List<Value> children, Value value) {}
 
-  TreeItem(String id, byte[] key, boolean isRetained, Node.OfMap fields, List<TreeItem> children) {
+  public TreeItem(
+      String id, @Nullable String parent, byte[] key, boolean isRetained, Node.OfMap fields) {
     this.id = id;
+    this.parent = parent;
     this.key = key;
     this.isRetained = isRetained;
     this.fields = fields;
-    this.children = List.copyOf(children);
-    this.height = 1 + children.stream().mapToInt(child -> child.height).max().orElse(0);
   }
 
-  /** Returns the JSON view of the node at the given level, where the top level is 1. */
-  Value value(int level) {
-    if (level + height - 1 <= LEVELS_MAX) {
-      Value cached = value;
-      if (cached == null) {
-        cached = value(children.stream().map(child -> child.value(level + 1)).toList());
-        value = cached;
+  /** Returns the JSON view of the node. */
+  @SuppressWarnings("ReferenceEquality")
+  Value value(List<Value> children) {
+    View last = view;
+    if (last != null && last.children.size() == children.size()) {
+      int same = 0;
+      while (same < children.size() && last.children.get(same) == children.get(same)) {
+        same++;
       }
-      return cached;
+      if (same == children.size()) {
+        return last.value;
+      }
     }
-    if (level < LEVELS_MAX) {
-      return value(children.stream().map(child -> child.value(level + 1)).toList());
-    }
-    List<Value> childValues = new ArrayList<>();
-    forEach(children, (item, parent) -> childValues.add(item.valueWithoutChildren()));
-    return value(childValues);
+    Value value = value(fields.value(), children);
+    view = new View(children, value);
+    return value;
   }
 
-  private Value valueWithoutChildren() {
-    Value cached = valueWithoutChildren;
-    if (cached == null) {
-      cached = value(List.of());
-      valueWithoutChildren = cached;
-    }
-    return cached;
-  }
-
-  private Value value(List<Value> childValues) {
-    Map<String, Value> entries = new HashMap<>(((Value.MapValue) fields.value()).entries());
+  /** Returns the JSON view that the node would have with other fields. */
+  public Value value(Value fieldValues, List<Value> children) {
+    Map<String, Value> entries = new HashMap<>(((Value.MapValue) fieldValues).entries());
     entries.put(ID, Value.of(id));
-    entries.put(CHILDREN, Value.of(childValues));
+    entries.put(CHILDREN, Value.of(children));
     return Value.of(entries);
   }
 
-  /**
-   * Visits the items and all their descendants in pre-order. The second argument of the visitor is
-   * the parent item, or null at the top level. The traversal is iterative, because a tree may be
-   * too deep for the call stack.
-   */
-  public static void forEach(List<TreeItem> top, BiConsumer<TreeItem, @Nullable TreeItem> visitor) {
-    Deque<TreeItem> items = new ArrayDeque<>();
-    Deque<List<TreeItem>> parents = new ArrayDeque<>();
-    push(items, parents, top, List.of());
-    while (!items.isEmpty()) {
-      TreeItem item = items.pop();
-      List<TreeItem> parent = parents.pop();
-      visitor.accept(item, parent.isEmpty() ? null : parent.get(0));
-      push(items, parents, item.children, List.of(item));
-    }
-  }
-
-  private static void push(
-      Deque<TreeItem> items,
-      Deque<List<TreeItem>> parents,
-      List<TreeItem> pushed,
-      List<TreeItem> parent) {
-    for (int i = pushed.size() - 1; i >= 0; i--) {
-      items.push(pushed.get(i));
-      parents.push(parent);
-    }
+  /** Returns the id of the parent as ops encode it, or the null value at the top level. */
+  public Value parentValue() {
+    return parent == null ? Value.NULL : Value.of(parent);
   }
 }

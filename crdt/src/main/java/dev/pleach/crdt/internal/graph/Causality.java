@@ -40,6 +40,11 @@ public final class Causality {
   private Events<?> events;
 
   /**
+   * While this number is not 0, the snapshot of a text lists the edits since the number was set.
+   */
+  public int recording;
+
+  /**
    * Returns the version vector of an event for the chains other than its own. Null if the events do
    * not provide vectors.
    */

@@ -21,7 +21,7 @@ import java.util.function.LongConsumer;
  * while other authors type. If several marks with the same name cover a character, the mark with
  * the greatest order key wins. A mark whose value is null removes the other marks.
  */
-public final class Marks {
+public final class Marks implements SequenceWalker.Effect {
   /**
    * The maximum number of mark names that are visible on one character. If there are more, the
    * first names in key order are visible.
@@ -42,14 +42,36 @@ public final class Marks {
   private final TextIds ids;
   private final List<Mark> marks = new ArrayList<>();
 
+  /** For each name, the op of the mark with the greatest order key. */
+  private final Map<String, Long> greatestOps = new HashMap<>();
+
+  /**
+   * The marks of the visible characters. The next field also includes deleted and skipped
+   * characters.
+   */
+  private SpanList visible = SpanList.EMPTY;
+
+  private SpanList all = SpanList.EMPTY;
+
+  /**
+   * The number of spans that may still be updated before the next read. If the number is negative,
+   * that read rebuilds both lists.
+   */
+  private long updatesLeft = -1;
+
   public Marks(Causality causality, TextIds ids) {
     this.causality = causality;
     this.ids = ids;
+    ids.setListener(this);
   }
 
   public Marks copy(Causality newCausality, TextIds newIds) {
     Marks copy = new Marks(newCausality, newIds);
     copy.marks.addAll(marks);
+    copy.greatestOps.putAll(greatestOps);
+    copy.visible = visible;
+    copy.all = all;
+    copy.updatesLeft = updatesLeft;
     return copy;
   }
 
@@ -76,57 +98,102 @@ public final class Marks {
       int to = expands ? next : ids.idAt(op, end - 1);
       Value value =
           isPurged && causality.purges().marksValues() ? DocumentState.PURGED_VALUE : pair.get(1);
-      marks.add(new Mark(op, name, value, ids.idAt(op, run.position()), to, expands, isPurged));
+      add(new Mark(op, name, value, ids.idAt(op, run.position()), to, expands, isPurged));
     }
   }
 
-  /** Returns the current marks of the characters. */
-  public List<Span> spans(int length) {
-    return spans(length, false);
+  private void add(Mark mark) {
+    marks.add(mark);
+    long greatest =
+        greatestOps.merge(
+            mark.name, mark.op, (one, other) -> causality.compare(one, other) > 0 ? one : other);
+    if (updatesLeft < 0) {
+      return;
+    }
+    List<Span> covered = all.slice(start(mark, true), end(mark, true));
+    // The lists contain neither order keys nor the marks beyond the limit.
+    boolean isKnown =
+        greatest == mark.op && covered.stream().allMatch(span -> span.marks().size() < VISIBLE_MAX);
+    updatesLeft = isKnown ? updatesLeft - covered.size() : -1;
+    if (updatesLeft >= 0) {
+      all = all.mark(start(mark, true), end(mark, true), mark.name, mark.value);
+      visible = visible.mark(start(mark, false), end(mark, false), mark.name, mark.value);
+    }
   }
 
-  /**
-   * Returns, for each character, the marks that would cover a character inserted directly after it.
-   */
-  public List<Span> insertionSpans(int length) {
-    return spans(length, true);
+  @Override
+  public void inserted(int index, int id, int length) {
+    if (--updatesLeft >= 0) {
+      visible = visible.insert(index, length, insertAmongAll(id, length));
+    }
+  }
+
+  @Override
+  public void skipped(int id, int length) {
+    if (--updatesLeft >= 0) {
+      insertAmongAll(id, length);
+    }
+  }
+
+  private SortedMap<String, Value> insertAmongAll(int id, int length) {
+    int index = ids.indexAmongAll(id);
+    SortedMap<String, Value> covering = all.ofGapBefore(index);
+    all = all.insert(index, length, covering);
+    return covering;
+  }
+
+  @Override
+  public void deleted(int index, int id, int length) {
+    if (--updatesLeft >= 0) {
+      visible = visible.delete(index, length);
+    }
+  }
+
+  /** Returns the current marks of the visible characters. */
+  public SpanList spans() {
+    int length = ids.length(false); // also reports the pending runs
+    if (updatesLeft < 0) {
+      visible = spans(assignAll(false, Mark::value), 2 * length);
+      all = spans(assignAll(true, Mark::value), 2 * ids.length(true));
+    }
+    updatesLeft = 8 + 2L * marks.size();
+    return visible;
   }
 
   /**
    * Reports the ops of the marks that win on some character, or would win on a character inserted
    * after one.
    */
-  public void forEachEffective(int length, LongConsumer action) {
-    for (boolean isForInsertion : new boolean[] {false, true}) {
-      for (TreeMap<Integer, Value> winners :
-          assignAll(length, isForInsertion, mark -> Value.of(mark.op)).values()) {
-        for (Value winner : winners.values()) {
-          if (winner instanceof Value.Int op) {
-            action.accept(op.int64());
-          }
+  public void forEachEffective(LongConsumer action) {
+    for (TreeMap<Integer, Value> winners : assignAll(false, mark -> Value.of(mark.op)).values()) {
+      for (Value winner : winners.values()) {
+        if (winner instanceof Value.Int op) {
+          action.accept(op.int64());
         }
       }
     }
   }
 
   /** Returns true if a mark whose value is purged wins on some character. */
-  public boolean lacksPurged(int length) {
-    return assignAll(length, false, mark -> Value.of(mark.isPurged)).values().stream()
-        .anyMatch(winners -> winners.containsValue(Value.of(true)));
-  }
-
-  private List<Span> spans(int length, boolean isForInsertion) {
-    return spans(assignAll(length, isForInsertion, Mark::value), length);
+  public boolean lacksPurged() {
+    if (!causality.purges().hasPurged()) {
+      return false;
+    }
+    int length = ids.length(false);
+    return spans(assignAll(false, mark -> mark.isPurged ? Value.of(true) : Value.NULL), 2 * length)
+        .characters(0, length)
+        .stream()
+        .anyMatch(span -> !span.marks().isEmpty());
   }
 
   /** Returns, for each name, the ranges on which each mark wins. */
   private Map<String, TreeMap<Integer, Value>> assignAll(
-      int length, boolean isForInsertion, Function<Mark, Value> valueOf) {
+      boolean includesHidden, Function<Mark, Value> valueOf) {
     Map<String, TreeMap<Integer, Value>> byName = new HashMap<>();
     marks.sort((left, right) -> causality.compare(left.op, right.op));
     for (Mark mark : marks) {
-      int from = ids.indexOf(mark.from);
-      int to = mark.to == END ? length : end(mark, isForInsertion);
+      int from = start(mark, includesHidden);
+      int to = end(mark, includesHidden);
       if (from < to) {
         assignRange(
             byName.computeIfAbsent(mark.name, name -> new TreeMap<>()),
@@ -138,12 +205,23 @@ public final class Marks {
     return byName;
   }
 
+  /** Returns the first position of a mark in a {@link SpanList}. */
+  private int start(Mark mark, boolean includesHidden) {
+    return 2 * (includesHidden ? ids.indexAmongAll(mark.from) : ids.indexOf(mark.from));
+  }
+
   /**
-   * Returns the end index of a mark. If the last character of the mark was deleted, text that is
-   * inserted before the deleted character is covered by the mark.
+   * Returns the position after a mark. Only an expanding mark covers the gap after its last
+   * character.
    */
-  private int end(Mark mark, boolean isForInsertion) {
-    return mark.expands || isForInsertion ? ids.indexOf(mark.to) : ids.indexAfter(mark.to);
+  private int end(Mark mark, boolean includesHidden) {
+    if (mark.to == END) {
+      return 2 * ids.length(includesHidden);
+    }
+    if (includesHidden) {
+      return 2 * ids.indexAmongAll(mark.to) + (mark.expands ? 0 : 1);
+    }
+    return ids.indexOf(mark.to) + (mark.expands ? ids.indexOf(mark.to) : ids.indexAfter(mark.to));
   }
 
   /** Assigns a value to a range. Each map entry applies from its key up to the next key. */
@@ -157,7 +235,7 @@ public final class Marks {
     values.put(to, after);
   }
 
-  private static List<Span> spans(Map<String, TreeMap<Integer, Value>> byName, int length) {
+  private static SpanList spans(Map<String, TreeMap<Integer, Value>> byName, int length) {
     SortedMap<Integer, Map<String, Value>> changes = new TreeMap<>();
     changes.put(length, Map.of());
     byName.forEach(
@@ -177,7 +255,7 @@ public final class Marks {
       active.putAll(change.getValue());
       change.getValue().forEach((name, value) -> active.remove(name, Value.NULL));
     }
-    return Span.coalesce(spans);
+    return SpanList.ofPositions(spans);
   }
 
   /**

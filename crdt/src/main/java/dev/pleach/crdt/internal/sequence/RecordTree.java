@@ -273,13 +273,24 @@ final class RecordTree {
    * #offset} is the position of the element inside the record.
    */
   int atPresent(int index) {
-    int[] states = prepared.states;
-    int[] presentSum = prepared.presentSum;
+    return find(prepared.presentSum, index);
+  }
+
+  /** Works like {@link #atPresent} for an index in E. */
+  int atVisible(int index) {
+    return find(visibleSum, index);
+  }
+
+  int visibleCount() {
+    return visibleSum[root];
+  }
+
+  private int find(int[] sums, int index) {
     int rest = index;
     int at = root;
     while (true) {
-      int before = presentSum[left[at]];
-      int own = states[at] == PRESENT ? lengths[at] : 0;
+      int before = sums[left[at]];
+      int own = sums[at] - before - sums[right[at]];
       if (rest < before) {
         at = left[at];
       } else if (rest < before + own) {
@@ -339,31 +350,20 @@ final class RecordTree {
   /** Returns the ids of all elements in order, or only the ids of the visible elements. */
   IntList ids(boolean visibleOnly) {
     IntList all = new IntList();
-    for (int record : inOrder()) {
-      for (int k = 0; (visible[record] || !visibleOnly) && k < lengths[record]; k++) {
-        all.add(ids[record] + k);
-      }
-    }
-    return all;
-  }
-
-  /** Returns all records in order. */
-  private int[] inOrder() {
-    int[] order = new int[count - 1];
-    int[] stack = new int[count];
-    int depth = 0;
-    int filled = 0;
+    int[] sums = visibleOnly ? visibleSum : allSum;
+    IntList stack = new IntList();
     int at = root;
-    while (at != 0 || depth > 0) {
-      while (at != 0) {
-        stack[depth++] = at;
-        at = left[at];
+    while (sums[at] > 0 || stack.size() > 0) {
+      for (; sums[at] > 0; at = left[at]) {
+        stack.add(at);
       }
-      at = stack[--depth];
-      order[filled++] = at;
+      at = stack.removeLast();
+      for (int k = 0; (visible[at] || !visibleOnly) && k < lengths[at]; k++) {
+        all.add(ids[at] + k);
+      }
       at = right[at];
     }
-    return order;
+    return all;
   }
 
   private void updateSums(int record) {

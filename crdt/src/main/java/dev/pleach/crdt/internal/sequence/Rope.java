@@ -1,188 +1,125 @@
 package dev.pleach.crdt.internal.sequence;
 
+import dev.pleach.crdt.internal.sequence.PersistentList.Measure;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A mutable string that supports fast edits at any code point index. The content is stored in
- * chunks of bounded size. A lookup scans the chunk lengths from the position of the last edit,
- * because edits tend to be close to each other. Consecutive insertions are buffered and copied into
- * their chunk together.
+ * An immutable string whose edits take O(log n) time and memory. Indexes count code points.
+ * Thread-safe.
  */
 public final class Rope {
-  private static final int CHUNK_MAX = 2_048;
+  public static final Rope EMPTY = new Rope(PersistentList.empty());
 
-  private final List<Chunk> chunks = new ArrayList<>(List.of(new Chunk(new StringBuilder(), 0)));
-  private int length;
-  private int chunk;
-  private int chunkStart;
+  private static final Measure CODE_POINTS = Measure.FIRST;
+  private static final Measure CHARS = Measure.SECOND;
 
-  /**
-   * The buffered insertion, which belongs at index {@link #typedAt} of the chunks and has not been
-   * copied into them yet.
-   */
-  private final StringBuilder typed = new StringBuilder();
+  /** The number of code points above which an edit splits a chunk. */
+  private static final int CHUNK_MAX = 512;
 
-  private int typedAt;
-  private int typedCount;
+  private record Chunk(String text, int count) implements PersistentList.Item {
+    @Override
+    public int weight(Measure measure) {
+      return measure == CODE_POINTS ? count : text.length();
+    }
 
-  public Rope copy() {
-    flush();
-    Rope copy = new Rope();
-    copy.chunks.clear();
-    chunks.forEach(part -> copy.chunks.add(new Chunk(new StringBuilder(part.text), part.count)));
-    copy.length = length;
-    copy.chunk = chunk;
-    copy.chunkStart = chunkStart;
-    copy.typedAt = typedAt;
-    return copy;
+    int offset(int index) {
+      return count == text.length() ? index : text.offsetByCodePoints(0, index);
+    }
+  }
+
+  private final PersistentList<Chunk> chunks;
+
+  private Rope(PersistentList<Chunk> chunks) {
+    this.chunks = chunks;
+  }
+
+  /** Wraps a string. The string is not copied before the first edit. */
+  public static Rope of(String text) {
+    return text.isEmpty()
+        ? EMPTY
+        : new Rope(
+            PersistentList.from(List.of(new Chunk(text, text.codePointCount(0, text.length())))));
   }
 
   /** Returns the number of code points. */
   public int length() {
-    return length;
+    return chunks.weight(CODE_POINTS);
   }
 
-  /** Inserts a string of {@code count} code points. */
-  public void insert(int index, StringBuilder text, int count) {
-    if (index != typedAt + typedCount || typedCount > CHUNK_MAX) {
-      flush();
-      typedAt = index;
+  public int utf16Length() {
+    return chunks.weight(CHARS);
+  }
+
+  /** Converts an index, which is at most the length, to UTF-16 code units. */
+  public int toUtf16(int index) {
+    if (index == length() || length() == utf16Length()) {
+      return index + utf16Length() - length();
     }
-    if (text.length() == 1) {
-      typed.append(text.charAt(0));
-    } else {
-      typed.append(text);
+    int at = chunks.indexAt(CODE_POINTS, index);
+    return chunks.weightBefore(CHARS, at)
+        + chunks.get(at).offset(index - chunks.weightBefore(CODE_POINTS, at));
+  }
+
+  /** Reverses {@link #toUtf16}. Returns -1 if the offset is inside a surrogate pair. */
+  public int fromUtf16(int offset) {
+    if (offset == utf16Length() || length() == utf16Length()) {
+      return offset + length() - utf16Length();
     }
-    typedCount += count;
-    length += count;
+    int at = chunks.indexAt(CHARS, offset);
+    int inside = offset - chunks.weightBefore(CHARS, at);
+    String text = chunks.get(at).text;
+    return inside > 0 && Character.isHighSurrogate(text.charAt(inside - 1))
+        ? -1
+        : chunks.weightBefore(CODE_POINTS, at) + text.codePointCount(0, inside);
   }
 
-  private void flush() {
-    if (typedCount > 0) {
-      seek(typedAt);
-      Chunk at = chunks.get(chunk);
-      at.insert(typedAt - chunkStart, typed, typedCount);
-      if (at.count > CHUNK_MAX) {
-        splitChunk(at);
-      }
-      clearBuffer();
+  /** Returns a copy in which a string replaces a number of code points. */
+  public Rope splice(int index, int deleted, String inserted) {
+    int count = inserted.codePointCount(0, inserted.length());
+    if (deleted == length()) {
+      return new Rope(PersistentList.from(split(inserted, count)));
     }
+    int first = chunks.indexAt(CODE_POINTS, index - 1);
+    Chunk head = chunks.get(first);
+    int from = index - chunks.weightBefore(CODE_POINTS, first);
+    int last = first;
+    Chunk tail = head;
+    int to = from + deleted;
+    if (to > head.count) {
+      last = chunks.indexAt(CODE_POINTS, index + deleted - 1);
+      tail = chunks.get(last);
+      to = index + deleted - chunks.weightBefore(CODE_POINTS, last);
+    }
+    String text =
+        head.text.substring(0, head.offset(from)) + inserted + tail.text.substring(tail.offset(to));
+    return new Rope(chunks.splice(first, last + 1, split(text, from + count + tail.count - to)));
   }
 
-  private void clearBuffer() {
-    typed.setLength(0);
-    typedCount = 0;
-    typedAt = -1;
-  }
-
-  private void splitChunk(Chunk full) {
+  private static List<Chunk> split(String text, int count) {
+    if (count <= CHUNK_MAX) {
+      return count == 0 ? List.of() : List.of(new Chunk(text, count));
+    }
     List<Chunk> parts = new ArrayList<>();
-    int size = CHUNK_MAX / 2;
-    for (int from = 0; from < full.count; from += size) {
-      parts.add(full.part(from, Math.min(full.count, from + size)));
+    int from = 0;
+    int left = count;
+    while (left > 0) {
+      int part = left <= CHUNK_MAX ? left : CHUNK_MAX / 2;
+      int to = count == text.length() ? from + part : text.offsetByCodePoints(from, part);
+      parts.add(new Chunk(text.substring(from, to), part));
+      from = to;
+      left -= part;
     }
-    chunks.remove(chunk);
-    chunks.addAll(chunk, parts);
-  }
-
-  public void delete(int index, int count) {
-    length -= count;
-    if (index >= typedAt && index + count == typedAt + typedCount) {
-      boolean isBasic = typed.length() == typedCount;
-      typed.setLength(
-          isBasic ? typedCount - count : typed.offsetByCodePoints(typed.length(), -count));
-      typedCount -= count;
-      return;
-    }
-    flush();
-    int remaining = count;
-    seek(index);
-    while (remaining > 0) {
-      Chunk at = chunks.get(chunk);
-      int from = index - chunkStart;
-      if (from == at.count) {
-        chunkStart += at.count;
-        chunk++;
-        continue;
-      }
-      int here = Math.min(remaining, at.count - from);
-      at.delete(from, here);
-      remaining -= here;
-      if (at.count == 0 && chunks.size() > 1) {
-        removeEmpty();
-      }
-    }
-  }
-
-  private void removeEmpty() {
-    chunks.remove(chunk);
-    if (chunk == chunks.size()) {
-      chunk--;
-      chunkStart -= chunks.get(chunk).count;
-    }
-  }
-
-  public void clear() {
-    clearBuffer();
-    chunks.clear();
-    chunks.add(new Chunk(new StringBuilder(), 0));
-    length = 0;
-    chunk = 0;
-    chunkStart = 0;
-  }
-
-  /** Moves to the chunk that contains the index or ends at the index. */
-  private void seek(int index) {
-    while (index < chunkStart) {
-      chunk--;
-      chunkStart -= chunks.get(chunk).count;
-    }
-    while (index > chunkStart + chunks.get(chunk).count) {
-      chunkStart += chunks.get(chunk).count;
-      chunk++;
-    }
+    return parts;
   }
 
   @Override
   public String toString() {
-    flush();
-    StringBuilder all = new StringBuilder(length);
-    chunks.forEach(part -> all.append(part.text));
+    if (chunks.size() == 1) {
+      return chunks.get(0).text;
+    }
+    StringBuilder all = new StringBuilder(utf16Length());
+    chunks.forEach(chunk -> all.append(chunk.text));
     return all.toString();
-  }
-
-  /** A part of the string, with its number of code points. */
-  private static final class Chunk {
-    private final StringBuilder text;
-    private int count;
-
-    Chunk(StringBuilder text, int count) {
-      this.text = text;
-      this.count = count;
-    }
-
-    /**
-     * Converts a code point index to a char index. The two are equal if the chunk has no
-     * supplementary characters.
-     */
-    private int offset(int index) {
-      return count == text.length() ? index : text.offsetByCodePoints(0, index);
-    }
-
-    void insert(int index, CharSequence inserted, int insertedCount) {
-      text.insert(offset(index), inserted.toString()); // a String is copied in bulk
-      count += insertedCount;
-    }
-
-    void delete(int from, int deleted) {
-      int start = offset(from);
-      text.delete(start, offset(from + deleted));
-      count -= deleted;
-    }
-
-    Chunk part(int from, int to) {
-      return new Chunk(new StringBuilder(text.substring(offset(from), offset(to))), to - from);
-    }
   }
 }

@@ -70,6 +70,9 @@ public final class SequenceWalker {
      * index}.
      */
     void deleted(int index, int id, int length);
+
+    /** Reports that a skipped op has inserted elements, which are never visible. */
+    default void skipped(int id, int length) {}
   }
 
   private final SequenceLog log;
@@ -242,10 +245,24 @@ public final class SequenceWalker {
    * Returns the number of visible elements before the element with the given id, optionally
    * including that element.
    */
-  int visibleBefore(int id, boolean inclusive) {
+  public int visibleBefore(int id, boolean inclusive) {
     int record = records.findRecord(id);
     int inside = tree.isVisible(record) ? id - tree.id(record) + (inclusive ? 1 : 0) : 0;
     return tree.visibleBefore(record) + inside;
+  }
+
+  int indexAmongAll(int id) {
+    int record = records.findRecord(id);
+    return tree.positionOf(record) + id - tree.id(record);
+  }
+
+  int length(boolean includesHidden) {
+    return includesHidden ? applied.nextId() : tree.visibleCount();
+  }
+
+  int visibleIdAt(int index) {
+    int record = tree.atVisible(index);
+    return tree.id(record) + tree.offset();
   }
 
   /** Returns the op that inserted an element. The element must not be part of the initial text. */
@@ -508,6 +525,7 @@ public final class SequenceWalker {
     if (!log.groupTakesEffect(group)) {
       typed = 0;
       tree.hide(place(position, id, length, false));
+      effect.skipped(id, length);
       return;
     }
     if (typed != 0 && position == typedPresent) {

@@ -14,8 +14,9 @@ import java.util.TreeMap;
  * @param length the number of code points
  * @param marks the values of the marks, by name
  */
-public record Span(int length, SortedMap<String, Value> marks) {
-  static final SortedMap<String, Value> NONE =
+public record Span(int length, SortedMap<String, Value> marks) implements PersistentList.Item {
+
+  public static final SortedMap<String, Value> NONE =
       Collections.unmodifiableSortedMap(new TreeMap<>(Value.KEY_ORDER));
 
   /**
@@ -38,56 +39,12 @@ public record Span(int length, SortedMap<String, Value> marks) {
     return new Span(length, all);
   }
 
-  /**
-   * Returns the marks of the character at an index, or an empty map if the index is out of range.
-   */
-  public static SortedMap<String, Value> at(List<Span> spans, int index) {
-    int start = 0;
-    for (Span span : spans) {
-      if (index >= start && index < start + span.length) {
-        return span.marks;
-      }
-      start += span.length;
-    }
-    return NONE;
+  @Override
+  public int weight(PersistentList.Measure measure) {
+    return length;
   }
 
-  /** Returns the spans of a range of a text. */
-  static List<Span> slice(List<Span> spans, int length, int from, int to) {
-    List<Span> part = new ArrayList<>();
-    int start = 0;
-    for (Span span : spans.isEmpty() ? List.of(new Span(length, NONE)) : spans) {
-      int end = start + span.length;
-      if (Math.max(start, from) < Math.min(end, to)) {
-        part.add(new Span(Math.min(end, to) - Math.max(start, from), span.marks));
-      }
-      start = end;
-    }
-    return part;
-  }
-
-  /** Returns the spans after a range of the text is replaced by the spans {@code by}. */
-  public static List<Span> replaced(List<Span> spans, int length, int from, int to, List<Span> by) {
-    if (spans.isEmpty() && by.stream().allMatch(span -> span.marks.isEmpty())) {
-      return spans;
-    }
-    List<Span> all = new ArrayList<>(slice(spans, length, 0, from));
-    all.addAll(by);
-    all.addAll(slice(spans, length, to, length));
-    return coalesce(all);
-  }
-
-  /** Returns the spans after a mark is applied to a range of the text. */
-  public static List<Span> marked(
-      List<Span> spans, int length, int from, int to, String name, Value value) {
-    List<Span> part =
-        slice(spans, length, from, to).stream().map(span -> span.with(name, value)).toList();
-    return replaced(spans, length, from, to, part);
-  }
-
-  /**
-   * Merges adjacent spans that have equal marks. Returns an empty list for a text without marks.
-   */
+  /** Merges adjacent spans that have equal marks. The result is mutable. */
   static List<Span> coalesce(List<Span> spans) {
     List<Span> joined = new ArrayList<>();
     for (Span span : spans) {
@@ -98,15 +55,17 @@ public record Span(int length, SortedMap<String, Value> marks) {
         joined.add(span);
       }
     }
-    boolean isMarked = joined.stream().anyMatch(span -> !span.marks.isEmpty());
-    return isMarked ? List.copyOf(joined) : List.of();
+    return joined;
   }
 
   /** Returns each span of a text as a map of its substring and its marks. */
   public static List<Value> toValues(String text, List<Span> spans) {
     List<Value> result = new ArrayList<>();
     int from = 0;
-    for (Span span : slice(spans, text.codePointCount(0, text.length()), 0, Integer.MAX_VALUE)) {
+    for (Span span :
+        spans.isEmpty() && !text.isEmpty()
+            ? List.of(new Span(text.codePointCount(0, text.length()), NONE))
+            : spans) {
       int to = text.offsetByCodePoints(from, span.length);
       Value part = Value.of(text.substring(from, to));
       result.add(

@@ -14,6 +14,7 @@ public final class TextIds {
   private final SequenceLog log;
   private final SequenceWalker walker;
   private final int startLength;
+  private SequenceWalker.Effect listener = SequenceWalker.Effect.NONE;
 
   /**
    * Creates the ids, starting from the first run of a text.
@@ -34,7 +35,7 @@ public final class TextIds {
 
   /** Returns the walker, after applying all runs so far. */
   private SequenceWalker walker() {
-    walker.applyUntil(log.size(), SequenceWalker.Effect.NONE);
+    walker.applyUntil(log.size(), listener);
     return walker;
   }
 
@@ -53,7 +54,7 @@ public final class TextIds {
 
   /** Returns the id of the visible character at an index. */
   public int idAt(int index) {
-    return walker().visibleIds().get(index);
+    return walker().visibleIdAt(index);
   }
 
   /**
@@ -124,5 +125,23 @@ public final class TextIds {
    */
   public int indexAfter(int id) {
     return walker().visibleBefore(id, true);
+  }
+
+  /** Sets the listener for the runs that are applied from now on. */
+  void setListener(SequenceWalker.Effect effect) {
+    listener = effect;
+  }
+
+  /** Returns the number of visible characters, or of all characters that were ever inserted. */
+  int length(boolean includesHidden) {
+    return walker().length(includesHidden);
+  }
+
+  /**
+   * Returns the number of visible and hidden characters before a character. Applies no run, so the
+   * listener may call this method.
+   */
+  int indexAmongAll(int id) {
+    return walker.indexAmongAll(id);
   }
 }
