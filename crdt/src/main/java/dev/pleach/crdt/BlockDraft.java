@@ -349,7 +349,7 @@ final class BlockDraft {
         ops.add(Op.plain(OpKind.PASSIVE, ContainerRef.ROOT));
       }
     }
-    addTimestampIfNeeded(op);
+    addTimestampAfter(isTyping(op) ? TYPING_SECONDS : 1);
     cleared.add(op);
     int number = ops.add(op);
     if (number < 0) {
@@ -363,9 +363,9 @@ final class BlockDraft {
    * from its parents. Characters are typed quickly and their order does not depend on the time, so
    * typing needs only an occasional timestamp.
    */
-  private void addTimestampIfNeeded(Op op) {
+  void addTimestampAfter(int seconds) {
     long elapsedSeconds = time - state.causality().times().newest();
-    if (!hasTimestamp && elapsedSeconds >= (isTyping(op) ? TYPING_SECONDS : 1)) {
+    if (!hasTimestamp && elapsedSeconds >= seconds) {
       hasTimestamp = true;
       ops.add(Op.value(OpKind.TIME, ContainerRef.ROOT, Value.of(time)));
     }

@@ -2,34 +2,39 @@ package dev.pleach.crdt;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.Signature;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.block.Tip;
-import dev.pleach.dag.walk.Walk;
-import java.nio.ByteBuffer;
+import dev.pleach.dag.history.DocumentUpdates;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
- * Stores the blocks of one document in memory, and finds the blocks that a peer lacks. Not
- * thread-safe.
+ * Stores the blocks of one document in memory with their merged state, and finds the blocks that a
+ * peer lacks. Not thread-safe.
+ *
+ * <p>Between {@link #open} and {@link #seal}, the last event has no block yet. Only {@link
+ * LocalWriter} uses the graph then.
  */
 final class BlockGraph {
-  private static final int ID_BYTES = 32;
-  private static final int TIP_BYTES = 2 * ID_BYTES + Integer.BYTES;
-
-  // The first byte of a version.
-  private static final byte NOT_WAITING = 1;
-  private static final byte WAITING = 2;
-
-  private final Map<Cid, SignedBlock> blocks = new LinkedHashMap<>();
+  private final DocumentName name;
+  private final DocumentId documentId;
+  private final EventGraph<Payload> events;
+  private final DocumentState state;
+  private final BlockPages pages;
+  private final BlockSignatures signatures;
+  private final SignatureProofs proofs = new SignatureProofs();
   private final Map<Cid, Block> heads = new TreeMap<>();
 
   /**
@@ -37,10 +42,89 @@ final class BlockGraph {
    */
   private final Map<AuthorId, List<Block>> tips = new HashMap<>();
 
-  /** Adds a valid block whose links are all present. */
-  void add(SignedBlock signed) {
-    Block block = signed.block();
-    blocks.put(block.cid(), signed);
+  BlockGraph(DocumentName name) {
+    this.name = name;
+    documentId = name.documentId();
+    events = new EventGraph<>(this::loadPayload);
+    state = DocumentCrdt.MAP.empty();
+    pages = new BlockPages();
+    signatures = new BlockSignatures();
+  }
+
+  private BlockGraph(BlockGraph original) {
+    name = original.name;
+    documentId = original.documentId;
+    events = original.events.copy(this::loadPayload);
+    state = original.state.copy();
+    pages = original.pages.copy();
+    signatures = original.signatures.copy();
+    proofs.addAll(original.proofs);
+    heads.putAll(original.heads);
+    original.tips.forEach((author, own) -> tips.put(author, new ArrayList<>(own)));
+    state.advance(events, events.size());
+  }
+
+  BlockGraph copy() {
+    return new BlockGraph(this);
+  }
+
+  private Payload loadPayload(Cid cid) {
+    return Payload.of(block(events.find(cid).orElseThrow()));
+  }
+
+  DocumentId documentId() {
+    return documentId;
+  }
+
+  DocumentState state() {
+    return state;
+  }
+
+  /** Merges valid blocks whose links are all present. */
+  void merge(DocumentUpdates updates) {
+    for (SignedBlock received : updates.blocks()) {
+      if (!contains(received.block())) {
+        int event = events.append(received.block(), Payload.of(received.block()));
+        store(event, received.block());
+        proofs.take(received).signature().ifPresent(signature -> addSignature(event, signature));
+      }
+    }
+    for (SignedBlock proof : updates.proofs()) {
+      if (!contains(proof.block())) {
+        proofs.add(proof);
+      }
+    }
+    state.advance(events, state.eventCount());
+    events.releaseOps();
+  }
+
+  /** Merges the first ops of a local block. */
+  void open(Block placeholder, Payload payload) {
+    int event = events.append(placeholder, payload);
+    events.replaceLast(placeholder.cid(), payload.opCount(), payload);
+    state.causality().setOpenEvent(event);
+    state.advance(events, event);
+  }
+
+  /** Merges further ops of the open block, which start at an op number. */
+  void extend(Block placeholder, Payload payload, int firstNumber, List<Op> added) {
+    events.replaceLast(placeholder.cid(), payload.opCount(), payload);
+    state.extendLastEvent(firstNumber, added);
+  }
+
+  /** Gives the open event its final block, and returns the event. */
+  int seal(Block block, Payload payload) {
+    int event = events.size() - 1;
+    events.replaceLast(block.cid(), block.opCount(), payload);
+    state.causality().setOpenEvent(-1);
+    store(event, block);
+    events.releaseOps();
+    return event;
+  }
+
+  private void store(int event, Block block) {
+    pages.add(block);
+    signatures.addBlock(events.chain(event), event, block);
     block.links().forEach(heads::remove);
     heads.put(block.cid(), block);
     List<Block> own = tips.computeIfAbsent(block.author(), any -> new ArrayList<>(1));
@@ -48,21 +132,27 @@ final class BlockGraph {
     own.add(block);
   }
 
-  boolean contains(Cid cid) {
-    return blocks.containsKey(cid);
+  /** Adds the signature of the last event of a chain. */
+  void addSignature(int event, Signature signature) {
+    signatures.addSignature(events.chain(event), signature);
   }
 
-  Block block(Cid cid) {
-    return signed(cid).block();
+  boolean needsSignature(int event, Block next) {
+    return signatures.isNeededBefore(events.chain(event), next);
   }
 
-  private SignedBlock signed(Cid cid) {
-    return Objects.requireNonNull(blocks.get(cid));
+  boolean contains(Block block) {
+    return events.contains(block);
   }
 
-  /** Returns all blocks in the order in which they were added. */
-  List<SignedBlock> all() {
-    return List.copyOf(blocks.values());
+  Optional<Block> find(Cid cid) {
+    Block head = heads.get(cid);
+    int event = head == null ? events.find(cid).orElse(-1) : -1;
+    return Optional.ofNullable(event < 0 ? head : block(event));
+  }
+
+  Block block(int event) {
+    return pages.get(documentId, events, event);
   }
 
   List<Block> heads() {
@@ -73,15 +163,23 @@ final class BlockGraph {
     return tips.getOrDefault(author, List.of()).stream().max(Block.TOPOLOGICAL);
   }
 
-  /** Encodes the tips as docs/spec/data.md specifies. */
-  byte[] version(boolean isWaiting) {
-    List<Tip> all = tips.values().stream().flatMap(List::stream).map(Block::tip).sorted().toList();
-    ByteBuffer out =
-        ByteBuffer.allocate(1 + TIP_BYTES * all.size()).put(isWaiting ? WAITING : NOT_WAITING);
-    all.forEach(
-        tip ->
-            out.put(tip.author().bytes()).putInt((int) tip.seq()).put(tip.cid().digest().bytes()));
-    return out.array();
+  List<Tip> tips() {
+    List<Tip> all = new ArrayList<>();
+    tips.values().forEach(own -> own.forEach(block -> all.add(block.tip())));
+    Collections.sort(all);
+    return all;
+  }
+
+  DocumentUpdates all() {
+    return updatesOf(IntStream.range(0, events.size()).toArray());
+  }
+
+  private DocumentUpdates updatesOf(int[] selected) {
+    List<SignedBlock> blocks = new ArrayList<>(selected.length);
+    for (int event : selected) {
+      blocks.add(new SignedBlock(block(event), signatures.of(event)));
+    }
+    return new DocumentUpdates(name, blocks, proofs.after(blocks));
   }
 
   /**
@@ -89,37 +187,65 @@ final class BlockGraph {
    * assumed to have the local part of that chain. The assumption is wrong if the chain is forked,
    * so it is not made for a peer that waits for blocks.
    */
-  List<SignedBlock> missingIn(byte[] version) {
-    if (version.length % TIP_BYTES != 1 || (version[0] != NOT_WAITING && version[0] != WAITING)) {
-      throw new IllegalArgumentException(
-          "these "
-              + version.length
-              + " bytes are not a version: pass the result of the peer's version()");
+  DocumentUpdates missingIn(EncodedVersion version) {
+    List<Integer> known = new ArrayList<>();
+    for (Tip tip : version.tips()) {
+      List<Block> own = tips.getOrDefault(tip.author(), List.of());
+      boolean isAhead = !version.isWaiting() && own.size() == 1 && own.get(0).seq() < tip.seq();
+      events.find(isAhead ? own.get(0).cid() : tip.cid()).ifPresent(known::add);
     }
-    List<Block> known = new ArrayList<>();
-    for (ByteBuffer in = ByteBuffer.wrap(version, 1, version.length - 1); in.hasRemaining(); ) {
-      List<Block> own = tips.getOrDefault(AuthorId.of(readId(in)), List.of());
-      long seq = Integer.toUnsignedLong(in.getInt());
-      Cid cid = Cid.ofBlock(Digest.of(readId(in)));
-      if (contains(cid)) {
-        known.add(block(cid));
-      } else if (version[0] == NOT_WAITING && own.size() == 1 && own.get(0).seq() < seq) {
-        known.add(own.get(0));
-      }
-    }
-    return Walk.missing(
-            heads(),
-            known,
-            Block.TOPOLOGICAL,
-            one -> one.links().stream().map(this::block).toList())
-        .stream()
-        .map(one -> signed(one.cid()))
-        .toList();
+    return updatesOf(events.outsidePastOf(known));
   }
 
-  private static byte[] readId(ByteBuffer in) {
-    byte[] id = new byte[ID_BYTES];
-    in.get(id);
-    return id;
+  /**
+   * Returns a new graph with the blocks of an earlier version.
+   *
+   * @param needsProofs true if the blocks of the result may be exported
+   */
+  BlockGraph at(EncodedVersion version, boolean needsProofs) {
+    int[] later =
+        events.outsidePastOf(
+            version.tips().stream()
+                .map(
+                    tip ->
+                        events
+                            .find(tip.cid())
+                            .orElseThrow(
+                                () ->
+                                    new IllegalArgumentException(
+                                        "this replica lacks the commit "
+                                            + tip.cid()
+                                            + " of the version: apply the updates of that version first")))
+                .toList());
+    List<SignedBlock> blocks =
+        updatesOf(
+                IntStream.range(0, events.size())
+                    .filter(event -> Arrays.binarySearch(later, event) < 0)
+                    .toArray())
+            .blocks();
+    BlockGraph earlier = new BlockGraph(name);
+    earlier.merge(
+        new DocumentUpdates(
+            name,
+            blocks,
+            needsProofs ? SignatureProofs.select(all().withProofs(), blocks) : List.of()));
+    return earlier;
+  }
+
+  List<DocumentCommit> commits() {
+    List<DocumentCommit> commits = new ArrayList<>(events.size());
+    for (int event = 0; event < events.size(); event++) {
+      Block block = block(event);
+      long time = state.causality().times().at(event); // 1 without a clock
+      commits.add(
+          new DocumentCommit(
+              block.cid(),
+              block.author(),
+              block.seq(),
+              block.links(),
+              time > 1 ? Optional.of(Instant.ofEpochSecond(time)) : Optional.empty(),
+              CommitMessage.find(Payload.of(block))));
+    }
+    return Collections.unmodifiableList(commits);
   }
 }

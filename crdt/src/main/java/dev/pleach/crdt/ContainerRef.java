@@ -3,6 +3,7 @@ package dev.pleach.crdt;
 import dev.pleach.crdt.internal.container.DecimalIncrements;
 import dev.pleach.dag.Value;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,5 +134,18 @@ public final class ContainerRef {
     return key().isPresent()
         ? owner.child(key().orElseThrow(), DecimalIncrements.TYPE)
         : owner.child(element().orElseThrow(), DecimalIncrements.TYPE);
+  }
+
+  /** Converts the references to ops. Returns this instance if no reference changes. */
+  @SuppressWarnings("ReferenceEquality")
+  ContainerRef mapReferences(UnaryOperator<OpRef> mapper) {
+    if (parent.isEmpty()) {
+      return this;
+    }
+    ContainerRef owner = parent.get().mapReferences(mapper);
+    Optional<OpRef> mapped = element.map(mapper);
+    return owner == parent.get() && mapped.equals(element)
+        ? this
+        : new ContainerRef(Optional.of(owner), key, mapped, type, depth);
   }
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the ops of one block from edits to the current state of a document. Each call sees the
@@ -26,6 +27,9 @@ import java.util.function.Predicate;
  * as a {@link ContainerType#REGISTER}. {@link #treatAsScalar} defines exceptions to these rules.
  * Floats without a fractional part and -0.0 become integers. Missing maps along a path are created.
  *
+ * <p>Indexes and counts in texts are code points, unless {@link LocalDocument#indexTextBy} sets
+ * another unit.
+ *
  * <p>Every method throws {@link EditException} if the edit is not possible, and the editor cannot
  * be used afterwards. Not thread-safe: use the editor only on the thread that owns the state, and
  * do not advance the state during the edit.
@@ -37,12 +41,19 @@ public final class DocumentEditor {
   private long time;
   private boolean usesCurrentRules;
   private boolean isPassive;
-  private BlockDraft block;
+  private TextUnit unit = TextUnit.CODE_POINT;
+
+  /** Gives the last event its final CID. */
+  private Runnable sealer = () -> {};
+
+  /** Null until the current block is needed, because the options may still change. */
+  private @Nullable BlockDraft block;
+
+  private boolean isClosed;
 
   private DocumentEditor(DocumentState state, Optional<Consumer<DocumentEditor>> onBlockFull) {
     this.state = state;
     this.onBlockFull = onBlockFull;
-    this.block = new BlockDraft(state, isScalar, time, usesCurrentRules, isPassive);
   }
 
   /** Starts an edit of the current state that must fit into one block. */
@@ -113,10 +124,10 @@ public final class DocumentEditor {
   }
 
   private DocumentEditor restartBlock(String method) {
-    if (!block.isEmpty()) {
+    if (!isEmpty()) {
       throw new IllegalStateException(method + " must be called before the first write");
     }
-    block = new BlockDraft(state, isScalar, time, usesCurrentRules, isPassive);
+    block = null;
     return this;
   }
 
@@ -124,7 +135,57 @@ public final class DocumentEditor {
    * Returns the current block. {@link #startNextBlock()} replaces the current block with a new one.
    */
   BlockDraft block() {
+    requireOpen();
+    if (block == null) {
+      block = new BlockDraft(state, isScalar, time, usesCurrentRules, isPassive);
+    }
     return block;
+  }
+
+  private void requireOpen() {
+    if (isClosed) {
+      throw new IllegalStateException(
+          "the edit of this editor has ended: use an editor only inside the function that receives it");
+    }
+  }
+
+  /**
+   * Ends the edit. Later calls throw {@link IllegalStateException}, because their writes would be
+   * lost.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void close() {
+    isClosed = true;
+  }
+
+  /** Sets the options of a {@link LocalDocument}. */
+  DocumentEditor with(TextUnit textUnit, Runnable sealOpenBlock) {
+    unit = textUnit;
+    sealer = sealOpenBlock;
+    return this;
+  }
+
+  /** Must be called before a CID of the document leaves this edit. */
+  void sealEarlierEdits() {
+    requireOpen();
+    sealer.run();
+  }
+
+  /**
+   * Returns the JSON view at a path, including the earlier writes of this edit. A container that
+   * this edit has emptied is still returned, even if it vanishes with the commit.
+   */
+  public Optional<Value> get(Path path) {
+    return block().find(path).map(Draft::read);
+  }
+
+  /** Returns the text or string at a path, including the earlier writes of this edit. */
+  public Optional<String> string(Path path) {
+    return get(path)
+        .filter(Value.Text.class::isInstance)
+        .map(value -> ((Value.Text) value).value());
   }
 
   /** Returns the state of the document without the current block. */
@@ -150,20 +211,20 @@ public final class DocumentEditor {
    * in the document.
    */
   void startNextBlock() {
-    if (!block.isEmpty()) {
+    if (!isEmpty()) {
       onBlockFull.orElseThrow().accept(this);
-      block = new BlockDraft(state, isScalar, time, usesCurrentRules, isPassive);
+      block = null;
     }
   }
 
   /** Returns true if the edit has no ops yet. */
   public boolean isEmpty() {
-    return block.isEmpty();
+    return block == null || block.isEmpty();
   }
 
   /** Returns the number of ops added so far. */
   public int opCount() {
-    return block.opCount();
+    return block == null ? 0 : block.opCount();
   }
 
   /**
@@ -173,11 +234,11 @@ public final class DocumentEditor {
    * @throws IllegalStateException if a method of this editor has thrown an exception
    */
   public Payload finish() {
-    List<Op> all = block.ops();
+    List<Op> all = block().ops();
     try {
       return Payload.of(all);
     } catch (IllegalArgumentException e) {
-      throw block.fail(Path.ROOT, "the edit is too large: " + e.getMessage());
+      throw block().fail(Path.ROOT, "the edit is too large: " + e.getMessage());
     }
   }
 
@@ -194,7 +255,7 @@ public final class DocumentEditor {
    * @throws IllegalStateException if a method of this editor has thrown an exception
    */
   public Payload finish(byte[] nonce) {
-    return DocumentDeletes.isDelete(block.ops())
+    return DocumentDeletes.isDelete(block().ops())
         ? finish()
         : finishWithNote(nonce); // a delete is idempotent
   }
@@ -205,20 +266,9 @@ public final class DocumentEditor {
    * the document.
    */
   public Payload finishWithNote(byte[] note) {
-    List<Op> all = block.ops();
-    if (block.root.type != ContainerType.MAP) {
-      return finish();
-    }
-    int at =
-        DocumentDeletes.isDelete(all)
-            ? all.size() - 1
-            : all.size(); // the last op identifies a delete
-    all.add(at, Op.value(OpKind.REMOVE, ContainerRef.ROOT, Value.of(note)));
-    try {
-      return Payload.of(all);
-    } catch (IllegalArgumentException e) {
-      return finish();
-    }
+    return block().root.type == ContainerType.MAP
+        ? Payload.withNoteIfSpace(block().ops(), note).orElseGet(this::finish)
+        : finish();
   }
 
   /**
@@ -230,7 +280,7 @@ public final class DocumentEditor {
     if (path.isRoot()) {
       setRoot(path, value);
     } else {
-      Draft.Location place = block.resolve(path);
+      Draft.Location place = block().resolve(path);
       valueEdit().write(path, place, value);
     }
     return this;
@@ -256,42 +306,42 @@ public final class DocumentEditor {
   /** Writes a lower or upper bound. Peers that do not support bounds see a plain write. */
   private DocumentEditor setBound(Path path, Value value, int kind) {
     if (!path.isRoot()) {
-      valueEdit().writeBound(path, block.resolve(path), value, kind);
+      valueEdit().writeBound(path, block().resolve(path), value, kind);
       return this;
     }
-    if (block.root instanceof Draft.OfLeaf) {
-      block.emit(path, Op.plain(kind, block.root.ref));
+    if (block().root instanceof Draft.OfLeaf) {
+      block().emit(path, Op.plain(kind, block().root.ref));
     }
     return set(path, value);
   }
 
   private void setRoot(Path path, Value value) {
     ContainerType valueType = ContainerType.of(value);
-    if (valueType != block.root.type) {
-      throw block.fail(path, "the root is a " + block.root.type + ", not a " + valueType);
+    if (valueType != block().root.type) {
+      throw block().fail(path, "the root is a " + block().root.type + ", not a " + valueType);
     }
-    if (block.root instanceof Draft.OfLeaf leaf) {
-      Value written = block.normalize(path, value);
-      leaf.set(written, OpRef.own(block.emit(path, Op.value(OpKind.SET, leaf.ref, written))));
+    if (block().root instanceof Draft.OfLeaf leaf) {
+      Value written = block().normalize(path, value);
+      leaf.set(written, OpRef.own(block().emit(path, Op.value(OpKind.SET, leaf.ref, written))));
     } else {
-      if (!isBlank() || block.root.type == ContainerType.LIST) {
+      if (!isBlank() || block().root.type == ContainerType.LIST) {
         clear();
       }
-      block.emit(path, Op.plain(OpKind.MAKE, block.root.ref));
-      valueEdit().fill(path, block.root, value);
+      block().emit(path, Op.plain(OpKind.MAKE, block().root.ref));
+      valueEdit().fill(path, block().root, value);
     }
   }
 
   private boolean isBlank() {
-    return block.isEmpty() && !state.snapshot().exists();
+    return block().isEmpty() && !state.snapshot().exists();
   }
 
   /**
    * Deletes the current content of the document. Concurrent writes by other authors are preserved.
    */
   public DocumentEditor clear() {
-    block.emit(Path.ROOT, Op.plain(OpKind.CLEAR, block.root.ref));
-    block.root.clear();
+    block().emit(Path.ROOT, Op.plain(OpKind.CLEAR, block().root.ref));
+    block().root.clear();
     return this;
   }
 
@@ -301,12 +351,12 @@ public final class DocumentEditor {
    */
   public DocumentEditor make(Path path, ContainerType type) {
     if (path.isRoot()) {
-      if (type != block.root.type) {
-        throw block.fail(path, "the root is a " + block.root.type + ", not a " + type);
+      if (type != block().root.type) {
+        throw block().fail(path, "the root is a " + block().root.type + ", not a " + type);
       }
-      block.emit(path, Op.plain(OpKind.MAKE, block.root.ref));
+      block().emit(path, Op.plain(OpKind.MAKE, block().root.ref));
     } else {
-      block.make(path, block.resolve(path), type);
+      block().make(path, block().resolve(path), type);
     }
     return this;
   }
@@ -319,7 +369,7 @@ public final class DocumentEditor {
     if (path.isRoot()) {
       return clear();
     }
-    Optional<Draft.Location> place = block.resolveExisting(path);
+    Optional<Draft.Location> place = block().resolveExisting(path);
     if (place.isPresent() && place.get() instanceof Draft.Key key) {
       valueEdit().removeKey(path, key);
     } else if (place.isPresent() && place.get() instanceof TreeDraft.Fields) {
@@ -338,31 +388,31 @@ public final class DocumentEditor {
    *     docs/spec/documents.md
    */
   public DocumentEditor increment(Path path, Value delta) {
-    new NumberEdit(block, path).increment(delta);
+    new NumberEdit(block(), path).increment(delta);
     return this;
   }
 
   /** Adds to a counter, and creates the counter if it is missing. */
   public DocumentEditor addToCounter(Path path, long delta) {
-    block.addToCounter(path, Value.of(delta));
+    block().addToCounter(path, Value.of(delta));
     return this;
   }
 
   /** Adds a member to a set, and creates the set if it is missing. */
   public DocumentEditor addToSet(Path path, Value member) {
-    block.setMember(path, member, true);
+    block().setMember(path, member, true);
     return this;
   }
 
   /** Removes a member from a set. */
   public DocumentEditor removeFromSet(Path path, Value member) {
-    block.setMember(path, member, false);
+    block().setMember(path, member, false);
     return this;
   }
 
   /** Appends values to a list, and creates the list if it is missing. */
   public DocumentEditor push(Path path, List<Value> values) {
-    Draft.OfList list = (Draft.OfList) block.getOrCreate(path, ContainerType.LIST);
+    Draft.OfList list = (Draft.OfList) block().getOrCreate(path, ContainerType.LIST);
     valueEdit().insert(path, list, list.size(), values, Op::insert);
     return this;
   }
@@ -373,7 +423,7 @@ public final class DocumentEditor {
    * caller must filter out the values that the list already contains.
    */
   public DocumentEditor pushOnce(Path path, List<Value> values) {
-    Draft.OfList list = (Draft.OfList) block.getOrCreate(path, ContainerType.LIST);
+    Draft.OfList list = (Draft.OfList) block().getOrCreate(path, ContainerType.LIST);
     valueEdit().insert(path, list, list.size(), values, Op::insertOnce);
     return this;
   }
@@ -385,21 +435,21 @@ public final class DocumentEditor {
    * @param to the index of the element after the move
    */
   public DocumentEditor move(Path path, int from, int to) {
-    Draft.OfList list = (Draft.OfList) block.getOrCreate(path, ContainerType.LIST);
-    block.requireRange(path, from, 1, list.size());
-    block.requireRange(path, to, 1, list.size());
+    Draft.OfList list = (Draft.OfList) block().getOrCreate(path, ContainerType.LIST);
+    block().requireRange(path, from, 1, list.size());
+    block().requireRange(path, to, 1, list.size());
     if (from != to) {
-      block.deleteLosingElements(path, list);
+      block().deleteLosingElements(path, list);
       int place = list.position(from);
-      block.emit(path, Op.move(list.ref, place, list.move(place, to)));
+      block().emit(path, Op.move(list.ref, place, list.move(place, to)));
     }
     return this;
   }
 
   /** Inserts values into a list, and creates the list if it is missing. */
   public DocumentEditor insertAt(Path path, int index, List<Value> values) {
-    Draft.OfList list = (Draft.OfList) block.getOrCreate(path, ContainerType.LIST);
-    block.requireRange(path, index, 0, list.size());
+    Draft.OfList list = (Draft.OfList) block().getOrCreate(path, ContainerType.LIST);
+    block().requireRange(path, index, 0, list.size());
     valueEdit().insert(path, list, index, values, Op::insert);
     return this;
   }
@@ -416,10 +466,10 @@ public final class DocumentEditor {
 
   /** Deletes elements from a list. */
   public DocumentEditor removeAt(Path path, int index, int count) {
-    Draft.OfList list = (Draft.OfList) block.getOrCreate(path, ContainerType.LIST);
-    block.requireRange(path, index, count, list.size());
+    Draft.OfList list = (Draft.OfList) block().getOrCreate(path, ContainerType.LIST);
+    block().requireRange(path, index, count, list.size());
     if (count > 0) {
-      block.deleteLosingElements(path, list);
+      block().deleteLosingElements(path, list);
       valueEdit().delete(path, list, index, count);
     }
     return this;
@@ -434,7 +484,7 @@ public final class DocumentEditor {
    *     names
    */
   public DocumentEditor addNode(Path tree, String id, Value.MapValue fields, TreePlace place) {
-    new TreeEdit(block, tree).add(id, fields, place);
+    new TreeEdit(block(), tree).add(id, fields, place);
     return this;
   }
 
@@ -443,7 +493,7 @@ public final class DocumentEditor {
    * a cycle, only one of the moves takes effect.
    */
   public DocumentEditor moveNode(Path tree, String id, TreePlace place) {
-    new TreeEdit(block, tree).move(id, place);
+    new TreeEdit(block(), tree).move(id, place);
     return this;
   }
 
@@ -452,17 +502,16 @@ public final class DocumentEditor {
    * subtree are preserved, together with their ancestors.
    */
   public DocumentEditor removeNode(Path tree, String id) {
-    new TreeEdit(block, tree).remove(id);
+    new TreeEdit(block(), tree).remove(id);
     return this;
   }
 
   /**
-   * Inserts a string into a text, and creates the text if it is missing. {@code index} is in code
-   * points. A string that was set as a value can also be edited as a text, and concurrent
-   * insertions into that string are preserved.
+   * Inserts a string into a text, and creates the text if it is missing. A string that was set as a
+   * value can also be edited as a text, and concurrent insertions into that string are preserved.
    */
   public DocumentEditor insertText(Path path, int index, String inserted) {
-    new TextEdit(this, path).insert(index, inserted, Optional.empty());
+    new TextEdit(this, path, unit).insert(index, inserted, Optional.empty());
     return this;
   }
 
@@ -472,7 +521,7 @@ public final class DocumentEditor {
    */
   public DocumentEditor insertText(
       Path path, int index, String inserted, Map<String, Value> marks) {
-    new TextEdit(this, path).insert(index, inserted, Optional.of(marks));
+    new TextEdit(this, path, unit).insert(index, inserted, Optional.of(marks));
     return this;
   }
 
@@ -483,20 +532,27 @@ public final class DocumentEditor {
    * a {@code link}, has a colon in its name ({@code comment:17}), or applies to a line ({@code
    * header}, {@code list}).
    *
-   * @param index the index of the first character; {@code index} and {@code count} are in code
-   *     points
+   * @param index the index of the first character
    * @param value the value of the mark, or the null value to remove marks with this name
    */
   public DocumentEditor markText(Path path, int index, int count, String name, Value value) {
-    new TextEdit(this, path).mark(index, count, name, value);
+    new TextEdit(this, path, unit).mark(index, count, name, value);
+    return this;
+  }
+
+  /** Deletes characters from a text or string. */
+  public DocumentEditor deleteText(Path path, int index, int count) {
+    new TextEdit(this, path, unit).delete(index, count);
     return this;
   }
 
   /**
-   * Deletes characters from a text or string. {@code index} and {@code count} are in code points.
+   * Changes a text or string into another string, and creates the text if it is missing. The
+   * strings are compared word by word, and only the differences are written, so concurrent edits of
+   * other words are preserved.
    */
-  public DocumentEditor deleteText(Path path, int index, int count) {
-    new TextEdit(this, path).delete(index, count);
+  public DocumentEditor updateText(Path path, String changed) {
+    new TextEdit(this, path, TextUnit.UTF16).update(changed);
     return this;
   }
 
@@ -504,32 +560,26 @@ public final class DocumentEditor {
    * Returns a cursor into the text or string at the path, based on the state before this edit. The
    * cursor stays directly after the preceding character while other authors edit the text.
    *
-   * @param index a position from 0 to the length of the text, in code points
+   * @param index a position from 0 to the length of the text
    */
   public TextCursor cursor(Path path, int index) {
     TextCharacters characters =
-        TextCharacters.at(state, path).orElseThrow(() -> block.fail(path, "there is no text"));
-    int length = state.snapshot().get(path).map(DocumentEditor::length).orElse(0);
-    block.requireRange(path, index, 0, length);
-    return characters.cursor(index);
-  }
-
-  private static int length(Value text) {
-    String string = ((Value.Text) text).value();
-    return string.codePointCount(0, string.length());
+        TextCharacters.at(state, path).orElseThrow(() -> block().fail(path, "there is no text"));
+    sealEarlierEdits();
+    return characters.cursor(index, unit, reason -> block().fail(path, reason));
   }
 
   /**
-   * Returns the position of a cursor in the text or string at the path, in code points, based on
-   * the state before this edit. Returns an empty optional if the cursor belongs to another text.
+   * Returns the position of a cursor in the text or string at the path, based on the state before
+   * this edit. Returns an empty optional if the cursor belongs to another text.
    */
   public OptionalInt indexOf(Path path, TextCursor cursor) {
     return TextCharacters.at(state, path)
-        .map(characters -> characters.indexOf(cursor))
+        .map(characters -> characters.indexOf(cursor, unit))
         .orElse(OptionalInt.empty());
   }
 
   private ValueEdit valueEdit() {
-    return new ValueEdit(block);
+    return new ValueEdit(block());
   }
 }

@@ -68,6 +68,18 @@ public final class DocumentSnapshot {
   }
 
   /**
+   * Returns the text or the string at the path. A text becomes a string when it is set as a value,
+   * or is restored entirely by an undo.
+   */
+  public Optional<String> string(Path path) {
+    return textNode(path).map(Node.OfText::text);
+  }
+
+  Optional<Node.OfText> textNode(Path path) {
+    return node(path).flatMap(Node::asText);
+  }
+
+  /**
    * Returns the text or string at the path with its marks, as a list of maps {@code {"insert":
    * text, "attributes": marks}}. Quill and other editors accept documents in this format. Spans
    * without marks have no {@code attributes}.

@@ -220,14 +220,12 @@ public final class DocumentState {
       text.apply(Causality.op(event, 0), run);
       return;
     }
-    List<Op> ops = payload.ops(fieldRun);
-    if (ops.size() == 1) {
-      long only = Causality.op(event, 0);
-      Op op = ops.get(0);
-      ops().find(op.container(), only).ifPresent(container -> container.apply(only, op));
-    } else {
-      ops().apply(event, ops);
-    }
+    ops().apply(event, 0, payload.ops(fieldRun));
+  }
+
+  /** Applies the ops that an {@link OpenBlock} has accepted. */
+  void extendLastEvent(int firstNumber, List<Op> added) {
+    ops().apply(applied - 1, firstNumber, added);
   }
 
   private BlockApplier ops() {

@@ -130,6 +130,9 @@ public final class EventGraph<O> implements Events<O> {
     }
     for (; releasedEnd < size; releasedEnd++) {
       ops.clear(releasedEnd);
+      if (releasedEnd > 0 && releasedEnd % PagedList.PAGE_LENGTH == 0) {
+        ops.releasePage(releasedEnd / PagedList.PAGE_LENGTH - 1);
+      }
     }
     cids.compact();
   }
@@ -228,13 +231,14 @@ public final class EventGraph<O> implements Events<O> {
     int[] parentEvents =
         nonEventBlocks.isEmpty() ? requireAll(block.parents()) : parentEvents(block, back);
     int chain = position > 0 ? chain(back) : startChain(block.author());
-    if (segmentCount == segments.length) {
-      segments = Arrays.copyOf(segments, 2 * segmentCount);
-    }
-    VersionVector others = computeVector(chain, back, parentEvents);
-    segments[segmentCount] =
-        new Segment(chain, position, block.lamport(), block.opCount(), parentEvents, others);
-    return segmentCount++;
+    return addSegment(
+        new Segment(
+            chain,
+            position,
+            block.lamport(),
+            block.opCount(),
+            parentEvents,
+            computeVector(chain, back, parentEvents)));
   }
 
   private int startChain(AuthorId author) {
@@ -357,8 +361,8 @@ public final class EventGraph<O> implements Events<O> {
 
   @Override
   public O op(int event) {
-    O op = ops.get(event);
-    return op != null || loader == null ? op : load(event, loader);
+    O op = event < releasedEnd ? null : ops.get(event);
+    return op != null ? op : loader == null ? ops.get(event) : load(event, loader);
   }
 
   private O load(int event, Function<Cid, O> from) {
@@ -453,7 +457,12 @@ public final class EventGraph<O> implements Events<O> {
 
   /** Returns an independent graph with the same events. The two graphs share the op objects. */
   public EventGraph<O> copy() {
-    EventGraph<O> copy = loader == null ? new EventGraph<>() : new EventGraph<>(loader);
+    return copy(loader);
+  }
+
+  EventGraph<O> copy(@Nullable Function<Cid, O> newLoader) {
+    EventGraph<O> copy = newLoader == null ? new EventGraph<>() : new EventGraph<>(newLoader);
+    copy.releasedEnd = releasedEnd;
     copy.authors.putAll(authors);
     copy.cids = cids.copy();
     copy.nonEventBlocks.putAll(nonEventBlocks);
@@ -472,5 +481,52 @@ public final class EventGraph<O> implements Events<O> {
       }
     }
     return copy;
+  }
+
+  /** Changes the CID and the content of the last event, which must not be released. */
+  void replaceLast(Cid cid, int opCount, O op) {
+    int event = size - 1;
+    Segment old = segment(event);
+    if (old.opCount != opCount) {
+      boolean isFirst = old.position == chainPosition(event);
+      segmentCount -= isFirst ? 1 : 0;
+      events[WIDTH * event + SEGMENT] =
+          addSegment(
+              new Segment(
+                  old.chain,
+                  chainPosition(event),
+                  lamport(event),
+                  opCount,
+                  isFirst ? old.parents : NO_PARENTS,
+                  old.otherChainsVector));
+    }
+    cids.replaceLast(cid);
+    ops.setLast(op);
+  }
+
+  private int addSegment(Segment segment) {
+    if (segmentCount == segments.length) {
+      segments = Arrays.copyOf(segments, 2 * segmentCount);
+    }
+    segments[segmentCount] = segment;
+    return segmentCount++;
+  }
+
+  /**
+   * Returns, in ascending order, the events that are neither among some events nor their ancestors.
+   */
+  int[] outsidePastOf(List<Integer> known) {
+    VersionVector past = computeVector(-1, -1, known.stream().mapToInt(event -> event).toArray());
+    IntList outside = new IntList();
+    for (int chain = 0; chain < chainEnds.size(); chain++) {
+      int event = chainEnds.get(chain);
+      for (int left = chainPosition(event) + 1 - past.get(chain); left > 0; left--) {
+        outside.add(event);
+        event = left > 1 ? parent(event, parentCount(event) - 1) : event;
+      }
+    }
+    int[] sorted = outside.toArray();
+    Arrays.sort(sorted);
+    return sorted;
   }
 }

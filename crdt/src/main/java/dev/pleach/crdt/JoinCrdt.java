@@ -23,15 +23,7 @@ public record JoinCrdt<T, O>(
 
   @Override
   public Joined<T> advance(Joined<T> state, Events<O> all, int from) {
-    for (int event = from; event < all.size(); event++) {
-      T before = initial;
-      for (int i = 0; i < all.parentCount(event); i++) {
-        before = join.apply(before, state.after.get(all.parent(event, i)));
-      }
-      T after = all.counts(event) ? apply.apply(before, all.op(event), all, event) : before;
-      state.after.add(after);
-      state.value = join.apply(state.value, after);
-    }
+    new JoinEvaluator<>(this, state, all).advance(from);
     return state;
   }
 

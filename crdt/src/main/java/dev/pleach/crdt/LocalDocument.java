@@ -1,25 +1,28 @@
 package dev.pleach.crdt;
 
+import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.dag.AuthorId;
-import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.history.DocumentUpdates;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashMap;
+import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One replica of one JSON-like document, in memory and without I/O or threads. Replicas edit
@@ -27,42 +30,34 @@ import java.util.function.Consumer;
  * updates have the same content, whatever the order.
  *
  * <p>Each instance signs with a new random key, unless {@link #signWith} sets a key. Updates are
- * not encrypted, and the updates of any author are accepted. Not thread-safe.
+ * not encrypted.
+ *
+ * <p>Consecutive edits may be joined into one {@linkplain #history commit}, until a version, an
+ * export, a cursor or an undo step refers to that commit. Not thread-safe.
  */
 public final class LocalDocument {
   /** The maximum total size of the blocks that wait for earlier updates, in bytes. */
   public static final int PENDING_BYTES_MAX = 64 << 20;
 
   private static final int ID_CHARS_MAX = 1_024;
-  private static final int SEED_BYTES = 32;
-  private static final int NONCE_BYTES = 8;
+
   private static final ScopeSecret NO_DATABASE = ScopeSecret.of(new byte[32]);
   private static final Value PUBLIC_POLICY = Value.of(Map.of("policy", Value.of("open")));
 
   private final DocumentName name;
   private final Consumer<byte[]> random;
 
-  /**
-   * The early updates, by a block that they wait for. Updates are merged as a whole, because their
-   * last signatures authenticate their earlier blocks.
-   */
-  private final Map<Cid, Set<List<SignedBlock>>> pending = new HashMap<>();
+  private final UpdateReceiver receiver = new UpdateReceiver();
+  private final ChangeListeners listeners = new ChangeListeners();
+  private LocalWriter writer;
 
-  private long pendingBytes;
-  private BlockGraph graph = new BlockGraph();
-  private EventGraph<Payload> events = new EventGraph<>();
-  private DocumentState state = DocumentCrdt.MAP.empty();
-  private SigningKey key;
+  /** The writer before the current edit, if the edit has already written a block. */
+  private @Nullable LocalWriter backup;
 
-  /**
-   * True while another replica with the same key could write the same block, which would count only
-   * once.
-   */
-  private boolean needsNonce;
-
-  /** True once another replica has written with this key. Each block then needs a nonce. */
-  private boolean isKeyShared;
-
+  private @Nullable UndoHistory undo;
+  private TextUnit unit = TextUnit.CODE_POINT;
+  private Supplier<Instant> clock = () -> Instant.EPOCH;
+  private int recordings;
   private boolean isEditing;
 
   /**
@@ -71,16 +66,10 @@ public final class LocalDocument {
    */
   private Optional<Value> createdId = Optional.empty();
 
-  private LocalDocument(DocumentName name, Consumer<byte[]> random) {
+  private LocalDocument(DocumentName name, BlockGraph graph, Consumer<byte[]> random) {
     this.name = name;
     this.random = random;
-    this.key = SigningKey.ofSeed(randomBytes(random, SEED_BYTES));
-  }
-
-  private static byte[] randomBytes(Consumer<byte[]> random, int count) {
-    byte[] bytes = new byte[count];
-    random.accept(bytes);
-    return bytes;
+    this.writer = new LocalWriter(graph, random);
   }
 
   /**
@@ -120,20 +109,27 @@ public final class LocalDocument {
             scope.scopeId(DagCbor.encode(PUBLIC_POLICY)),
             ContainerType.MAP.number(),
             scope.idHash(DagCbor.encode(Value.of(id))));
-    LocalDocument document = new LocalDocument(name, random);
+    LocalDocument document = new LocalDocument(name, new BlockGraph(name), random);
     document.createdId = Optional.of(Value.of(id));
     return document;
   }
 
   /** The block is passive, because creating a replica must not bring back a cleared document. */
   private void writeIdIfEmpty() {
-    if (events.size() == 0) {
-      commit(
-          DocumentEditor.on(state)
+    if (isEmpty()) {
+      writer.write(
+          DocumentEditor.on(writer.state())
               .useCurrentRules()
               .passive()
-              .set(Path.of("_id"), createdId.orElseThrow()));
+              .set(Path.of("_id"), createdId.orElseThrow())
+              .block()
+              .ops(),
+          false);
     }
+  }
+
+  private boolean isEmpty() {
+    return writer.state().eventCount() == 0;
   }
 
   /**
@@ -146,8 +142,8 @@ public final class LocalDocument {
     return Optional.of(updates.name())
         .filter(
             name -> !updates.blocks().isEmpty() && name.rootType() == ContainerType.MAP.number())
-        .map(name -> new LocalDocument(name, random))
-        .filter(document -> document.receive(updates.blocks()))
+        .map(name -> new LocalDocument(name, new BlockGraph(name), random))
+        .filter(document -> document.receiver.receive(updates, document.writer.sealedGraph()))
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
@@ -160,20 +156,155 @@ public final class LocalDocument {
    */
   public LocalDocument signWith(SigningKey authorKey) {
     requireNotEditing();
-    key = authorKey;
-    needsNonce = true;
+    if (undo != null) {
+      undo.endPart();
+    }
+    writer.setKey(authorKey);
     return this;
+  }
+
+  /** Returns the author of the following edits. */
+  public AuthorId author() {
+    return writer.author();
+  }
+
+  /**
+   * Sets the unit of all text indexes of this instance and its forks, and returns this document.
+   * The default is code points.
+   */
+  public LocalDocument indexTextBy(TextUnit textUnit) {
+    requireNotEditing();
+    unit = Objects.requireNonNull(textUnit);
+    return this;
+  }
+
+  /**
+   * Sets the clock of this instance and its forks, and returns this document. Commits then have a
+   * time, and the later of two concurrent values wins.
+   *
+   * @param now returns the current time, such as {@code Instant::now}
+   */
+  public LocalDocument useClock(Supplier<Instant> now) {
+    clock = Objects.requireNonNull(now);
+    return this;
+  }
+
+  /**
+   * Records the following edits for undo. A further call changes the limit, and returns the same
+   * object.
+   *
+   * @param stepsMax the number of steps to retain, at least 1
+   */
+  public UndoHistory enableUndo(int stepsMax) {
+    requireNotEditing();
+    if (stepsMax < 1) {
+      throw new IllegalArgumentException("an undo history needs at least 1 step, got " + stepsMax);
+    }
+    undo = undo == null ? new UndoHistory(this) : undo;
+    undo.setLimit(stepsMax);
+    return undo;
+  }
+
+  /**
+   * Calls a listener after each edit, undo, redo and {@link #apply} that changes the content, on
+   * the caller's thread. A listener may edit the document, and gets that change after it has
+   * returned. If a listener throws, the change stays, the other listeners are called, and the
+   * changing call throws the exception.
+   *
+   * @return the action that removes the listener
+   */
+  public Runnable observe(Consumer<List<Patch>> listener) {
+    requireNotEditing();
+    return listeners.add(
+        (before, after) -> {
+          List<Patch> patches = SnapshotPatches.between(before, after, unit);
+          if (!patches.isEmpty()) {
+            listener.accept(patches);
+          }
+        });
+  }
+
+  /**
+   * Works like {@link #observe} for the characters at one path, and reports every change as
+   * splices. If the path has no text or string, its content is the empty string.
+   */
+  public Runnable observeText(Path path, Consumer<Patch.SpliceText> listener) {
+    requireNotEditing();
+    return listeners.add(
+        (before, after) -> {
+          for (Patch patch :
+              new TextPatches(path, unit)
+                  .between(
+                      before.textNode(path).orElse(Node.OfText.EMPTY),
+                      after.textNode(path).orElse(Node.OfText.EMPTY))) {
+            if (patch instanceof Patch.SpliceText splice) {
+              listener.accept(splice);
+            }
+          }
+        });
+  }
+
+  /** Runs a change, and then notifies the listeners. */
+  boolean notifying(BooleanSupplier change) {
+    requireNotEditing();
+    if (listeners.isEmpty()) {
+      return change.getAsBoolean();
+    }
+    DocumentSnapshot before = read();
+    writer.state().causality().recording = ++recordings;
+    try {
+      return change.getAsBoolean();
+    } finally {
+      DocumentSnapshot after = read();
+      writer.state().causality().recording = 0;
+      listeners.publish(before, after);
+    }
   }
 
   /** Returns an immutable snapshot of the merged content. */
   public DocumentSnapshot read() {
-    if (events.size() == 0) {
-      LocalDocument preview = new LocalDocument(name, bytes -> {});
-      preview.createdId = createdId;
-      preview.writeIdIfEmpty();
-      return preview.read();
+    return snapshotOf(writer.state());
+  }
+
+  private DocumentSnapshot snapshotOf(DocumentState state) {
+    if (state.eventCount() > 0 || createdId.isEmpty()) {
+      return state.snapshot();
     }
-    return state.snapshot();
+    LocalDocument preview = new LocalDocument(name, new BlockGraph(name), bytes -> {});
+    preview.createdId = createdId;
+    preview.writeIdIfEmpty();
+    return preview.read();
+  }
+
+  /**
+   * Returns a cursor that stays after the preceding character while the text changes. Other
+   * replicas can use the cursor too.
+   *
+   * @throws EditException if the path has no text or string, or the index is out of range
+   */
+  public TextCursor cursor(Path path, int index) {
+    requireNotEditing();
+    return newEditor().cursor(path, index);
+  }
+
+  /**
+   * Returns the index of a cursor, or empty if the cursor belongs to another text or its character
+   * has not arrived.
+   */
+  public OptionalInt indexOf(Path path, TextCursor cursor) {
+    requireNotEditing();
+    return newEditor().indexOf(path, cursor);
+  }
+
+  /**
+   * Returns the authors of the characters at a path, or an empty list if the path has no text. An
+   * undo is the author of the characters that it restores.
+   */
+  public List<AuthorRange> authors(Path path) {
+    requireNotEditing();
+    return TextCharacters.at(writer.state(), path)
+        .map(text -> text.authors(unit))
+        .orElse(List.of());
   }
 
   /**
@@ -183,63 +314,61 @@ public final class LocalDocument {
    * @throws EditException if the edit is not possible
    */
   public void edit(Consumer<DocumentEditor> change) {
-    requireNotEditing();
-    int blocksBefore = events.size();
-    boolean neededNonce = needsNonce;
+    edit(Optional.empty(), change);
+  }
+
+  /**
+   * Makes one edit like {@link #edit(Consumer)}, as a commit of its own with a message. An edit
+   * that writes nothing has no commit.
+   */
+  public void edit(String message, Consumer<DocumentEditor> change) {
+    edit(Optional.of(message), change);
+  }
+
+  private void edit(Optional<String> message, Consumer<DocumentEditor> change) {
+    notifying(() -> undo == null ? write(message, change) : undo.record(message, change));
+  }
+
+  /** Makes an edit without notifying or recording. Returns true if the edit has written an op. */
+  boolean write(Optional<String> message, Consumer<DocumentEditor> change) {
+    DocumentEditor editor = newEditor().writtenAt(clock.get().getEpochSecond());
     isEditing = true;
     try {
-      writeIdIfEmpty();
-      DocumentEditor editor = DocumentEditor.on(state, this::commit).useCurrentRules();
-      change.accept(editor);
-      if (!editor.isEmpty()) {
-        commit(editor);
+      if (isEmpty()) {
+        backup = writer.backup();
+        writeIdIfEmpty();
       }
+      change.accept(editor);
+      if (editor.isEmpty()) {
+        return false;
+      }
+      if (message.isPresent()) {
+        editor.block().addTimestampAfter(1);
+        writer.write(
+            Payload.withNote(editor.block().ops(), CommitMessage.encode(message.get())), false);
+      } else {
+        writer.write(editor.block().ops(), true);
+      }
+      return true;
     } catch (RuntimeException | Error e) {
-      needsNonce = neededNonce;
-      truncate(blocksBefore);
+      writer = backup == null ? writer : backup;
       throw e;
     } finally {
+      editor.close();
+      backup = null;
       isEditing = false;
     }
   }
 
-  private void commit(DocumentEditor editor) {
-    Payload payload =
-        needsNonce || isKeyShared
-            ? editor.finish(randomBytes(random, NONCE_BYTES))
-            : editor.finish();
-    needsNonce &= payload.opCount() == editor.opCount();
-    // The positions in the ops refer to all heads, so empty blocks first join the surplus heads.
-    while (graph.heads().size() > Block.LINKS_MAX) {
-      append(graph.heads().subList(0, Block.LINKS_MAX), Payload.EMPTY);
-    }
-    append(graph.heads(), payload);
+  DocumentEditor newEditor() {
+    return DocumentEditor.on(writer.state(), this::writeFullBlock)
+        .useCurrentRules()
+        .with(unit, writer::sealedGraph);
   }
 
-  private void append(List<Block> parents, Payload payload) {
-    AuthorId author = AuthorId.of(key.publicKey());
-    merge(
-        List.of(
-            SignedBlock.sign(
-                Block.append(
-                    author,
-                    name.documentId(),
-                    graph.lastOf(author),
-                    parents,
-                    payload.opCount(),
-                    payload.bytes()),
-                key)));
-  }
-
-  /** Removes the blocks of a long edit that has failed. */
-  private void truncate(int blocks) {
-    if (events.size() > blocks) {
-      List<SignedBlock> retained = graph.all().subList(0, blocks);
-      graph = new BlockGraph();
-      events = new EventGraph<>();
-      state = DocumentCrdt.MAP.empty();
-      merge(retained);
-    }
+  private void writeFullBlock(DocumentEditor editor) {
+    backup = backup == null ? writer.backup() : backup;
+    writer.write(editor.block().ops(), false);
   }
 
   /**
@@ -248,7 +377,7 @@ public final class LocalDocument {
    */
   public byte[] version() {
     requireNotEditing();
-    return graph.version(hasPendingUpdates());
+    return new EncodedVersion(writer.sealedGraph().tips(), hasPendingUpdates()).toBytes();
   }
 
   /**
@@ -260,7 +389,7 @@ public final class LocalDocument {
    */
   public byte[] updatesSince(byte[] version) {
     requireNotEditing();
-    return DocumentUpdates.encode(name, graph.missingIn(version));
+    return writer.signedGraph().missingIn(EncodedVersion.parse(version)).encode();
   }
 
   /**
@@ -270,21 +399,73 @@ public final class LocalDocument {
   public byte[] save() {
     requireNotEditing();
     writeIdIfEmpty();
-    return DocumentUpdates.encode(name, graph.all());
+    return writer.signedGraph().all().encode();
   }
 
-  /** Returns an independent replica with a new key, and without the pending updates. */
+  /**
+   * Returns an independent replica with a new key, and without the pending updates, listeners and
+   * undo steps.
+   */
   public LocalDocument fork() {
     requireNotEditing();
     writeIdIfEmpty();
-    LocalDocument fork = new LocalDocument(name, random);
-    fork.merge(graph.all());
-    return fork;
+    return forkOf(writer.signedGraph().copy());
+  }
+
+  private LocalDocument forkOf(BlockGraph graph) {
+    return new LocalDocument(name, graph, random).indexTextBy(unit).useClock(clock);
+  }
+
+  /**
+   * Returns all commits, each after its parents. The order of concurrent commits differs between
+   * replicas.
+   */
+  public List<DocumentCommit> history() {
+    requireNotEditing();
+    return writer.sealedGraph().commits();
+  }
+
+  /**
+   * Returns the content at an earlier version. The method merges that version's history again.
+   *
+   * @param version a result of {@link #version} or {@link DocumentCommit#version}, from any replica
+   * @throws IllegalArgumentException if this replica lacks a commit of the version
+   */
+  public DocumentSnapshot readAt(byte[] version) {
+    requireNotEditing();
+    return snapshotOf(writer.sealedGraph().at(EncodedVersion.parse(version), false).state());
+  }
+
+  /**
+   * Returns the patches that turn the content at one {@linkplain #readAt version} into the content
+   * at another, earlier or later version.
+   */
+  public List<Patch> diff(byte[] from, byte[] to) {
+    return SnapshotPatches.between(readAt(from), readAt(to), unit);
+  }
+
+  /**
+   * Returns a {@linkplain #fork fork} at an earlier {@linkplain #readAt version}. The fork does not
+   * keep later edits secret: its exports contain the commits up to each author's next stored
+   * signature, without showing them.
+   */
+  public LocalDocument forkAt(byte[] version) {
+    requireNotEditing();
+    writeIdIfEmpty();
+    BlockGraph graph = writer.signedGraph();
+    EncodedVersion wanted = EncodedVersion.parse(version);
+    // A loaded document has its id only in its first block.
+    return forkOf(
+        graph.at(
+            wanted.tips().isEmpty()
+                ? new EncodedVersion(List.of(graph.block(0).tip()), false)
+                : wanted,
+            true));
   }
 
   /**
    * Verifies and merges a result of {@link #updatesSince} or {@link #save}. Updates may be applied
-   * repeatedly and in any order. If this method throws, the document is unchanged.
+   * repeatedly and in any order. If the updates are refused, the document is unchanged.
    *
    * @return false if earlier updates are missing; these updates then wait in memory for them
    * @throws IllegalArgumentException if the bytes are corrupt or forged, or belong to another
@@ -292,88 +473,60 @@ public final class LocalDocument {
    * @throws IllegalStateException if the pending updates would exceed {@link #PENDING_BYTES_MAX}
    */
   public boolean apply(byte[] updates) {
+    return apply(updates, author -> true);
+  }
+
+  /**
+   * Works like {@link #apply(byte[])}, but only if a predicate accepts the author of each commit
+   * that this replica lacks.
+   *
+   * @throws IllegalArgumentException if an author is not accepted; nothing is then merged or
+   *     buffered
+   */
+  public boolean apply(byte[] updates, Predicate<AuthorId> isAccepted) {
     requireNotEditing();
     DocumentUpdates decoded = UpdateValidator.decode(updates);
     if (!decoded.name().equals(name)) {
       throw new IllegalArgumentException(
           "the updates belong to another document: create both replicas with the same id, or use fork or load");
     }
-    return receive(decoded.blocks());
+    Set<AuthorId> authors = authorsOfNewBlocks(decoded);
+    for (AuthorId author : authors) {
+      if (!isAccepted.test(author)) {
+        throw new IllegalArgumentException(
+            "the updates contain a commit of " + author + ", who is not an accepted author");
+      }
+    }
+    if (authors.contains(author())) {
+      writer.markKeyShared();
+    }
+    if (undo != null) {
+      undo.endPart();
+    }
+    // A pending update may continue the chain of a shared key.
+    return notifying(
+        () ->
+            receiver.receive(
+                decoded, hasPendingUpdates() ? writer.signedGraph() : writer.sealedGraph()));
   }
 
   /** Returns true if applied updates still wait for earlier updates. */
   public boolean hasPendingUpdates() {
-    return !pending.isEmpty();
+    return receiver.hasPending();
   }
 
-  private boolean receive(List<SignedBlock> updates) {
-    isKeyShared |=
-        updates.stream()
-            .anyMatch(
-                one ->
-                    one.block().author().key().equals(key.publicKey())
-                        && !graph.contains(one.block().cid()));
-    if (deferIfEarly(updates)) {
-      return false;
-    }
-    UpdateValidator.checkStructure(updates, graph)
-        .ifPresent(
-            rejection -> {
-              throw UpdateValidator.invalid(rejection.reason());
-            });
-    merge(updates);
-    Deque<SignedBlock> arrived = new ArrayDeque<>(updates);
-    while (!arrived.isEmpty() && hasPendingUpdates()) {
-      for (List<SignedBlock> next : takeWaitingFor(arrived.remove().block().cid())) {
-        pendingBytes -= bytesOf(next);
-        // Malformed pending updates are dropped, so that they cannot make valid updates fail.
-        if (!deferIfEarly(next) && UpdateValidator.checkStructure(next, graph).isEmpty()) {
-          merge(next);
-          arrived.addAll(next);
-        }
+  private Set<AuthorId> authorsOfNewBlocks(DocumentUpdates updates) {
+    Set<AuthorId> authors = new LinkedHashSet<>();
+    BlockGraph graph = writer.sealedGraph();
+    for (SignedBlock signed : updates.blocks()) {
+      if (!authors.contains(signed.block().author()) && !graph.contains(signed.block())) {
+        authors.add(signed.block().author());
       }
     }
-    return true;
+    return authors;
   }
 
-  private Set<List<SignedBlock>> takeWaitingFor(Cid block) {
-    return Optional.ofNullable(pending.remove(block)).orElse(Set.of());
-  }
-
-  private boolean deferIfEarly(List<SignedBlock> updates) {
-    Cid missing = UpdateValidator.findMissingLink(updates, graph).orElse(null);
-    if (missing == null) {
-      return false;
-    }
-    long bytes = bytesOf(updates);
-    if (pendingBytes + bytes > PENDING_BYTES_MAX) {
-      throw new IllegalStateException(
-          "more than "
-              + PENDING_BYTES_MAX
-              + " bytes would wait for earlier updates: ask the peer for updatesSince(version())");
-    }
-    if (pending.computeIfAbsent(missing, any -> new LinkedHashSet<>()).add(updates)) {
-      pendingBytes += bytes;
-    }
-    return true;
-  }
-
-  private static long bytesOf(List<SignedBlock> blocks) {
-    return blocks.stream().mapToLong(one -> one.block().length()).sum();
-  }
-
-  private void merge(List<SignedBlock> blocks) {
-    int from = events.size();
-    for (SignedBlock signed : blocks) {
-      if (!graph.contains(signed.block().cid())) {
-        graph.add(signed);
-        events.append(signed.block(), Payload.of(signed.block()));
-      }
-    }
-    state = DocumentCrdt.MAP.advance(state, events, from);
-  }
-
-  private void requireNotEditing() {
+  void requireNotEditing() {
     if (isEditing) {
       throw new IllegalStateException("the function of edit must use only its editor");
     }

@@ -3,7 +3,9 @@ package dev.pleach.crdt;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.history.internal.bytes.OpKindFlags;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * One op, or one run of ops of the same kind at adjacent positions. The kind determines which
@@ -162,5 +164,26 @@ public record Op(
    */
   public int opCount() {
     return OpKindFlags.opCount(kind, length);
+  }
+
+  /** Returns ops whose references to other ops are converted. Unchanged ops are not copied. */
+  @SuppressWarnings("ReferenceEquality")
+  static List<Op> mapReferences(List<Op> ops, UnaryOperator<OpRef> mapper) {
+    List<Op> mapped = new ArrayList<>(ops.size());
+    for (Op op : ops) {
+      ContainerRef container = op.container.mapReferences(mapper);
+      mapped.add(
+          container == op.container && op.references.isEmpty()
+              ? op
+              : new Op(
+                  op.kind,
+                  container,
+                  op.position,
+                  op.length,
+                  op.references.stream().map(mapper).toList(),
+                  op.values,
+                  op.text));
+    }
+    return mapped;
   }
 }

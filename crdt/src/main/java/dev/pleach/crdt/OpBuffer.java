@@ -4,6 +4,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.history.internal.bytes.OpKindFlags;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Collects the ops of one edit in order, and finally combines adjacent ops into runs. */
@@ -29,12 +30,17 @@ final class OpBuffer {
     return opCount - op.opCount();
   }
 
+  /** Returns a view of the ops as they were added. */
+  List<Op> view() {
+    return Collections.unmodifiableList(ops);
+  }
+
   List<Op> toRuns() {
     List<Op> runs = new ArrayList<>();
     int at = 0;
     while (at < ops.size()) {
       Op first = ops.get(at++);
-      if (!OpKindFlags.isRun(first.kind())) {
+      if (at == ops.size() || !OpKindFlags.isRun(first.kind())) {
         runs.add(first);
         continue;
       }

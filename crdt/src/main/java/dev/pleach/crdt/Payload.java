@@ -1,5 +1,6 @@
 package dev.pleach.crdt;
 
+import dev.pleach.crdt.internal.graph.DocumentDeletes;
 import dev.pleach.crdt.internal.graph.NameTokens;
 import dev.pleach.crdt.internal.payload.FieldRunReader;
 import dev.pleach.crdt.internal.payload.PayloadDecoder;
@@ -115,6 +116,29 @@ public final class Payload {
     }
     boolean isOps = block.payloadType() == Block.TYPE_OPS;
     return new Payload(isOps ? null : INVALID, block.opCount(), block.payload());
+  }
+
+  /** Returns a payload for an {@link OpenBlock}. Only its ops are valid, and not its bytes. */
+  static Payload unencoded(List<Op> ops, int opCount) {
+    return new Payload(ops, opCount, new byte[1]);
+  }
+
+  /** Returns the ops of a map document with an op that has no effect, and only contains bytes. */
+  static List<Op> withNote(List<Op> ops, byte[] note) {
+    List<Op> all = new ArrayList<>(ops);
+    // The last op identifies a delete.
+    all.add(
+        DocumentDeletes.isDelete(all) ? all.size() - 1 : all.size(),
+        Op.value(OpKind.REMOVE, ContainerRef.ROOT, Value.of(note)));
+    return all;
+  }
+
+  static Optional<Payload> withNoteIfSpace(List<Op> ops, byte[] note) {
+    try {
+      return Optional.of(of(withNote(ops, note)));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
   }
 
   private static Payload ofStub(Block stub) {

@@ -59,6 +59,7 @@ public final class Reversible {
     private boolean isUndo;
 
     private Start(DocumentEditor editor) {
+      editor.sealEarlierEdits();
       before = editor.state().snapshot();
       eventCount = editor.state().eventCount();
     }
@@ -71,6 +72,7 @@ public final class Reversible {
      *     merged in between
      */
     public Optional<Reversible> end(DocumentEditor editor) {
+      editor.sealEarlierEdits();
       Events<?> events = editor.events();
       int count = editor.state().eventCount();
       if (count <= eventCount) {

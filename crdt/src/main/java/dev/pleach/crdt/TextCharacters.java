@@ -1,14 +1,21 @@
 package dev.pleach.crdt;
 
 import dev.pleach.crdt.internal.container.Container;
+import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.container.RegisterContainer;
 import dev.pleach.crdt.internal.container.TextContainer;
 import dev.pleach.crdt.internal.graph.Causality;
+import dev.pleach.crdt.internal.sequence.Rope;
 import dev.pleach.crdt.internal.sequence.TextIds;
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 
 /**
@@ -68,7 +75,30 @@ final class TextCharacters {
         : opFingerprint;
   }
 
-  TextCursor cursor(int index) {
+  private Rope rope() {
+    return ((Node.OfText) text.node()).rope();
+  }
+
+  /** Returns the maximal ranges of characters with one author. */
+  List<AuthorRange> authors(TextUnit unit) {
+    List<AuthorId> authors =
+        Arrays.stream(text.ids().visibleIds().toArray())
+            .mapToObj(id -> causality.events().author(Causality.event(op(id))))
+            .toList();
+    List<AuthorRange> ranges = new ArrayList<>();
+    int start = 0;
+    for (int i = 1; i <= authors.size(); i++) {
+      if (i == authors.size() || !authors.get(i).equals(authors.get(i - 1))) {
+        int end = unit.fromCodePoints(rope(), i);
+        ranges.add(new AuthorRange(start, end - start, authors.get(i - 1)));
+        start = end;
+      }
+    }
+    return List.copyOf(ranges);
+  }
+
+  TextCursor cursor(int position, TextUnit unit, Function<String, EditException> failure) {
+    int index = unit.toCodePoints(rope(), position, failure);
     if (index == 0) {
       return TextCursor.START;
     }
@@ -85,7 +115,7 @@ final class TextCharacters {
    * Returns the index of the cursor, or an empty optional if the cursor's character was never in
    * this text.
    */
-  OptionalInt indexOf(TextCursor cursor) {
+  OptionalInt indexOf(TextCursor cursor, TextUnit unit) {
     if (cursor.letter().isEmpty()) {
       return OptionalInt.of(0);
     }
@@ -102,6 +132,8 @@ final class TextCharacters {
     boolean isInInitialString =
         op == writtenBy && cursor.index() >= 0 && cursor.index() < ids.startLength();
     OptionalInt id = isInInitialString ? OptionalInt.of(cursor.index()) : ids.idOf(op);
-    return id.isPresent() ? OptionalInt.of(ids.indexAfter(id.getAsInt())) : OptionalInt.empty();
+    return id.isPresent()
+        ? OptionalInt.of(unit.fromCodePoints(rope(), ids.indexAfter(id.getAsInt())))
+        : OptionalInt.empty();
   }
 }

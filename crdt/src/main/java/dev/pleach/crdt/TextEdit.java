@@ -29,7 +29,10 @@ final class TextEdit {
   private final DocumentEditor editor;
   private final Path path;
 
-  TextEdit(DocumentEditor editor, Path path) {
+  private final TextUnit unit;
+
+  TextEdit(DocumentEditor editor, Path path, TextUnit unit) {
+    this.unit = unit;
     this.editor = editor;
     this.path = path;
   }
@@ -42,6 +45,9 @@ final class TextEdit {
   private Draft.OfText text() {
     BlockDraft block = editor.block();
     Draft visible = path.isRoot() ? block.root : block.resolve(path).winner();
+    if (visible instanceof Draft.OfText existing) {
+      return existing;
+    }
     if (visible instanceof Draft.OfLeaf leaf) {
       if (leaf.isBlank() && !path.isRoot() && block.resolve(path) instanceof Draft.Key key) {
         new ValueEdit(block).removeKey(path, key);
@@ -60,9 +66,9 @@ final class TextEdit {
    * Inserts a string with the given marks. If no marks are given, the string inherits marks as
    * typed text does.
    */
-  void insert(int index, String inserted, Optional<Map<String, Value>> explicitMarks) {
+  void insert(int position, String inserted, Optional<Map<String, Value>> explicitMarks) {
     Draft.OfText before = text();
-    editor.block().requireRange(path, index, 0, before.length);
+    int index = rangeOf(before, position, 0).index;
     if (inserted.isEmpty()) {
       return;
     }
@@ -91,6 +97,9 @@ final class TextEdit {
     editor.block().emit(path, Op.insertText(text.ref, index, inserted));
     SortedMap<String, Value> coveringMarks = text.marksBetween(index);
     text.insert(index, inserted, count);
+    if (marks.equals(coveringMarks)) {
+      return;
+    }
     coveringMarks.keySet().stream()
         .filter(name -> !marks.containsKey(name))
         .forEach(name -> mark(text, index, count, name, Value.NULL));
@@ -107,6 +116,9 @@ final class TextEdit {
    * that also cover the following character.
    */
   private static Map<String, Value> inheritedMarks(Draft.OfText text, int index) {
+    if (text.marksAt(index - 1).isEmpty()) {
+      return Map.of();
+    }
     Map<String, Value> marks = new HashMap<>(text.marksAt(index - 1));
     SortedMap<String, Value> next = text.marksAt(index);
     marks
@@ -130,15 +142,16 @@ final class TextEdit {
   /** Marks a range, or removes the marks with this name from the range if the value is null. */
   void mark(int index, int count, String name, Value value) {
     Draft.OfText text = text();
-    editor.block().requireRange(path, index, count, text.length);
+    Range range = rangeOf(text, index, count);
     if (count > 0) {
-      mark(text, index, count, name, editor.block().normalize(path, value));
+      mark(text, range.index, range.count, name, editor.block().normalize(path, value));
     }
   }
 
-  void delete(int index, int count) {
-    editor.block().requireRange(path, index, count, text().length);
-    int remaining = count;
+  void delete(int position, int count) {
+    Range range = rangeOf(text(), position, count);
+    int index = range.index;
+    int remaining = range.count;
     while (remaining > 0) {
       if (needsNewBlock(remaining)) {
         editor.startNextBlock();
@@ -150,5 +163,30 @@ final class TextEdit {
       text.delete(index, part);
       remaining -= part;
     }
+  }
+
+  /** Writes the differences to another string. The unit must be UTF-16. */
+  void update(String changed) {
+    for (Patch.SpliceText change : StringDifference.between(text().read().value(), changed)) {
+      // Inserting first gives the new characters the marks of those that they replace.
+      insert(change.end(), change.inserted(), Optional.empty());
+      delete(change.index(), change.deleted());
+    }
+  }
+
+  /** A range of code points. */
+  private record Range(int index, int count) {}
+
+  private Range rangeOf(Draft.OfText text, int index, int count) {
+    BlockDraft block = editor.block();
+    if (unit == TextUnit.CODE_POINT) {
+      block.requireRange(path, index, count, text.length);
+      return new Range(index, count);
+    }
+    block.requireRange(path, index, count, text.rope().utf16Length());
+    int start = unit.toCodePoints(text.rope(), index, reason -> block.fail(path, reason));
+    return new Range(
+        start,
+        unit.toCodePoints(text.rope(), index + count, reason -> block.fail(path, reason)) - start);
   }
 }

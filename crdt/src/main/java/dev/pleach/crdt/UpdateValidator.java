@@ -5,14 +5,13 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.BlockStructure;
 import dev.pleach.dag.block.Rejection;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.history.DocumentUpdates;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Validates the updates that a {@link LocalDocument} receives. */
 final class UpdateValidator {
@@ -24,50 +23,60 @@ final class UpdateValidator {
     DocumentUpdates updates =
         decoded.value().orElseThrow(() -> invalid(decoded.refusal().orElseThrow()));
     // Each signature is verified, because each may be passed on to another peer.
-    Map<Cid, Integer> distances = new HashMap<>();
-    for (int i = updates.blocks().size() - 1; i >= 0; i--) {
-      SignedBlock signed = updates.blocks().get(i);
+    Map<Tip, Integer> distances = new HashMap<>();
+    List<SignedBlock> blocks = updates.withProofs();
+    for (int i = blocks.size() - 1; i >= 0; i--) {
+      SignedBlock signed = blocks.get(i);
       Block block = signed.block();
-      int distance =
-          signed.signature().isPresent()
-              ? 0
-              : distances.getOrDefault(block.cid(), Integer.MAX_VALUE);
+      Integer known = distances.remove(block.tip());
+      int distance = signed.signature().isPresent() ? 0 : known == null ? Integer.MAX_VALUE : known;
       if (distance > SignedBlock.UNSIGNED_MAX || (distance == 0 && !signed.isVerified())) {
         throw invalid("block " + block.cid() + " has no valid signature");
       }
-      // The check of the structure proves that this link leads to a block of the same author.
-      block.back().ifPresent(back -> distances.merge(back, distance + 1, Math::min));
+      block
+          .back()
+          .ifPresent(
+              back ->
+                  distances.merge(
+                      new Tip(block.author(), block.seq() - 1, back), distance + 1, Math::min));
     }
     return updates;
   }
 
   /**
-   * Returns a block that the updates depend on, and that neither the graph nor the updates contain.
+   * The first block that updates depend on and that is absent, or the first fault in their
+   * structure.
    */
-  static Optional<Cid> findMissingLink(List<SignedBlock> updates, BlockGraph graph) {
-    Set<Cid> earlier = new HashSet<>();
-    for (SignedBlock signed : updates) {
-      for (Cid link : signed.block().links()) {
-        if (!earlier.contains(link) && !graph.contains(link)) {
-          return Optional.of(link);
-        }
-      }
-      earlier.add(signed.block().cid());
+  record Result(Optional<Cid> missing, Optional<Rejection> rejection) {
+    boolean isValid() {
+      return missing.isEmpty() && rejection.isEmpty();
     }
-    return Optional.empty();
   }
 
-  /** Validates the structure of updates that have no missing link. */
-  static Optional<Rejection> checkStructure(List<SignedBlock> updates, BlockGraph graph) {
-    Map<Cid, Block> received = new HashMap<>();
-    updates.forEach(signed -> received.put(signed.block().cid(), signed.block()));
-    return updates.stream()
-        .flatMap(
-            signed ->
-                BlockStructure.check(
-                    signed.block(), link -> received.computeIfAbsent(link, graph::block))
-                    .stream())
-        .findFirst();
+  static Result checkLinks(List<SignedBlock> updates, BlockGraph graph) {
+    Map<Cid, Block> known = new HashMap<>();
+    int indexed = 0;
+    for (int i = 0; i < updates.size(); i++) {
+      Block block = updates.get(i).block();
+      Block previous = updates.get(Math.max(0, i - 1)).block();
+      // Most blocks follow only the previous block, and need no index.
+      for (Cid link : block.links()) {
+        if (!link.equals(previous.cid())) {
+          for (; indexed < i; indexed++) {
+            known.put(updates.get(indexed).block().cid(), updates.get(indexed).block());
+          }
+          if (known.computeIfAbsent(link, cid -> graph.find(cid).orElse(null)) == null) {
+            return new Result(Optional.of(link), Optional.empty());
+          }
+        }
+      }
+      Optional<Rejection> rejection =
+          BlockStructure.check(block, link -> known.getOrDefault(link, previous));
+      if (rejection.isPresent()) {
+        return new Result(Optional.empty(), rejection);
+      }
+    }
+    return new Result(Optional.empty(), Optional.empty());
   }
 
   static IllegalArgumentException invalid(String reason) {

@@ -8,11 +8,14 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.BlockFields;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.history.DocumentUpdates;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -172,5 +175,198 @@ class LocalDocumentTest {
     assertThatThrownBy(() -> bob.apply(ann.updatesSince(version)))
         .hasMessageContaining("would wait");
     assertThat(bob.hasPendingUpdates()).isFalse();
+  }
+
+  @Example
+  void editor_afterItsEdit_throws() {
+    List<DocumentEditor> kept = new ArrayList<>();
+    ann.edit(kept::add);
+    assertThatThrownBy(() -> kept.get(0).insertText(TEXT, 0, "lost"))
+        .hasMessageContaining("has ended");
+  }
+
+  @Example
+  void editorGet_includesTheWritesOfTheEdit() {
+    Value.MapValue fields = (Value.MapValue) Value.of(Map.of("n", Value.of(1)));
+    List<Value> read = new ArrayList<>();
+    for (String id : List.of("a", "b")) {
+      ann.edit(
+          editor -> {
+            editor
+                .increment(COUNT, Value.of(2))
+                .addToCounter(Path.of("votes"), 3)
+                .addToSet(Path.of("tags"), Value.of(id))
+                .insertText(TEXT, 0, "xy")
+                .deleteText(TEXT, 1, 1);
+            editor
+                .push(Path.of("list"), List.of(fields))
+                .increment(Path.parse("list.0.n"), Value.of(1));
+            editor
+                .addNode(Path.of("tree"), id, fields, TreePlace.top())
+                .set(Path.parse("tree.a.n"), Value.of(id));
+            read.add(editor.get(Path.ROOT).orElseThrow());
+          });
+      assertThat(read).last().isEqualTo(ann.read().toValue());
+    }
+  }
+
+  @Example
+  void utf16Indexes_applyToEditsCursorsAndAuthors() {
+    ann.indexTextBy(TextUnit.UTF16).edit(editor -> editor.insertText(TEXT, 0, "🌳 oak elm"));
+    TextCursor afterOak = ann.cursor(TEXT, 6);
+    LocalDocument bob = ann.fork();
+    bob.edit(editor -> editor.deleteText(TEXT, 6, 4).insertText(TEXT, 2, "🌲"));
+
+    assertThat(bob.read().string(TEXT)).contains("🌳🌲 oak");
+    assertThat(bob.indexOf(TEXT, afterOak)).hasValue(8);
+    assertThat(bob.authors(TEXT))
+        .containsExactly(
+            new AuthorRange(0, 2, ann.author()),
+            new AuthorRange(2, 2, bob.author()),
+            new AuthorRange(4, 4, ann.author()));
+    assertThatThrownBy(() -> bob.edit(editor -> editor.deleteText(TEXT, 0, 1)))
+        .hasMessageContaining("would split");
+  }
+
+  @Example
+  void cursor_insideAnEditOfAJoinedString_keepsTheEdit() {
+    ann.edit(editor -> editor.set(TEXT, Value.of("ab")));
+    List<TextCursor> cursors = new ArrayList<>();
+    ann.edit(editor -> cursors.add(editor.insertText(TEXT, 0, "x").cursor(TEXT, 1)));
+    assertThat(LocalDocument.load(ann.save(), random::nextBytes).indexOf(TEXT, cursors.get(0)))
+        .hasValue(2);
+  }
+
+  @Example
+  void history_listsAuthorsTimesAndMessages() {
+    ann.useClock(() -> Instant.ofEpochSecond(1_000));
+    IntStream.range(0, 50).forEach(i -> ann.edit(editor -> editor.insertText(TEXT, i, "x")));
+    ann.useClock(() -> Instant.ofEpochSecond(1_005))
+        .edit("Kürzen", editor -> editor.deleteText(TEXT, 0, 49));
+
+    List<DocumentCommit> commits = LocalDocument.load(ann.save(), random::nextBytes).history();
+
+    assertThat(commits).extracting(DocumentCommit::author).containsOnly(ann.author());
+    assertThat(commits)
+        .extracting(commit -> commit.message().orElse(""))
+        .containsExactly("", "", "Kürzen");
+    assertThat(commits.get(2).time()).contains(Instant.ofEpochSecond(1_005));
+    assertThat(ann.readAt(commits.get(1).version()).string(TEXT)).contains("x".repeat(50));
+  }
+
+  @Example
+  void apply_authorIsNotAccepted_mergesNothing() {
+    LocalDocument bob = ann.fork();
+    bob.apply(increment(ann.fork()));
+    increment(bob);
+    assertThatThrownBy(() -> ann.apply(bob.save(), bob.author()::equals))
+        .hasMessageContaining("not an accepted author");
+    assertThat(ann.read().get(COUNT)).isEmpty();
+    assertThat(ann.apply(bob.save(), author -> !author.equals(ann.author()))).isTrue();
+  }
+
+  @Example
+  void apply_proofOfAnotherAuthor_isRefused() {
+    DocumentUpdates saved = DocumentUpdates.decode(ann.save()).orThrow();
+    Block first = saved.blocks().get(0).block();
+    Block proof =
+        Block.of(
+            new BlockFields(
+                AuthorId.of(KEY.publicKey()),
+                Optional.of(first.cid()),
+                List.of(),
+                first.document(),
+                2,
+                first.nextLamport(),
+                0,
+                new byte[0],
+                List.of(),
+                2,
+                Block.TYPE_OPS));
+    byte[] forged =
+        new DocumentUpdates(
+                saved.name(),
+                List.of(new SignedBlock(first, Optional.empty())),
+                List.of(SignedBlock.sign(proof, KEY)))
+            .encode();
+    assertThatThrownBy(() -> LocalDocument.load(forged, random::nextBytes))
+        .hasMessageContaining("no valid signature");
+  }
+
+  @Example
+  void longStreamedHistory_isSavedFromPackedPagesWithFewSignatures() {
+    LocalDocument bob = ann.fork();
+    for (int i = 1; i <= 2_400; i++) {
+      ann.edit(editor -> editor.insertText(TEXT, 0, "a"));
+      ann.version();
+      if (i % 600 == 0 || i > 2_350) {
+        increment(bob);
+        exchange(ann, bob);
+      }
+    }
+    assertThat(LocalDocument.load(bob.save(), random::nextBytes).version())
+        .isEqualTo(ann.version());
+    assertThat(DocumentUpdates.decode(bob.save()).orThrow().blocks())
+        .filteredOn(one -> one.signature().isPresent())
+        .hasSizeLessThan(12);
+  }
+
+  @Example
+  void listeners_thatEditOrThrow_doNotDisturbOtherListeners() {
+    ann.edit(editor -> editor.insertText(TEXT, 0, "aaa"));
+    List<Patch> seen = new ArrayList<>();
+    ann.observeText(
+        TEXT,
+        splice -> {
+          if (splice.inserted().equals("a")) {
+            ann.edit(editor -> editor.insertText(TEXT, 0, "!"));
+            throw new IllegalStateException("listener");
+          }
+        });
+    Runnable stop = ann.observe(seen::addAll);
+    assertThatThrownBy(() -> ann.edit(editor -> editor.insertText(TEXT, 1, "a")))
+        .hasMessage("listener");
+    stop.run();
+    increment(ann);
+    assertThat(seen)
+        .containsExactly(
+            new Patch.SpliceText(TEXT, 1, 0, "a"), new Patch.SpliceText(TEXT, 0, 0, "!"));
+  }
+
+  @Example
+  void undo_ofAStepAroundRemoteEdits_keepsThoseEdits() {
+    ann.edit(editor -> editor.insertText(TEXT, 0, "hedge"));
+    LocalDocument bob = ann.fork();
+    UndoHistory undo = ann.enableUndo(1);
+    undo.beginStep();
+    ann.edit(editor -> editor.insertText(TEXT, 5, "r"));
+    ann.apply(increment(bob));
+    assertThatThrownBy(
+            () ->
+                ann.edit(
+                    editor ->
+                        editor.insertText(TEXT, 0, "y".repeat(100_000)).deleteText(TEXT, -1, 1)))
+        .isInstanceOf(EditException.class);
+    ann.edit(editor -> editor.insertText(TEXT, 7, "ow"));
+
+    assertThat(undo.undo()).isTrue();
+    assertThat(ann.read().string(TEXT)).contains("xhedge");
+    assertThat(undo.canUndo()).isFalse();
+    assertThat(undo.redo()).isTrue();
+    assertThat(ann.read().string(TEXT)).contains("xhedgerow");
+  }
+
+  @Example
+  void streamingRecipe_deliversEachEdit() {
+    ann.save();
+    LocalDocument bob = LocalDocument.create("note", random::nextBytes);
+    byte[] sent = bob.version();
+    for (String word : List.of("row", "hedge")) {
+      ann.edit(doc -> doc.insertText(Path.of("text"), 0, word));
+      byte[] updates = ann.updatesSince(sent);
+      sent = ann.version();
+      bob.apply(updates);
+    }
+    assertThat(bob.read().string(TEXT)).contains("hedgerow");
   }
 }

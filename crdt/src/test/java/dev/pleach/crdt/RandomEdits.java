@@ -83,7 +83,7 @@ final class RandomEdits {
     }
   }
 
-  private void edit(DocumentEditor editor, Path path, Node node) {
+  void edit(DocumentEditor editor, Path path, Node node) {
     switch (node.type()) {
       case MAP -> {
         String key = pick(List.of("a", "b", "c", "d"));

@@ -3,7 +3,7 @@ package dev.pleach.browser.check;
 import dev.pleach.browser.engine.PageEngine;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.history.internal.columns.RawDeflate;
+import dev.pleach.dag.history.internal.bytes.RawDeflate;
 import dev.pleach.docdb.Document;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -6,10 +6,10 @@ import dev.pleach.dag.Signature;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.dag.history.internal.bytes.RawDeflate;
+import dev.pleach.dag.history.internal.bytes.RepeatCodec;
 import dev.pleach.dag.history.internal.columns.ColumnsReader;
 import dev.pleach.dag.history.internal.columns.ColumnsWriter;
-import dev.pleach.dag.history.internal.columns.RawDeflate;
-import dev.pleach.dag.history.internal.columns.RepeatCodec;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -93,7 +93,10 @@ public final class BlockColumns {
     // For large amounts of pasted text, the best level saves 1% more but takes three times as long.
     boolean isLargeText = raw.length > (256 << 10) + 64L * blocks;
     int level = isLargeText ? Deflater.DEFAULT_COMPRESSION : Deflater.BEST_COMPRESSION;
-    byte[] deflated = RawDeflate.deflate(raw, level, columns.length);
+    // One keystroke consists mostly of digests, and starting a deflater takes longer than encoding.
+    boolean isTiny = blocks == 1 && raw.length <= 160;
+    byte[] deflated =
+        RawDeflate.deflate(raw, isTiny ? Deflater.NO_COMPRESSION : level, columns.length);
     ByteBuffer out = ByteBuffer.allocate((deduplicated.isPresent() ? 8 : 4) + deflated.length);
     deduplicated.ifPresent(any -> out.putInt(WITHOUT_REPEATS));
     return out.putInt(raw.length).put(deflated).array();

@@ -1,6 +1,5 @@
 package dev.pleach.dag.history;
 
-import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.InternalApi;
@@ -13,13 +12,8 @@ import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * Blocks of one document that travel as one byte array. The layout is the DAG-CBOR list {@code
@@ -27,77 +21,54 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the document
  * @param blocks the blocks, ancestors first; their signatures are not verified yet
+ * @param proofs later blocks whose signatures authenticate the blocks, and that must not be merged.
+ *     Proofs are the last blocks in the columns, and their number is then a sixth item of the list.
  * @hidden
  */
 @InternalApi
-public record DocumentUpdates(DocumentName name, List<SignedBlock> blocks) {
+public record DocumentUpdates(
+    DocumentName name, List<SignedBlock> blocks, List<SignedBlock> proofs) {
   private static final String FORMAT = "pld1";
   private static final int ID_BYTES = 32;
 
   /** Copies the list. */
   public DocumentUpdates {
     blocks = List.copyOf(blocks);
+    proofs = List.copyOf(proofs);
   }
 
-  /** Encodes blocks, and omits each signature that a later signature makes unnecessary. */
+  /** Creates updates without proofs. */
+  public DocumentUpdates(DocumentName name, List<SignedBlock> blocks) {
+    this(name, blocks, List.of());
+  }
+
+  /** Returns the blocks, followed by the proofs. */
+  public List<SignedBlock> withProofs() {
+    return proofs.isEmpty() ? blocks : Stream.concat(blocks.stream(), proofs.stream()).toList();
+  }
+
+  /** Encodes updates without proofs. */
   public static byte[] encode(DocumentName name, List<SignedBlock> blocks) {
-    byte[] columns = BlockColumns.write(withoutNeedlessSignatures(blocks));
+    return new DocumentUpdates(name, blocks).encode();
+  }
+
+  /** Encodes these updates. */
+  public byte[] encode() {
+    byte[] columns = BlockColumns.write(withProofs());
     return CborWriter.write(
         columns.length + 128,
-        out ->
-            out.startList(5)
-                .text(FORMAT)
-                .bytes(name.scope().bytes())
-                .bytes(name.idHash().bytes())
-                .int64(name.rootType())
-                .bytes(columns)
-                .endList());
-  }
-
-  /**
-   * A block with the number and size of the encoded blocks of its chain up to and including the
-   * block.
-   */
-  private record Position(@Nullable Cid cid, int blocks, long bytes) {
-    static final Position START = new Position(null, 0, 0);
-  }
-
-  private record Chain(Position end, Position lastSigned, Position lastKept) {
-    static final Chain EMPTY = new Chain(Position.START, Position.START, Position.START);
-  }
-
-  /**
-   * Keeps the last signature of each chain, and those that the limits of {@link SignedBlock}
-   * require.
-   */
-  private static List<SignedBlock> withoutNeedlessSignatures(List<SignedBlock> blocks) {
-    Map<Cid, Chain> chains = new HashMap<>();
-    Set<Cid> continued = new HashSet<>();
-    Set<Cid> kept = new HashSet<>();
-    for (SignedBlock signed : blocks) {
-      Block block = signed.block();
-      block.back().ifPresent(continued::add);
-      Chain chain = block.back().map(chains::get).orElse(Chain.EMPTY);
-      Position end =
-          new Position(block.cid(), chain.end().blocks() + 1, chain.end().bytes() + block.length());
-      Position lastKept = chain.lastKept();
-      if (end.blocks() - lastKept.blocks() > SignedBlock.UNSIGNED_MAX
-          || end.bytes() - lastKept.bytes() > SignedBlock.UNSIGNED_BYTES_MAX) {
-        lastKept = chain.lastSigned();
-        Optional.ofNullable(lastKept.cid()).ifPresent(kept::add);
-      }
-      chains.put(
-          block.cid(),
-          new Chain(end, signed.signature().isPresent() ? end : chain.lastSigned(), lastKept));
-    }
-    continued.removeAll(kept);
-    return blocks.stream()
-        .map(
-            one ->
-                continued.contains(one.block().cid())
-                    ? new SignedBlock(one.block(), Optional.empty())
-                    : one)
-        .toList();
+        out -> {
+          out.startList(proofs.isEmpty() ? 5 : 6)
+              .text(FORMAT)
+              .bytes(name.scope().bytes())
+              .bytes(name.idHash().bytes())
+              .int64(name.rootType())
+              .bytes(columns);
+          if (!proofs.isEmpty()) {
+            out.int64(proofs.size());
+          }
+          out.endList();
+        });
   }
 
   /** Returns true if bytes begin like this format. */
@@ -126,14 +97,15 @@ public record DocumentUpdates(DocumentName name, List<SignedBlock> blocks) {
         BlockColumns.read(name.documentId(), in.bytes("columns", Integer.MAX_VALUE));
     for (SignedBlock signed : blocks) {
       Block block = signed.block();
-      if (block.isStub()
-          || block.payloadType() != Block.TYPE_OPS
-          || !block.document().equals(name.documentId())) {
+      if (block.isStub() || block.payloadType() != Block.TYPE_OPS) {
         throw new MalformedException(
             "block " + block.cid() + " is not a plain edit of the document");
       }
     }
+    int end =
+        blocks.size()
+            - (in.atEnd() ? 0 : (int) in.int64("number of proofs", 1, blocks.size() - 1L));
     in.endList();
-    return new DocumentUpdates(name, blocks);
+    return new DocumentUpdates(name, blocks.subList(0, end), blocks.subList(end, blocks.size()));
   }
 }

@@ -23,10 +23,16 @@ public final class BlockApplier {
     this.ref = ref;
   }
 
-  public void apply(int event, List<Op> ops) {
-    Map<ContainerRef, Container> found = new IdentityHashMap<>();
+  /** Applies consecutive ops of a block, which start at an op number. */
+  public void apply(int event, int firstNumber, List<Op> ops) {
+    if (ops.size() == 1) {
+      long only = Causality.op(event, firstNumber);
+      find(ops.get(0).container(), only).ifPresent(container -> container.apply(only, ops.get(0)));
+      return;
+    }
+    Map<ContainerRef, Container> found = new IdentityHashMap<>(4);
     ClearedContainers cleared = new ClearedContainers();
-    int number = 0;
+    int number = firstNumber;
     Op previous = null;
     for (Op op : ops) {
       long first = Causality.op(event, number);

@@ -270,7 +270,7 @@ final class MapContainer extends Container {
     Payload payload = (Payload) causality.events().op(event);
     ContainerRef ref = causality.find(make).orElseThrow().run().container();
     MapContainer isolated = new MapContainer(causality);
-    new BlockApplier(isolated, ref).apply(event, payload.ops());
+    new BlockApplier(isolated, ref).apply(event, 0, payload.ops());
     return isolated;
   }
 

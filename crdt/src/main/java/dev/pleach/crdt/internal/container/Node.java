@@ -21,6 +21,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -179,6 +180,18 @@ public sealed interface Node {
       this.slots = slots;
       this.lost = List.copyOf(lost);
       this.hidden = Set.copyOf(hidden);
+    }
+
+    /** Returns at least the keys whose slots differ in another snapshot, in key order. */
+    public Set<String> keysChangedSince(OfMap earlier) {
+      Set<String> keys = new TreeSet<>(Value.KEY_ORDER);
+      if (slots instanceof SlotMap now && earlier.slots instanceof SlotMap old) {
+        now.collectChangedKeys(old, keys);
+      } else {
+        keys.addAll(slots.keySet());
+        keys.addAll(earlier.slots.keySet());
+      }
+      return keys;
     }
 
     public Set<String> hidden() {

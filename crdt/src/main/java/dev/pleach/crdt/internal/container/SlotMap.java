@@ -108,6 +108,30 @@ final class SlotMap extends AbstractMap<String, Node.Slot> implements SortedMap<
         : new SlotMap(splitPage(newKeys, page), splitPage(changed, page), size + 1);
   }
 
+  /**
+   * Adds the keys whose values are not the same objects in another map. Shared pages are skipped.
+   */
+  @SuppressWarnings("ReferenceEquality")
+  void collectChangedKeys(SlotMap other, Set<String> changed) {
+    Entries left = new Entries();
+    Entries right = other.new Entries();
+    while (left.hasNext() && right.hasNext()) {
+      if (left.at == 0 && right.at == 0 && slots[left.page] == other.slots[right.page]) {
+        left.page++;
+        right.page++;
+        continue;
+      }
+      String key = keys[left.page][left.at];
+      String otherKey = other.keys[right.page][right.at];
+      if (!key.equals(otherKey)) {
+        changed.add((Value.KEY_ORDER.compare(key, otherKey) < 0 ? left : right).next().getKey());
+      } else if (left.next().getValue() != right.next().getValue()) {
+        changed.add(key);
+      }
+    }
+    (left.hasNext() ? left : right).forEachRemaining(entry -> changed.add(entry.getKey()));
+  }
+
   private static <T> T[] inserted(T[] before, int at, T added) {
     T[] after = Arrays.copyOf(before, before.length + 1);
     System.arraycopy(before, at, after, at + 1, before.length - at);

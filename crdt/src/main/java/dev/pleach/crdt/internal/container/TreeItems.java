@@ -9,10 +9,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -135,5 +137,22 @@ public final class TreeItems {
       }
       return views;
     }
+  }
+
+  /**
+   * Returns the ids of the items that another snapshot does not share, and the ids of their
+   * ancestors.
+   */
+  public Set<String> changedSubtrees(TreeItems other) {
+    PersistentList.CommonEnds common = byId.commonEnds(other.byId);
+    Set<TreeItem> shared = new HashSet<>(common.middleOf(other.byId));
+    Set<String> ids = new HashSet<>();
+    for (TreeItem item : common.middleOf(byId)) {
+      TreeItem at = shared.contains(item) ? null : item;
+      while (at != null && ids.add(at.id)) {
+        at = find(at.parent).orElse(null);
+      }
+    }
+    return ids;
   }
 }

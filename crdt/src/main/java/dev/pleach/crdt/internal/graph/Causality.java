@@ -44,6 +44,14 @@ public final class Causality {
    */
   public int recording;
 
+  /** The event that may still get more ops and another CID, or -1. */
+  private int openEvent = -1;
+
+  /**
+   * The hashes that fingerprints have used for open events. Cached fingerprints must stay valid.
+   */
+  private Map<Integer, Integer> openHashes = Map.of();
+
   /**
    * Returns the version vector of an event for the chains other than its own. Null if the events do
    * not provide vectors.
@@ -72,6 +80,7 @@ public final class Causality {
   public Causality copy() {
     Causality copy = new Causality(events, deletes.copy(), skips.copy(), times.copy());
     copy.vectors = vectors;
+    copy.openHashes = openHashes.isEmpty() ? Map.of() : new HashMap<>(openHashes);
     copy.rules.copyFrom(rules);
     copy.incarnations = incarnations == null ? null : incarnations.copy();
     copy.purges.copyFrom(purges);
@@ -254,7 +263,20 @@ public final class Causality {
    * hash is never 0, and is one greater for the next op of the same event.
    */
   public long fingerprint(long op) {
-    return ((long) events.id(event(op)).hashCode() << Integer.SIZE) + number(op) + 1;
+    int hash = events.id(event(op)).hashCode();
+    if (event(op) == openEvent) {
+      openHashes = openHashes.isEmpty() ? new HashMap<>() : openHashes;
+      openHashes.put(openEvent, hash);
+    }
+    return ((long) (openHashes.isEmpty() ? hash : openHashes.getOrDefault(event(op), hash))
+            << Integer.SIZE)
+        + number(op)
+        + 1;
+  }
+
+  /** Sets the event that may still get more ops and another CID, or -1 for none. */
+  public void setOpenEvent(int event) {
+    openEvent = event;
   }
 
   /** Returns false if the op belongs to a skipped event. */
@@ -309,7 +331,10 @@ public final class Causality {
         || number >= payload.opCount()) {
       return Optional.empty();
     }
-    int[] first = firstNumbers.computeIfAbsent(event(op), event -> firstNumbers(payload.ops()));
+    int[] first =
+        event(op) == openEvent
+            ? firstNumbers(payload.ops())
+            : firstNumbers.computeIfAbsent(event(op), event -> firstNumbers(payload.ops()));
     int found = Arrays.binarySearch(first, number);
     int run = found >= 0 ? found : -found - 2;
     return Optional.of(new RunPosition(payload.ops().get(run), number - first[run]));

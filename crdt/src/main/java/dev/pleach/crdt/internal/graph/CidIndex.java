@@ -95,4 +95,18 @@ public final class CidIndex {
   private int next(int slot) {
     return (slot + 1) & (slots.length - 1);
   }
+
+  public void replaceLast(Cid cid) {
+    int last = cids.size() - 1;
+    if (indexed > last) {
+      // No entry was added later, so no search needs to pass this slot.
+      int slot = cids.get(last).hashCode() & (slots.length - 1);
+      while ((slots[slot] & (slots.length - 1)) != indexed) {
+        slot = next(slot);
+      }
+      slots[slot] = 0;
+      indexed--;
+    }
+    cids.setLast(cid);
+  }
 }

@@ -77,4 +77,8 @@ final class CidList {
       digestPages.add(page);
     }
   }
+
+  void setLast(Cid cid) {
+    objects.setLast(cid);
+  }
 }

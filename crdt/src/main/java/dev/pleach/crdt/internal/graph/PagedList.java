@@ -9,7 +9,7 @@ import java.util.Arrays;
  */
 public final class PagedList<T> {
   private static final int BITS = 10;
-  static final int PAGE_LENGTH = 1 << BITS;
+  public static final int PAGE_LENGTH = 1 << BITS;
   private static final Object[] RELEASED = {};
 
   private Object[][] pages = {new Object[4]};
@@ -56,7 +56,7 @@ public final class PagedList<T> {
    * Releases a page other than the last one. Its elements must not be read from this list again,
    * but remain in existing copies.
    */
-  void releasePage(int page) {
+  public void releasePage(int page) {
     pages[page] = RELEASED;
   }
 
@@ -76,5 +76,9 @@ public final class PagedList<T> {
     }
     last = page == 0 ? Arrays.copyOf(last, 2 * size) : new Object[PAGE_LENGTH];
     pages[page] = last;
+  }
+
+  public void setLast(T value) {
+    last[(size - 1) & (PAGE_LENGTH - 1)] = value;
   }
 }

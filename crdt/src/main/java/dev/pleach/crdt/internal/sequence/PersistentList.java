@@ -263,7 +263,12 @@ public final class PersistentList<T extends PersistentList.Item> extends Abstrac
    * The numbers of equal items at the start and at the end of two lists. The two parts do not
    * overlap.
    */
-  public record CommonEnds(int prefix, int suffix) {}
+  public record CommonEnds(int prefix, int suffix) {
+    /** Returns the items of one of the lists that are in neither part. */
+    public <T> List<T> middleOf(List<T> list) {
+      return new ArrayList<>(list.subList(prefix, list.size() - suffix));
+    }
+  }
 
   /** Compares the ends of two lists, without visiting the items in shared subtrees. */
   public CommonEnds commonEnds(PersistentList<T> other) {

@@ -72,6 +72,10 @@ public final class DocumentArchiver {
     byte[] bytes = archive.clone();
     if (DocumentUpdates.isEncoded(bytes)) {
       DocumentUpdates updates = requireValid(DocumentUpdates.decode(bytes));
+      if (!updates.proofs().isEmpty()) {
+        throw ApiBridge.newInvalidArchiveException(
+            "a database cannot verify a document from LocalDocument.forkAt: apply the fork's updates to the original document, and import that document");
+      }
       return importUpdates(updates.name(), updates.blocks());
     }
     List<DocumentName> names = new ArrayList<>(requireValid(Archives.documents(bytes)));

@@ -347,6 +347,7 @@ public final class CachedDocument {
     if (!editor.isEmpty()) {
       appendBlock.accept(editor);
     }
+    editor.close();
     access.requireAllowedByRules(created, Optional.of(before));
     if (edit instanceof DocumentEdit.EditWithHook hook) {
       runHook(hook, merged.as(type).state());
@@ -364,6 +365,7 @@ public final class CachedDocument {
     if (!editor.isEmpty()) {
       rejectWrite.accept(editor);
     }
+    editor.close();
   }
 
   /**

@@ -2,7 +2,7 @@ package dev.pleach.dag.sync.internal.pack;
 
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.bytes.Column;
-import dev.pleach.dag.history.internal.columns.RawDeflate;
+import dev.pleach.dag.history.internal.bytes.RawDeflate;
 import java.util.Optional;
 import java.util.zip.Deflater;
 

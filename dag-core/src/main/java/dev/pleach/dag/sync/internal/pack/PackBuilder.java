@@ -2,7 +2,7 @@ package dev.pleach.dag.sync.internal.pack;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.history.internal.columns.RepeatCodec;
+import dev.pleach.dag.history.internal.bytes.RepeatCodec;
 import dev.pleach.dag.sync.BlockHeader;
 import dev.pleach.dag.sync.DocumentView;
 import java.util.ArrayList;

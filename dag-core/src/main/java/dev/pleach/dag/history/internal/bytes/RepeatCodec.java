@@ -1,7 +1,6 @@
-package dev.pleach.dag.history.internal.columns;
+package dev.pleach.dag.history.internal.bytes;
 
 import dev.pleach.dag.codec.MalformedException;
-import dev.pleach.dag.history.internal.bytes.Column;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,4 +1,4 @@
-package dev.pleach.dag.history.internal.columns;
+package dev.pleach.dag.history.internal.bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package dev.pleach.dag.history.internal.columns;
+package dev.pleach.dag.history.internal.bytes;
 
 import dev.pleach.dag.codec.MalformedException;
 import java.nio.ByteBuffer;
@@ -46,6 +46,13 @@ public final class RawDeflate {
   }
 
   private static byte[] deflateUnpadded(byte[] raw, int level) {
+    if (level == Deflater.NO_COMPRESSION && raw.length <= 0xff) {
+      // One final stored block (RFC 1951, 3.2.4).
+      return ByteBuffer.allocate(EMPTY_BLOCK.length + raw.length)
+          .put(new byte[] {1, (byte) raw.length, 0, (byte) ~raw.length, -1})
+          .put(raw)
+          .array();
+    }
     Deflater deflater = new Deflater(level, true);
     try {
       deflater.setInput(raw);

@@ -1,0 +1,82 @@
+package dev.pleach.crdt;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.history.DocumentUpdates;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Merges verified updates, and buffers those that arrive before their predecessors. Not
+ * thread-safe.
+ */
+final class UpdateReceiver {
+
+  /**
+   * The early updates, by a block that they wait for. Updates are merged as a whole, because their
+   * last signatures authenticate their earlier blocks.
+   */
+  private final Map<Cid, Set<DocumentUpdates>> pending = new HashMap<>();
+
+  private long pendingBytes;
+
+  boolean hasPending() {
+    return !pending.isEmpty();
+  }
+
+  /** Returns false if the updates must wait. */
+  boolean receive(DocumentUpdates updates, BlockGraph graph) {
+    UpdateValidator.Result result = mergeOrDefer(updates, graph);
+    result
+        .rejection()
+        .ifPresent(
+            rejection -> {
+              throw UpdateValidator.invalid(rejection.reason());
+            });
+    Deque<SignedBlock> arrived =
+        new ArrayDeque<>(result.isValid() && hasPending() ? updates.blocks() : List.of());
+    while (!arrived.isEmpty() && hasPending()) {
+      for (DocumentUpdates next :
+          Optional.ofNullable(pending.remove(arrived.remove().block().cid())).orElse(Set.of())) {
+        pendingBytes -= bytesOf(next);
+        // Malformed pending updates are dropped, so that they cannot make valid updates fail.
+        if (mergeOrDefer(next, graph).isValid()) {
+          arrived.addAll(next.blocks());
+        }
+      }
+    }
+    return result.isValid();
+  }
+
+  private UpdateValidator.Result mergeOrDefer(DocumentUpdates updates, BlockGraph graph) {
+    UpdateValidator.Result result = UpdateValidator.checkLinks(updates.blocks(), graph);
+    result.missing().ifPresent(missing -> defer(updates, missing));
+    if (result.isValid()) {
+      graph.merge(updates);
+    }
+    return result;
+  }
+
+  private void defer(DocumentUpdates updates, Cid missing) {
+    long bytes = bytesOf(updates);
+    if (pendingBytes + bytes > LocalDocument.PENDING_BYTES_MAX) {
+      throw new IllegalStateException(
+          "more than "
+              + LocalDocument.PENDING_BYTES_MAX
+              + " bytes would wait for earlier updates: ask the peer for updatesSince(version())");
+    }
+    if (pending.computeIfAbsent(missing, any -> new LinkedHashSet<>()).add(updates)) {
+      pendingBytes += bytes;
+    }
+  }
+
+  private static long bytesOf(DocumentUpdates updates) {
+    return updates.withProofs().stream().mapToLong(one -> one.block().length()).sum();
+  }
+}

@@ -1,0 +1,67 @@
+package dev.pleach.crdt.internal.sequence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.crdt.internal.sequence.PersistentList.Measure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+
+/** Compares the persistent list and the rope with the JDK's mutable classes. */
+class PersistentListTest {
+  private record Weighted(int id, int weight) implements PersistentList.Item {
+    @Override
+    public int weight(Measure measure) {
+      return weight;
+    }
+  }
+
+  @Property(tries = 100)
+  void splice_matchesAnArrayListAndKeepsTheOriginal(@ForAll long seed) {
+    Random random = new Random(seed);
+    List<Weighted> expected = new ArrayList<>();
+    PersistentList<Weighted> list = PersistentList.empty();
+    for (int i = 0; i < 200; i++) {
+      List<Weighted> former = List.copyOf(expected);
+      int from = random.nextInt(expected.size() + 1);
+      int to = Math.min(expected.size(), from + random.nextInt(i % 20 == 0 ? 100 : 3));
+      List<Weighted> added =
+          random
+              .ints(random.nextInt(i % 9 == 0 ? 60 : 3))
+              .mapToObj(id -> new Weighted(id, id & 3))
+              .toList();
+      expected.subList(from, to).clear();
+      expected.addAll(from, added);
+      PersistentList<Weighted> changed = list.splice(from, to, added);
+      assertThat(changed).isEqualTo(expected);
+      assertThat(list).isEqualTo(former);
+      assertThat(changed.commonEnds(list).middleOf(changed)).isEqualTo(added);
+      int offset = expected.stream().limit(from).mapToInt(item -> item.weight).sum();
+      assertThat(changed.weightBefore(Measure.FIRST, from)).isEqualTo(offset);
+      assertThat(changed.indexAt(Measure.FIRST, offset))
+          .isEqualTo(
+              from + expected.stream().skip(from).takeWhile(item -> item.weight == 0).count());
+      list = changed;
+    }
+  }
+
+  @Property(tries = 100)
+  void ropeSplice_matchesAStringBuilder(@ForAll long seed) {
+    Random random = new Random(seed);
+    StringBuilder expected = new StringBuilder("é🌳".repeat(random.nextInt(600)));
+    Rope rope = Rope.of(expected.toString());
+    for (int i = 0; i < 100; i++) {
+      int index = random.nextInt(rope.length() + 1);
+      int deleted = Math.min(rope.length() - index, random.nextInt(i % 7 == 0 ? 2_000 : 3));
+      String inserted = (i % 3 == 0 ? "🌲" : "x" + i).repeat(random.nextInt(i % 5 == 0 ? 500 : 2));
+      int offset = expected.offsetByCodePoints(0, index);
+      assertThat(rope.toUtf16(index)).isEqualTo(offset);
+      assertThat(rope.fromUtf16(offset)).isEqualTo(index);
+      expected.replace(offset, expected.offsetByCodePoints(offset, deleted), inserted);
+      rope = rope.splice(index, deleted, inserted);
+      assertThat(rope).hasToString(expected.toString());
+    }
+  }
+}
