@@ -2,27 +2,36 @@ package core;
 
 import dev.pleach.crdt.LocalDocument;
 import dev.pleach.crdt.Path;
+import dev.pleach.crdt.TextUnit;
+import dev.pleach.crdt.UndoHistory;
 import java.security.SecureRandom;
 
-/** Edits two replicas of a document, exchanges their updates, and saves the result. */
+/** Keeps the text models of two replicas equal through patches, and undoes an edit. */
 public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
-    SecureRandom random = new SecureRandom();
-    LocalDocument ann = LocalDocument.create("note", random::nextBytes);
-    ann.edit(doc -> doc.insertText(Path.of("text"), 0, "hedge"));
-    LocalDocument bob = ann.fork();
-    ann.edit(doc -> doc.insertText(Path.of("text"), 0, "green "));
-    bob.edit(doc -> doc.insertText(Path.of("text"), 5, "row"));
-    bob.apply(ann.updatesSince(bob.version()));
-    ann.apply(bob.updatesSince(ann.version()));
-    LocalDocument loaded = LocalDocument.load(ann.save(), random::nextBytes);
-    String text = loaded.read().text(Path.of("text")).orElseThrow(); // "green hedgerow"
+    Path text = Path.of("text");
+    LocalDocument ann = LocalDocument.create("note", new SecureRandom()::nextBytes);
+    LocalDocument bob = ann.indexTextBy(TextUnit.UTF16).fork();
+    StringBuilder annView = new StringBuilder();
+    StringBuilder bobView = new StringBuilder();
+    ann.observeText(text, patch -> annView.replace(patch.index(), patch.end(), patch.inserted()));
+    bob.observeText(text, patch -> bobView.replace(patch.index(), patch.end(), patch.inserted()));
+    UndoHistory undo = ann.enableUndo(100);
 
-    System.out.println(text);
-    if (!text.equals("green hedgerow") || !bob.read().toValue().equals(ann.read().toValue())) {
-      throw new IllegalStateException("the replicas have not merged the edits");
+    ann.edit(doc -> doc.insertText(text, 0, "hedge"));
+    bob.apply(ann.updatesSince(bob.version()));
+    ann.edit(doc -> doc.insertText(text, 0, "green "));
+    bob.edit(doc -> doc.insertText(text, bobView.length(), "row"));
+    ann.apply(bob.updatesSince(ann.version()));
+    System.out.println(annView); // green hedgerow
+    undo.undo();
+    bob.apply(ann.updatesSince(bob.version()));
+    System.out.println(bobView); // hedgerow
+
+    if (!"hedgerow".contentEquals(annView) || !"hedgerow".contentEquals(bobView)) {
+      throw new IllegalStateException("the models are " + annView + " and " + bobView);
     }
   }
 }

@@ -6,7 +6,7 @@ import dev.pleach.crdt.internal.container.Numbers;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.sequence.PersistentList;
 import dev.pleach.crdt.internal.sequence.Rope;
-import dev.pleach.crdt.internal.sequence.RopeEdit;
+import dev.pleach.crdt.internal.sequence.RopeBuilder;
 import dev.pleach.crdt.internal.sequence.SpanList;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;
@@ -333,28 +333,21 @@ abstract sealed class Draft
 
   /** The draft of a text. */
   static final class OfText extends Draft {
-    int length;
+    private final RopeBuilder characters;
     private SpanList marks;
-    private Rope rope;
-
-    /** The edits that the rope lacks. Most edits never read their own text. */
-    private @Nullable RopeEdit pending;
 
     OfText(ContainerRef ref, Node.OfText node) {
       super(ContainerType.TEXT, ref);
-      rope = node.rope();
-      length = rope.length();
+      characters = new RopeBuilder(node.rope());
       marks = node.marks();
     }
 
     Rope rope() {
-      if (pending != null) {
-        for (RopeEdit edit : pending.toList()) {
-          rope = rope.splice(edit.index(), edit.deleted(), edit.inserted());
-        }
-        pending = null;
-      }
-      return rope;
+      return characters.build();
+    }
+
+    int length() {
+      return characters.length();
     }
 
     /**
@@ -371,14 +364,12 @@ abstract sealed class Draft
 
     void insert(int index, String inserted, int count) {
       marks = marks.insert(index, count, marksBetween(index));
-      pending = new RopeEdit(rope, pending, index, 0, inserted);
-      length += count;
+      characters.insert(index, inserted, count);
     }
 
     void delete(int index, int count) {
       marks = marks.delete(index, count);
-      pending = new RopeEdit(rope, pending, index, count, "");
-      length -= count;
+      characters.delete(index, count);
     }
 
     void mark(int index, int count, String name, Value value, boolean expands) {
@@ -392,7 +383,7 @@ abstract sealed class Draft
 
     @Override
     void clear() {
-      delete(0, length);
+      delete(0, length());
     }
   }
 

@@ -180,7 +180,7 @@ final class TextEdit {
   private Range rangeOf(Draft.OfText text, int index, int count) {
     BlockDraft block = editor.block();
     if (unit == TextUnit.CODE_POINT) {
-      block.requireRange(path, index, count, text.length);
+      block.requireRange(path, index, count, text.length());
       return new Range(index, count);
     }
     block.requireRange(path, index, count, text.rope().utf16Length());

@@ -8,6 +8,7 @@ import dev.pleach.crdt.internal.graph.IntList;
 import dev.pleach.crdt.internal.payload.ShortFormRun;
 import dev.pleach.crdt.internal.sequence.Marks;
 import dev.pleach.crdt.internal.sequence.Rope;
+import dev.pleach.crdt.internal.sequence.RopeBuilder;
 import dev.pleach.crdt.internal.sequence.RopeEdit;
 import dev.pleach.crdt.internal.sequence.SequenceLog;
 import dev.pleach.crdt.internal.sequence.SequenceWalker;
@@ -46,7 +47,7 @@ public final class TextContainer extends SequenceContainer {
    */
   private static final int RETAINED_CAPACITY = 1_024;
 
-  private Rope rope = Rope.EMPTY;
+  private final RopeBuilder rope;
 
   /**
    * The edits of the rope in the {@linkplain Causality#recording recording} {@link #recordedIn}.
@@ -113,14 +114,13 @@ public final class TextContainer extends SequenceContainer {
     if (log.isStartSkipped()) {
       criticalEntries.add(0);
       criticalLengths.add(string.codePointCount(0, string.length()));
-    } else if (!string.isEmpty()) {
-      rope = Rope.of(string);
     }
+    rope = new RopeBuilder(log.isStartSkipped() ? Rope.EMPTY : Rope.of(string));
   }
 
   private TextContainer(TextContainer original, Causality causality) {
     super(original, causality);
-    rope = original.rope;
+    rope = new RopeBuilder(original.rope.build());
     clears = original.clears == null ? null : original.clears.copy();
     criticalEntries = original.criticalEntries.copy();
     criticalLengths = original.criticalLengths.copy();
@@ -330,9 +330,9 @@ public final class TextContainer extends SequenceContainer {
   private void applyDirectly(SequenceLog.Kind kind, int position, int length) {
     int start = Math.min(position, rope.length());
     switch (kind) {
-      case INSERT -> splice(start, 0, pendingText.toString());
-      case DELETE -> splice(start, Math.min(length, rope.length() - start), "");
-      case CLEAR -> splice(0, rope.length(), "");
+      case INSERT -> insertPending(start, length);
+      case DELETE -> deleteRange(start, Math.min(length, rope.length() - start));
+      case CLEAR -> deleteRange(0, rope.length());
       case MOVE_FROM, MOVE_TO -> throw new IllegalStateException("a text has no elements to move");
     }
   }
@@ -377,13 +377,13 @@ public final class TextContainer extends SequenceContainer {
   @Override
   Node build() {
     flush();
-    return new Node.OfText(rope, marks == null ? SpanList.EMPTY : marks.spans(), edits);
+    return new Node.OfText(rope.build(), marks == null ? SpanList.EMPTY : marks.spans(), edits);
   }
 
   @Override
   boolean hasPurgedCharacters() {
     flush();
-    return causality.purges().hasPurged() && PurgedText.containsPurged(rope.toString());
+    return causality.purges().hasPurged() && PurgedText.containsPurged(rope.build().toString());
   }
 
   @Override
@@ -414,30 +414,42 @@ public final class TextContainer extends SequenceContainer {
     }
   }
 
-  private void splice(int index, int deleted, String inserted) {
-    if (deleted == 0 && inserted.isEmpty()) {
-      return;
+  private void insertPending(int index, int count) {
+    record(index, 0, pendingText);
+    rope.insert(index, pendingText, count);
+  }
+
+  private void deleteRange(int index, int count) {
+    if (count > 0) {
+      record(index, count, "");
+      rope.delete(index, count);
     }
+  }
+
+  private void record(int index, int deleted, CharSequence inserted) {
     RopeEdit previous = recordedIn == causality.recording ? edits : null;
     recordedIn = causality.recording;
     edits =
         recordedIn == 0
             ? null
             : new RopeEdit(
-                previous == null ? rope : previous.base(), previous, index, deleted, inserted);
-    rope = rope.splice(index, deleted, inserted);
+                previous == null ? rope.build() : previous.base(),
+                previous,
+                index,
+                deleted,
+                inserted.toString());
   }
 
   /** Applies the effects of ops to the rope. */
   private final class RopeEffect implements SequenceWalker.Effect {
     @Override
     public void inserted(int index, int id, int length) {
-      splice(index, 0, pendingText.toString());
+      insertPending(index, length);
     }
 
     @Override
     public void deleted(int index, int id, int length) {
-      splice(index, length, "");
+      deleteRange(index, length);
     }
   }
 }

@@ -64,4 +64,24 @@ class PersistentListTest {
       assertThat(rope).hasToString(expected.toString());
     }
   }
+
+  @Property(tries = 300)
+  void ropeBuilder_matchesSingleSplices(@ForAll long seed) {
+    Random random = new Random(seed);
+    Rope expected = Rope.of("0123456789".repeat(random.nextInt(6)));
+    RopeBuilder builder = new RopeBuilder(expected);
+    for (int i = 0; i < 60; i++) {
+      int index = random.nextInt(expected.length() + 1);
+      int deleted = Math.min(expected.length() - index, random.nextInt(2) * random.nextInt(6));
+      String inserted = deleted > 0 ? "" : "🌲" + (char) ('A' + i);
+      if (deleted > 0) {
+        builder.delete(index, deleted);
+      } else {
+        builder.insert(index, inserted, 2);
+      }
+      expected = expected.splice(index, deleted, inserted);
+    }
+    assertThat(builder.length()).isEqualTo(expected.length());
+    assertThat(builder.build()).hasToString(expected.toString());
+  }
 }
