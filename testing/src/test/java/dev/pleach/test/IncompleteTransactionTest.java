@@ -3,13 +3,17 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.docdb.Update;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.Replica;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests transactions of which a part is lost or revoked. */
 class IncompleteTransactionTest {
@@ -96,6 +100,111 @@ class IncompleteTransactionTest {
       }
       assertThat(team.sum(cat, "bank")).isZero();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void partInAnUndecidedCollection_waitsWhileAnotherPartIsRevoked(boolean arrivesFirst) {
+    try (Team team = new Team(true)) {
+      TestDevice bob = team.join("bob");
+      TestDevice cat = team.join("cat");
+      TestDevice phone = team.join("phone", Role.ADMIN, "bank");
+      team.transfer(bob);
+      team.database(phone).members().grant("bob", Role.READ, List.of());
+
+      team.network.meet(cat, arrivesFirst ? bob : phone);
+      team.network.meet(cat, arrivesFirst ? phone : bob);
+      assertSums(team, cat, 100, 0);
+      cat.restart();
+      assertSums(team, cat, 100, 0);
+
+      team.connect();
+      assertSums(team, cat, 100, 0);
+      assertThat(team.network.await(cat.pleach().replica().documentsAwaitingTransactions()))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void revokedPart_hidesNoLocalWrite() {
+    try (Team team = new Team(true)) {
+      TestDevice bob = team.join("bob");
+      TestDevice cat = team.join("cat");
+      TestDevice phone = team.join("phone", Role.ADMIN, "bank");
+      team.transfer(bob);
+      team.network.meet(cat, bob);
+      team.collection(cat, "till").updateOne(Filter.eq("_id", "x"), Update.inc("sum", 1));
+
+      team.database(phone).members().revoke("bob");
+      team.network.meet(cat, phone);
+      assertSums(team, cat, 61, 0);
+      team.connect();
+      assertSums(team, cat, 101, 0);
+    }
+  }
+
+  @Test
+  void readmission_withOnePartOfATransaction_waitsForTheOtherPart() {
+    try (Team team = new Team(true)) {
+      TestDevice bob = team.join("bob");
+      TestDevice phone = team.join("phone", Role.WRITE, "till");
+      team.transfer(bob);
+      team.network.meet(bob, phone);
+      team.database(team.ann).members().revoke("bob");
+      team.network.meet(team.ann, phone);
+
+      team.database(team.ann).members().grant("bob", Role.WRITE, List.of());
+      team.network.settle();
+      assertSums(team, team.ann, 100, 0);
+      team.connect();
+      assertSums(team, team.ann, 60, 40);
+    }
+  }
+
+  @Test
+  void partThatArrivesBeforeItsKey_waitsForTheOtherPart() {
+    try (Team team = new Team(true)) {
+      TestDevice bob = team.join("bob");
+      TestDevice phone = team.join("phone", Role.WRITE, "till");
+      team.database(team.ann).members().grant("bob", Role.RELAY, List.of());
+      team.transfer(team.ann);
+      team.network.meet(team.ann, phone);
+      team.network.meet(bob, phone);
+
+      team.database(team.ann).members().grant("bob", Role.READ, List.of());
+      team.network.meet(team.ann, phone);
+      team.network.meet(bob, phone);
+      assertSums(team, bob, 100, 0);
+      team.connect();
+      assertSums(team, bob, 60, 40);
+    }
+  }
+
+  @Test
+  void join_waitsBrieflyForACollectionThatTheSenderHasNotConfirmed() {
+    try (Team team = new Team(false)) {
+      team.transfer(team.ann);
+      TestDevice phone = team.join("phone", Role.WRITE, "till");
+      TestDevice cat = team.network.device("cat");
+      cat.pleach().join(team.invite("cat", Role.WRITE));
+      team.network.heal();
+      team.network.partition(cat, phone);
+
+      Replica replica = cat.pleach().replica();
+      for (int steps = 0;
+          team.network.await(replica.documentsAwaitingTransactions()).isEmpty();
+          steps++) {
+        assertThat(steps).isLessThan(100);
+        team.network.pass(Duration.ofMillis(500));
+      }
+      team.network.pass(Duration.ofSeconds(4));
+      assertThat(team.sum(cat, "till")).isEqualTo(60);
+    }
+  }
+
+  private static void assertSums(Team team, TestDevice device, long till, long bank) {
+    assertThat(List.of(team.sum(device, "till"), team.sum(device, "bank")))
+        .containsExactly(till, bank);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.pleach.test.model;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.docdb.Document;
 import java.time.Duration;
 import java.util.HashMap;
@@ -7,7 +8,9 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Checks the documents and transactions of all devices after each step. */
 final class ConservationChecks {
@@ -28,6 +31,7 @@ final class ConservationChecks {
     run.startCrashedDevices();
     run.copies.check();
     run.peers.forEach(this::findSplitTransactions);
+    run.peers.forEach(peer -> run.attempt(() -> findRevokedPartsBeforeOwnWrites(peer)));
     run.peers.forEach(peer -> run.attempt(() -> checkIfChanged(peer)));
     run.attempt(() -> SyncStateChecks.recordHolders(run));
     run.peers.forEach(peer -> run.attempt(() -> SyncStateChecks.check(run, peer)));
@@ -91,6 +95,48 @@ final class ConservationChecks {
     }
   }
 
+  /** A device cannot wait for a revoked part if the wait would hide a write of the device. */
+  private void findRevokedPartsBeforeOwnWrites(Peer peer) {
+    Set<Edit> stored = run.rights.hasDecisions() ? run.ledger.editsOn(peer.device) : Set.of();
+    Map<TrackedDocument, Set<Cid>> hidden = new HashMap<>();
+    Predicate<Edit> isRevoked =
+        edit ->
+            hidden
+                .computeIfAbsent(
+                    edit.document, one -> run.ask(peer, replica -> replica.hidden(one.id())))
+                .contains(edit.cid);
+    for (Edit part : Ledger.select(stored, edit -> edit.call.size() > 1)) {
+      if (run.rights.wasDemoted(part.author)
+          && !split.contains(part.call)
+          && isRevoked.test(part)
+          && dependents(part, Ledger.select(stored, isRevoked.negate())).stream()
+              .anyMatch(edit -> edit.author.equals(peer.name()))) {
+        split.add(part.call);
+      }
+    }
+  }
+
+  /** Returns the edits that the wait for the transaction of a part hides. */
+  private static Set<Edit> dependents(Edit part, Set<Edit> edits) {
+    Set<Edit> found = new HashSet<>(Ledger.select(edits, part.call::contains));
+    Predicate<Edit> depends =
+        edit -> found.stream().anyMatch(one -> edit.call.contains(one) || edit.past.contains(one));
+    boolean hasGrown = true;
+    while (hasGrown) {
+      hasGrown = found.addAll(Ledger.select(edits, depends));
+    }
+    return found;
+  }
+
+  /** Returns true if the incarnation before the document of an edit is current again. */
+  private boolean followsRevokedErasure(DocumentView view, Edit edit) {
+    return run.rights.hasDecisions()
+        && view.location().equals(edit.location())
+        && !view.document().equals(edit.document)
+        && run.model.mayBeErased(view.document())
+        && run.ledger.editsOn(view.peer().device).contains(edit);
+  }
+
   private void checkTransactions(Peer peer, List<DocumentView> views) {
     Set<Edit> merged = new LinkedHashSet<>();
     views.stream()
@@ -104,26 +150,21 @@ final class ConservationChecks {
       for (Edit other : part.call) {
         if (!merged.contains(other)
             && views.stream().noneMatch(view -> showsInEarlierState(view, other))
+            && !Exemption.REVOKED_PURGE.covers(
+                views.stream()
+                    .anyMatch(
+                        view ->
+                            view.expected().revoked.contains(other)
+                                && run.rights.isInRevokedPurge(view, other)))
             && !Exemption.SPLIT.covers(
                 split.contains(part.call)
                     || wasSentWithout(part, other)
-                    || run.model.mayBeErased(other.document))) {
+                    || run.model.mayBeErased(other.document))
+            && !Exemption.AFTER_ERASURE.covers(
+                views.stream().anyMatch(view -> followsRevokedErasure(view, other)))) {
 
           run.fail(
-              Invariant.ATOMICITY,
-              Cause.REVOKED_PART
-                  .when(
-                      run.rights.wasDemoted(part.author)
-                          || views.stream()
-                              .anyMatch(view -> view.expected().revoked.contains(other)))
-                  .or(
-                      () ->
-                          Cause.PART_BEFORE_JOIN.when(
-                              (peer.hasJoinedLate || run.rights.wasDemoted(peer.name()))
-                                  && !part.location()
-                                      .collection()
-                                      .equals(other.location().collection()))),
-              peer + " shows " + part + " without " + other);
+              Invariant.ATOMICITY, Optional.empty(), peer + " shows " + part + " without " + other);
         }
       }
     }

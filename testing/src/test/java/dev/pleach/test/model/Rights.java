@@ -61,6 +61,14 @@ final class Rights {
       return incomplete.contains(name) || unsynced.contains(name);
     }
 
+    /** Returns true if the decision may revoke another part, and thereby the whole transaction. */
+    boolean hasMissedSyncedPart(Edit edit) {
+      return edit.call.stream()
+          .anyMatch(
+              part ->
+                  !received.contains(part.cid) && !unsynced.contains(part.location().collection()));
+    }
+
     boolean hasMissed(Edit edit) {
       return !role.mayWrite() && !edit.call.stream().allMatch(part -> received.contains(part.cid));
     }
@@ -162,7 +170,7 @@ final class Rights {
   /**
    * Returns true if a device has only a stub of an edit, from a purge by an admin who was demoted.
    */
-  private boolean isInRevokedPurge(DocumentView view, Edit edit) {
+  boolean isInRevokedPurge(DocumentView view, Edit edit) {
     return run
         .ask(view.peer(), replica -> replica.purgers(view.document().id()))
         .entrySet()
@@ -259,7 +267,11 @@ final class Rights {
       List<Decision> missed = known.stream().filter(decision -> decision.hasMissed(edit)).toList();
       if (view.expected().revoked.contains(edit)) {
         if (!Exemption.REVOKED.covers(
-                missed.stream().anyMatch(decision -> !decision.unsynced.contains(collection))
+                missed.stream()
+                        .anyMatch(
+                            decision ->
+                                !decision.unsynced.contains(collection)
+                                    || decision.hasMissedSyncedPart(edit))
                     || known.stream().anyMatch(decision -> decision.leavesToOthers(edit))
                     || isContestedPrice(edit))
             && !Exemption.REVOKED_PURGE.covers(isInRevokedPurge(view, edit))
@@ -267,10 +279,7 @@ final class Rights {
                 known.stream().anyMatch(decision -> lacksCutoff(view, decision, edit)))) {
           run.fail(
               Invariant.RIGHTS,
-              Cause.REVOKED_PART.when(
-                  edit.call.size() > 1
-                      && known.stream()
-                          .anyMatch(one -> !one.role.mayWrite() && one.isUndecided(edit))),
+              Optional.empty(),
               view + ": " + edit + " is revoked without a valid decision");
         }
       } else if (!edit.author.equals(view.peer().name())

@@ -33,11 +33,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -78,7 +81,7 @@ public final class LocalMemberLog {
   private final Supplier<AuthorId> author;
   private final BlockReader blocks;
   private Keyring keys;
-  private final Set<DocumentId> undecrypted = new HashSet<>();
+  private final Map<DocumentId, Set<Integer>> undecrypted = new HashMap<>();
   private final List<AcceptedInvite> invites = new ArrayList<>();
   private final PendingRecovery recovery = new PendingRecovery();
 
@@ -666,14 +669,18 @@ public final class LocalMemberLog {
     refresh();
     Optional<Block> decrypted = keys.open(scope, block).map(block::opened);
     if (decrypted.isEmpty() && undecrypted.size() < MAX_UNDECRYPTED_DOCUMENTS) {
-      undecrypted.add(block.document());
+      undecrypted
+          .computeIfAbsent(block.document(), any -> new TreeSet<>())
+          .add(ContentKey.idOf(block).getAsInt());
     }
     return decrypted.orElse(block);
   }
 
-  /** Returns and clears the set of documents that could not be decrypted completely. */
-  public Set<DocumentId> drainUndecrypted() {
-    Set<DocumentId> documents = Set.copyOf(undecrypted);
+  /**
+   * Returns and clears the documents that could not be decrypted, with the ids of the missing keys.
+   */
+  public Map<DocumentId, Set<Integer>> drainUndecrypted() {
+    Map<DocumentId, Set<Integer>> documents = new TreeMap<>(undecrypted);
     undecrypted.clear();
     return documents;
   }

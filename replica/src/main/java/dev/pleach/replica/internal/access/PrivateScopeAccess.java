@@ -243,7 +243,20 @@ final class PrivateScopeAccess implements ScopeAccess {
         blocks, revocations.revokedWrites(blocks, author -> !isLocalAuthor(author)));
   }
 
-  private boolean isLocalAuthor(AuthorId author) {
+  @Override
+  public Seen visibleWrites(AuthorId author) {
+    Seen authorized = authorizedBlocks(author);
+    return authorized.isAll() || isLocalAuthor(author) ? Seen.ALL : authorized;
+  }
+
+  @Override
+  public boolean showsRevokedWrites(PublicKey peer, AuthorId author) {
+    return !authorizedBlocks(author).isAll()
+        && log.state().device(author).equals(Optional.of(peer));
+  }
+
+  @Override
+  public boolean isLocalAuthor(AuthorId author) {
     return log.state().device(author).equals(Optional.of(log.self()));
   }
 

@@ -7,6 +7,7 @@ import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.member.Role;
+import dev.pleach.dag.member.Seen;
 import dev.pleach.replica.MemberRule;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +108,21 @@ public interface ScopeAccess {
   /** Encrypts the contents of a purge record. */
   default Block encryptPurgeContents(Block plain) {
     return plain;
+  }
+
+  /** Returns the blocks of an author that no loss of write access excludes on this device. */
+  default Seen visibleWrites(AuthorId author) {
+    return Seen.ALL;
+  }
+
+  /** Returns true if the member log binds an author to this device. */
+  default boolean isLocalAuthor(AuthorId author) {
+    return false;
+  }
+
+  /** Returns true if an author has lost write access, and a peer is the author's device. */
+  default boolean showsRevokedWrites(PublicKey peer, AuthorId author) {
+    return false;
   }
 
   /** Returns true if no block of an author is revoked. */

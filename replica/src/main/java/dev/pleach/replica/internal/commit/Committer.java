@@ -1,7 +1,10 @@
 package dev.pleach.replica.internal.commit;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.member.Seen;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
@@ -19,8 +22,11 @@ import dev.pleach.replica.internal.store.PurgeRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -200,7 +206,14 @@ public final class Committer {
         access == ScopeAccess.PUBLIC ? Optional.empty() : reauthorizedBy(write, access);
     if (affected.isPresent()) {
       try {
-        reevaluator.reevaluate(List.of(affected.get()));
+        Set<Cid> added = write.blocks().stream().map(Block::cid).collect(Collectors.toSet());
+        reevaluator.reevaluate(
+            List.of(affected.get()),
+            new HashSet<>(),
+            block -> {
+              Seen listed = access.visibleWrites(block.author());
+              return listed.isAll() || (listed.names(block.cid()) && !added.contains(block.cid()));
+            });
       } catch (StoreException e) { // The blocks are durable, so listeners must still be notified.
         LOG.warn("the reevaluation of document {} has failed: {}", id, e.getMessage());
       }

@@ -1,8 +1,11 @@
 package dev.pleach.replica.internal.commit;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.block.Block;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
+import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
@@ -10,7 +13,12 @@ import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Merges documents again after the set of their authorized or decryptable blocks has changed. Must
@@ -19,6 +27,7 @@ import java.util.List;
 public final class Reevaluator {
   private final LocalStore local;
   private final DocumentCache documents;
+  private final TransactionGate gate;
   private final CommitPipeline pipeline;
   private final DerivedRows derived;
   private final ChangePublisher publisher;
@@ -26,11 +35,13 @@ public final class Reevaluator {
   public Reevaluator(
       LocalStore local,
       DocumentCache documents,
+      TransactionGate gate,
       CommitPipeline pipeline,
       DerivedRows derived,
       ChangePublisher publisher) {
     this.local = local;
     this.documents = documents;
+    this.gate = gate;
     this.pipeline = pipeline;
     this.derived = derived;
     this.publisher = publisher;
@@ -38,20 +49,43 @@ public final class Reevaluator {
 
   /** Enters the documents in the change log, deletes their cached snapshots, and publishes them. */
   public void reevaluate(List<DocumentId> changed) {
-    pipeline.commit(new Reevaluation(changed));
+    pipeline.commit(new Reevaluation(changed, Map::of));
+    documents.trim();
+  }
+
+  /**
+   * Reevaluates documents after a change of write access or of keys. The documents of the
+   * transactions that the change leaves incomplete begin to wait.
+   *
+   * @param wasListed tests whether a block and its earlier chain had effect before the change
+   * @param checked the parts that earlier calls for the same change have checked; this call adds to
+   *     the set
+   */
+  public void reevaluate(List<DocumentId> changed, Set<Cid> checked, Predicate<Block> wasListed) {
+    try {
+      pipeline.commit(new Reevaluation(changed, () -> gate.planWaits(changed, wasListed, checked)));
+    } catch (RuntimeException e) {
+      checked.clear(); // A retry must plan the waits again.
+      throw e;
+    }
     documents.trim();
   }
 
   private final class Reevaluation implements PendingCommit {
-    private final List<DocumentId> changed;
+    private final Set<DocumentId> changed;
+    private final Supplier<Map<DocumentId, StateRecord>> planWaits;
+    private Map<DocumentId, StateRecord> waits = Map.of();
     private long commitNumber;
 
-    Reevaluation(List<DocumentId> changed) {
-      this.changed = changed;
+    Reevaluation(List<DocumentId> changed, Supplier<Map<DocumentId, StateRecord>> planWaits) {
+      this.changed = new LinkedHashSet<>(changed);
+      this.planWaits = planWaits;
     }
 
     @Override
     public Batch toBatch() {
+      waits = planWaits.get();
+      changed.addAll(waits.keySet());
       commitNumber = CommitSequence.read(local.store().indexes()).next().current();
       List<IndexRow> rows =
           new ArrayList<>(new ChangeLog(local.store().indexes()).listAgain(changed));
@@ -61,12 +95,15 @@ public final class Reevaluator {
           .flatMap(document -> local.name(document).stream())
           .map(name -> new PurgeIndex.Target(name.scope(), name.documentId()))
           .forEach(target -> rows.addAll(local.arrivals().deletions(target)));
-      return new Batch(List.of(), List.of(), rows, List.of());
+      return new Batch(List.of(), List.of(), rows, List.copyOf(waits.values()));
     }
 
     /** The first event makes a view read all changed documents, so all are reloaded first. */
     @Override
     public void publish() {
+      if (!waits.isEmpty()) {
+        gate.invalidate();
+      }
       changed.forEach(publisher::reload);
       for (DocumentId document : changed) {
         local

@@ -6,6 +6,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.Scheduler.Cancellation;
 import dev.pleach.port.Store;
 import dev.pleach.port.Ticker;
 import dev.pleach.replica.ReplicaOptions;
@@ -48,7 +49,7 @@ public record StandaloneCommitter(
     var publisher =
         new ChangePublisher(local, histories, documents, pins, gate, new Subscriptions(), events);
     var releaser = new TransactionReleaser(local, gate, pipeline, derived, publisher, jobs);
-    var reevaluator = new Reevaluator(local, documents, pipeline, derived, publisher);
+    var reevaluator = new Reevaluator(local, documents, gate, pipeline, derived, publisher);
     return new StandaloneCommitter(
         local,
         replica,

@@ -42,11 +42,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays the visibility of a transaction until all of its parts have arrived. A document that has
- * received a part of an incomplete transaction <i>waits</i>: readers, views and subscribers see its
- * earlier state. The document's blocks are stored and synced as usual. A {@linkplain
- * HiddenDocuments hidden document} shows no state until this device wants the document again. Must
- * be used only on the engine thread.
+ * Delays the visibility of a transaction until all of its parts have arrived and have effect. A
+ * document that has received a part of an incomplete transaction <i>waits</i>: readers, views and
+ * subscribers see its earlier state. The document's blocks are stored and synced as usual. A
+ * {@linkplain HiddenDocuments hidden document} shows no state until this device wants the document
+ * again. Must be used only on the engine thread.
  *
  * <p>Each waiting document has a state record named {@code held/} plus the document id in
  * hexadecimal. The value is the start of the wait in milliseconds since 1970 (8 bytes), followed by
@@ -67,6 +67,7 @@ public final class TransactionGate {
   private final Scopes scopes;
   private final HistoryReader histories;
   private final DocumentCache documents;
+  private final StoredParts storedParts;
 
   private final Map<DocumentId, WaitState> waiting = new HashMap<>();
   private TransactionDependencies dependencies = new TransactionDependencies();
@@ -113,6 +114,7 @@ public final class TransactionGate {
     this.scopes = scopes;
     this.histories = histories;
     this.documents = documents;
+    this.storedParts = new StoredParts(local, histories);
     this.clock = clock;
     this.maySync = maySync;
   }
@@ -135,6 +137,11 @@ public final class TransactionGate {
   /** Returns true if some document waits for a part. */
   public boolean isAwaited(TransactionMarker.Dependency part) {
     return !isEmpty() && !dependencies.lacking(part).isEmpty();
+  }
+
+  /** Returns true if a waiting document refers to a document. */
+  boolean isReferenced(DocumentId document) {
+    return !isEmpty() && dependencies.referencedDocuments().contains(document);
   }
 
   public TransactionSequenceLock sequenceLock() {
@@ -229,7 +236,7 @@ public final class TransactionGate {
       writeBatches.forEach(writeBatch -> writes.putAll(writeBatch.documentWrites()));
     }
     Predicate<TransactionMarker.Dependency> isMissing =
-        dependency -> !isSatisfiedBy(writes, dependency) && isMissing(dependency);
+        dependency -> isMissingOrRevoked(dependency, writes);
     List<DocumentId> changed = new ArrayList<>();
     writes.forEach(
         (id, write) -> {
@@ -278,6 +285,10 @@ public final class TransactionGate {
   private StateRecord startWaiting(DocumentId document, WaitState wait) {
     waiting.put(document, wait);
     waitingScopes = Optional.empty();
+    return toRecord(document, wait);
+  }
+
+  private static StateRecord toRecord(DocumentId document, WaitState wait) {
     byte[] heads = wait.visibleVersion().digests();
     ByteBuffer value = ByteBuffer.allocate(Long.BYTES + heads.length);
     return StateRecord.put(
@@ -370,7 +381,7 @@ public final class TransactionGate {
           for (TransactionMarker.Part part : required) {
             var dependency = new TransactionMarker.Dependency(part, outside.author());
             lacking.forEach(
-                document -> dependencies.add(document, dependency, isMissing(dependency)));
+                document -> dependencies.add(document, dependency, isMissingOrRevoked(dependency)));
           }
         });
     return planRelease(List.of(), changed);
@@ -382,6 +393,43 @@ public final class TransactionGate {
     return planRelease(List.of(), documents);
   }
 
+  /**
+   * Returns the records of the documents that must wait because stored blocks have lost or gained
+   * effect. The caller must write the records, and then call {@link #invalidate}.
+   */
+  Map<DocumentId, StateRecord> planWaits(
+      List<DocumentId> changed, Predicate<Block> wasListed, Set<Cid> checked) {
+    var split = new SplitTransactions(local, histories, this, checked);
+    for (DocumentId document : changed) {
+      try {
+        local.name(document).ifPresent(name -> split.check(name, wasListed));
+      } catch (CorruptDataException e) {
+        LOG.debug("the transactions of document {} cannot be read: {}", document, e.getMessage());
+      }
+    }
+    Map<DocumentId, StateRecord> records = new LinkedHashMap<>();
+    split
+        .visibleVersions()
+        .forEach(
+            (id, heads) -> {
+              long since =
+                  Optional.ofNullable(waiting().get(id))
+                      .map(WaitState::sinceMillis)
+                      .orElseGet(clock::millis);
+              records.put(
+                  id,
+                  toRecord(
+                      id, new WaitState(local.name(id).map(DocumentName::scope), since, heads)));
+            });
+    return records;
+  }
+
+  /** Returns the blocks that the wait of a document hides. */
+  List<Block> waitingBlocks(DocumentId document) {
+    WaitState wait = waiting().get(document);
+    return wait == null ? List.of() : blocksAfter(document, wait.visibleVersion());
+  }
+
   /** Reads the dependencies again at the next use, because blocks have lost or gained effect. */
   void invalidate() {
     isStale = true;
@@ -391,7 +439,7 @@ public final class TransactionGate {
   Change planExpiry() {
     List<DocumentId> all = new ArrayList<>(waiting().keySet());
     List.copyOf(dependencies.referencedDocuments())
-        .forEach(document -> dependencies.onDocumentChanged(document, this::isMissing));
+        .forEach(document -> dependencies.onDocumentChanged(document, this::isMissingOrRevoked));
     return planRelease(all.stream().filter(this::isWaitOver).toList(), all);
   }
 
@@ -447,7 +495,7 @@ public final class TransactionGate {
       List<Block> blocks = blocksAfter(document, wait.visibleVersion());
       for (TransactionMarker.Dependency dependency :
           local.name(document).map(name -> dependenciesOf(name, blocks)).orElse(List.of())) {
-        dependencies.add(document, dependency, isMissing(dependency));
+        dependencies.add(document, dependency, isMissingOrRevoked(dependency));
       }
     } catch (CorruptDataException e) {
       LOG.debug(
@@ -481,17 +529,27 @@ public final class TransactionGate {
     return histories.access(name.scope()).revokedBlocks(List.copyOf(all));
   }
 
-  private static boolean isSatisfiedBy(
-      Map<DocumentId, WriteBatch.DocumentWrite> writes, TransactionMarker.Dependency dependency) {
+  boolean isMissingOrRevoked(TransactionMarker.Dependency dependency) {
+    return isMissingOrRevoked(dependency, Map.of());
+  }
+
+  private boolean isMissingOrRevoked(
+      TransactionMarker.Dependency dependency, Map<DocumentId, WriteBatch.DocumentWrite> writes) {
     WriteBatch.DocumentWrite write = writes.get(dependency.part().document());
-    return write != null && write.seq(dependency.author()) >= dependency.part().seq();
+    boolean isPending = write != null && write.seq(dependency.author()) >= dependency.part().seq();
+    return (!isPending && isMissing(dependency))
+        || (storedParts.isRevoked(dependency, write == null ? List.of() : write.blocks())
+            && isExpected(dependency.part()));
   }
 
   boolean isMissing(TransactionMarker.Dependency dependency) {
     TransactionMarker.Part part = dependency.part();
+    return isExpected(part) && local.rows().seq(part.document(), dependency.author()) < part.seq();
+  }
+
+  private boolean isExpected(TransactionMarker.Part part) {
     return scopes.find(part.scope()).isPresent()
-        && !local.tombstones().isErased(part.scope(), part.document())
-        && local.rows().seq(part.document(), dependency.author()) < part.seq();
+        && !local.tombstones().isErased(part.scope(), part.document());
   }
 
   /** Returns an uncached copy of a document at earlier heads. */

@@ -35,7 +35,7 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
   private final ChangePublisher publisher;
   private final JobRunner.Handle expiryCheck;
 
-  /** Releases the documents whose part of a transaction was revoked. */
+  /** Releases the documents whose transaction has lost or gained effect. */
   private final JobRunner.Handle rightsCheck;
 
   public TransactionReleaser(
@@ -109,7 +109,8 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
   public void changed(ChangeEvent change) {
     if (change.isRemoval()) {
       releaseExpired();
-    } else if (change.cause() == ChangeCause.REEVALUATED && gate.contains(change.document())) {
+    } else if (change.cause() == ChangeCause.REEVALUATED
+        && (gate.contains(change.document()) || gate.isReferenced(change.document()))) {
       rightsCheck.start();
     }
   }

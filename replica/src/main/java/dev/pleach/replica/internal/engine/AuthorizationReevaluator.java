@@ -8,6 +8,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.member.Accounts;
+import dev.pleach.dag.member.ContentKey;
 import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Seen;
@@ -19,6 +20,7 @@ import dev.pleach.replica.Problem;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.commit.Reevaluator;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -29,11 +31,13 @@ import dev.pleach.replica.internal.store.StoreSchema;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -62,13 +66,13 @@ final class AuthorizationReevaluator {
   private final Scopes scopes;
   private final ReplicaEvents events;
 
-  private final Consumer<List<DocumentId>> reevaluate;
+  private final Reevaluator reevaluator;
   private final Function<ScopeId, BackgroundJob> reauthorizePurges;
 
   /**
    * Creates an idle instance.
    *
-   * @param reevaluate merges documents again and notifies their subscribers and views
+   * @param reevaluator merges documents again and notifies their subscribers and views
    * @param reauthorizePurges returns the job that checks the purge records of a scope
    */
   AuthorizationReevaluator(
@@ -76,7 +80,7 @@ final class AuthorizationReevaluator {
       LocalStore local,
       Scopes scopes,
       ReplicaEvents events,
-      Consumer<List<DocumentId>> reevaluate,
+      Reevaluator reevaluator,
       Function<ScopeId, BackgroundJob> reauthorizePurges) {
     this.reauthorizePurges = reauthorizePurges;
     this.jobs = jobs;
@@ -84,7 +88,7 @@ final class AuthorizationReevaluator {
     this.scopes = scopes;
     this.events = events;
 
-    this.reevaluate = reevaluate;
+    this.reevaluator = reevaluator;
   }
 
   /** One reevaluation, from the previous state of the log to the current state. */
@@ -95,7 +99,8 @@ final class AuthorizationReevaluator {
       MemberState now,
       List<Cid> heads,
       MissingKeys missingKeys,
-      List<ScopeId> scopes) {
+      List<ScopeId> scopes,
+      Set<Cid> checkedParts) {
 
     /**
      * Returns an author's previously authorized blocks. An author who was unknown had write access
@@ -136,10 +141,7 @@ final class AuthorizationReevaluator {
 
   void reevaluateIfNeeded(LocalMemberLog log) {
     events.notifyListeners(listener -> listener.memberLogChanged(log.database()));
-    Set<DocumentId> undecrypted = log.drainUndecrypted();
-    if (!undecrypted.isEmpty()) {
-      reevaluate.accept(List.copyOf(undecrypted));
-    }
+    reevaluateUndecrypted(log);
     List<Cid> heads = log.log().heads();
     List<Cid> evaluatedHeads = readEvaluatedHeads(recordName(log));
     MissingKeys missingKeys =
@@ -150,7 +152,7 @@ final class AuthorizationReevaluator {
     MemberState before =
         log.log().knows(evaluatedHeads) ? log.log().at(evaluatedHeads) : log.log().at(List.of());
     MemberState now = log.state();
-    Run all = new Run(log, authors(before), before, now, heads, missingKeys, List.of());
+    Run all = new Run(log, authors(before), before, now, heads, missingKeys, List.of(), Set.of());
     List<ScopeId> affected =
         scopes(log).stream()
             .filter(
@@ -158,7 +160,29 @@ final class AuthorizationReevaluator {
                     missingKeys.scopesWithNewKeys().contains(scope)
                         || authors(now).stream().anyMatch(author -> all.differs(author, scope)))
             .toList();
-    start(new Run(log, all.knownAuthors(), before, now, heads, missingKeys, affected));
+    start(
+        new Run(
+            log, all.knownAuthors(), before, now, heads, missingKeys, affected, new HashSet<>()));
+  }
+
+  /** A block gains effect when its key arrives, and its transaction marker becomes readable. */
+  private void reevaluateUndecrypted(LocalMemberLog log) {
+    Map<DocumentId, Set<Integer>> undecrypted = log.drainUndecrypted();
+    if (!undecrypted.isEmpty()) {
+      reevaluator.reevaluate(
+          List.copyOf(undecrypted.keySet()),
+          new HashSet<>(),
+          block -> {
+            ScopeId scope = local.name(block.document()).orElseThrow().scope();
+            OptionalInt key = ContentKey.idOf(block);
+            boolean hasNewKey =
+                key.isPresent()
+                    && undecrypted.getOrDefault(block.document(), Set.of()).contains(key.getAsInt())
+                    && log.keys().has(scope, key.getAsInt());
+            return !hasNewKey
+                && scopes.access(scope).visibleWrites(block.author()).names(block.cid());
+          });
+    }
   }
 
   /** Returns the record that lets a scope catch up with its member log when it is joined again. */
@@ -193,7 +217,16 @@ final class AuthorizationReevaluator {
     List<Cid> heads = readEvaluatedHeads(record);
     MemberState before = log.log().at(log.log().knows(heads) ? heads : List.of());
     MissingKeys none = MissingKeys.of(log, List.of(), local.store());
-    Run run = new Run(log, authors(before), before, log.state(), heads, none, List.of(scope));
+    Run run =
+        new Run(
+            log,
+            authors(before),
+            before,
+            log.state(),
+            heads,
+            none,
+            List.of(scope),
+            new HashSet<>());
     BackgroundJob finish =
         () -> {
           if (scopes.find(scope).isPresent()) {
@@ -255,7 +288,14 @@ final class AuthorizationReevaluator {
     if (!found.isEmpty()) {
       LOG.info(
           "merging {} documents again because their authorized blocks have changed", found.size());
-      reevaluate.accept(found);
+      Map<AuthorId, Seen> before = new HashMap<>();
+      reevaluator.reevaluate(
+          found,
+          run.checkedParts(),
+          block ->
+              before
+                  .computeIfAbsent(block.author(), author -> run.before(author, id))
+                  .names(block.cid()));
       reportRevokedLocalWrites(id, found);
     }
     return page.size() < PAGE_SIZE

@@ -141,6 +141,7 @@ public final class Engine {
   private final OrphanBuffer orphans;
   private final Replicators replicators;
   private final PeerLinks links;
+  private final UnconfirmedScopes unconfirmed;
   private final BlockReceiver receiver;
   private final QuotaEnforcer quotas;
   private final ChunkTable chunks;
@@ -192,7 +193,7 @@ public final class Engine {
         new DerivedRows(documents, histories, gate, views, compactor::snapshotCacheDeletes);
     var publisher =
         new ChangePublisher(local, histories, documents, pins, gate, subscriptions, events);
-    var reevaluator = new Reevaluator(local, documents, pipeline, derived, publisher);
+    var reevaluator = new Reevaluator(local, documents, gate, pipeline, derived, publisher);
     releaser = new TransactionReleaser(local, gate, pipeline, derived, publisher, jobs);
     committer = newCommitter(derived, publisher, reevaluator);
     commits = new LocalCommitQueue(executor, options, documents, local, scopes, author, committer);
@@ -206,13 +207,13 @@ public final class Engine {
     fetches = new ChunkFetcher(executor, chunks);
     partial = newPartialSync();
     links = newPeerLinks(clocks);
+    unconfirmed = newUnconfirmedScopes();
     syncState = newSyncState();
 
     // Members, erasure and purging.
     purges = newPurgeService();
     authorization =
-        new AuthorizationReevaluator(
-            jobs, local, scopes, events, reevaluator::reevaluate, purges::reauthorize);
+        new AuthorizationReevaluator(jobs, local, scopes, events, reevaluator, purges::reauthorize);
     members = newMembershipChangeHandler();
     rules = new RuleChangeHandler(jobs, local, scopes, events, reevaluator::reevaluate);
     erasures = newErasureApplier();
@@ -224,11 +225,17 @@ public final class Engine {
     List.of(new ResyncTrigger(executor, links), compactor, members, erasures)
         .forEach(events::addListener);
     purges.listeners().forEach(events::addListener);
-    events.addListener(leaves);
     addFurtherListeners();
   }
 
+  private UnconfirmedScopes newUnconfirmedScopes() {
+    return new UnconfirmedScopes(
+        ports.ticker(), jobs, stored.completeness(), gate, releaser, links);
+  }
+
   private void addFurtherListeners() {
+    events.addListener(leaves);
+    events.addListener(unconfirmed);
     events.addListener(new AccountTasks(jobs, scopes, commits, revocations()));
     events.addListener(rules);
     events.addListener(new AdminTasks(ports, jobs, scopes, links, commits, revocations()));
@@ -503,7 +510,7 @@ public final class Engine {
   }
 
   private boolean maySync(PeerId peer, ScopeId scope) {
-    return links.mayReceiveFrom(peer, scope);
+    return links.mayReceiveFrom(peer, scope) || unconfirmed.awaitConfirmation(peer, scope);
   }
 
   public ReplicaEvents events() {

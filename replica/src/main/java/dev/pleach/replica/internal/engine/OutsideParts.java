@@ -113,6 +113,9 @@ final class OutsideParts implements ReplicaEvents.Listener {
 
   @Override
   public void changed(ChangeEvent change) {
+    if (change.cause() == ChangeCause.REEVALUATED && gate.contains(change.document())) {
+      askSoon();
+    }
     if (change.cause() != ChangeCause.COMMITTED) {
       return;
     }

@@ -6,7 +6,9 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Ticker;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.commit.TransactionMarker;
 import dev.pleach.replica.internal.commit.TransactionReleaser;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
@@ -134,7 +136,8 @@ final class TransactionPeerCheck implements ReplicaEvents.Listener {
 
   /**
    * Returns the peers that are in sync in the scopes of a document and of its missing parts. A peer
-   * that lacks one of these scopes never waits, so its state proves nothing.
+   * that lacks one of these scopes never waits, so its state proves nothing. The same applies to
+   * the author of a revoked part.
    */
   private List<PeerId> decidingPeers(DocumentId document) {
     List<PeerId> peers = new ArrayList<>();
@@ -143,6 +146,10 @@ final class TransactionPeerCheck implements ReplicaEvents.Listener {
         .ifPresent(name -> peers.addAll(peersWithNothingToSend(name.scope(), document)));
     gate.scopesOfMissingParts(document)
         .forEach(scope -> peers.retainAll(peersWithNothingToSend(scope, document)));
+    for (TransactionMarker.Dependency missing : gate.missingParts(document)) {
+      ScopeAccess access = histories.access(missing.part().scope());
+      peers.removeIf(peer -> access.showsRevokedWrites(peer.key(), missing.author()));
+    }
     return peers;
   }
 

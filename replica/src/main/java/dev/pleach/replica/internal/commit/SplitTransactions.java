@@ -1,0 +1,118 @@
+package dev.pleach.replica.internal.commit;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Frontier;
+import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.store.LocalStore;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Finds the transactions that a change of rights has left incomplete, and the versions at which
+ * their documents must wait. Must be used only on the engine thread, and for one change.
+ */
+final class SplitTransactions {
+  private final LocalStore local;
+  private final HistoryReader histories;
+  private final TransactionGate gate;
+  private final StoredParts parts;
+  private final Set<Cid> checked;
+  private final Map<DocumentId, List<Block>> cachedHistories = new HashMap<>();
+  private final Map<Cid, List<Block>> cachedTransactions = new HashMap<>();
+  private final Map<DocumentId, Set<Cid>> hidden = new TreeMap<>();
+
+  SplitTransactions(
+      LocalStore local, HistoryReader histories, TransactionGate gate, Set<Cid> checked) {
+    this.checked = checked;
+    this.local = local;
+    this.histories = histories;
+    this.gate = gate;
+    this.parts = new StoredParts(local, histories);
+  }
+
+  /**
+   * Checks the transactions whose part in a document has lost or gained effect.
+   *
+   * @param wasListed tests whether a block and its earlier chain had effect before the change
+   */
+  void check(DocumentName name, Predicate<Block> wasListed) {
+    for (Block changed : parts.withChangedEffect(name, wasListed)) {
+      if (!checked.contains(changed.cid()) && !TransactionMarker.partsIn(changed).isEmpty()) {
+        List<Block> transaction = parts.reachableFrom(changed);
+        transaction.forEach(part -> checked.add(part.cid()));
+        if (transaction.stream()
+            .flatMap(part -> TransactionMarker.dependenciesIn(part).stream())
+            .anyMatch(gate::isMissingOrRevoked)) {
+          hide(transaction);
+        }
+      }
+    }
+  }
+
+  /**
+   * Hides parts, their descendants, and the transactions of those descendants. Hides nothing if
+   * this device has written one of the blocks, because a user's own writes must stay visible.
+   */
+  private void hide(List<Block> transaction) {
+    Map<Cid, Block> found = new HashMap<>();
+    Set<Cid> queued = new HashSet<>();
+    transaction.forEach(part -> queued.add(part.cid()));
+    Deque<Block> next = new ArrayDeque<>(transaction);
+    while (!next.isEmpty()) {
+      Block part = next.remove();
+      if (found.containsKey(part.cid())
+          || hidden.getOrDefault(part.document(), Set.of()).contains(part.cid())
+          || !parts.hasEffect(part)) {
+        continue;
+      }
+      ScopeAccess access = histories.access(part.document());
+      for (Block block : cachedHistories.computeIfAbsent(part.document(), histories::read)) {
+        if (block.cid().equals(part.cid()) || block.links().stream().anyMatch(found::containsKey)) {
+          if (access.isLocalAuthor(block.author())) {
+            return;
+          }
+          found.put(block.cid(), block);
+          if (queued.add(block.cid())) {
+            cachedTransactions
+                .computeIfAbsent(block.cid(), any -> parts.reachableFrom(block))
+                .stream()
+                .filter(other -> queued.add(other.cid()))
+                .forEach(next::add);
+          }
+        }
+      }
+    }
+    found.forEach(
+        (cid, block) -> hidden.computeIfAbsent(block.document(), any -> new HashSet<>()).add(cid));
+  }
+
+  /** Returns the heads that stay visible in each document that must wait. */
+  Map<DocumentId, Frontier> visibleVersions() {
+    Map<DocumentId, Frontier> versions = new TreeMap<>();
+    hidden.forEach(
+        (document, blocks) -> {
+          gate.waitingBlocks(document).forEach(block -> blocks.add(block.cid()));
+          Set<Cid> heads = new TreeSet<>();
+          for (Block block : local.blocks().history(document)) {
+            if (!blocks.contains(block.cid())) {
+              block.links().forEach(heads::remove);
+              heads.add(block.cid());
+            }
+          }
+          versions.put(document, Frontier.of(List.copyOf(heads)));
+        });
+    return versions;
+  }
+}
