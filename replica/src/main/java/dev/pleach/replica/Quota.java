@@ -23,7 +23,7 @@ public interface Quota {
    * admit them although the quota is full, or else the space is never freed.
    *
    * @param bytesToBeFreed the total {@link Block#length} of the stored blocks that the purge will
-   *     replace with stubs
+   *     replace with stubs, and of the purge records that the purge may supersede
    */
   default boolean admitsBeforePurge(List<Block> blocks, long bytesToBeFreed) {
     return admits(blocks);

@@ -145,6 +145,34 @@ class PurgeRegressionTest {
   }
 
   @Test
+  void secondPurge_ofTheSameCommit_reachesFullHost() {
+    TestNetwork.run(
+        1,
+        network -> {
+          TestDevice ann = network.device("ann");
+          HostTerms terms =
+              new HostTerms(
+                  (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)), 4_000, 1);
+          TestDevice host = network.device("host").onStart(pleach -> pleach.hostFor(terms));
+          Database database = ann.pleach().createDatabase();
+          database
+              .createCollection("notes")
+              .insertOne(Document.of("_id", "note", "pin", "first pin", "rank", 0));
+          database.hostAt(host.address().text(), "ann");
+          purgeAfter(ann, Update.set("rank", 1));
+          network.settle();
+
+          network.disconnectAll();
+          purgeAfter(ann, Update.set("pin", "x".repeat(5_000)));
+          network.heal();
+          network.settle();
+
+          assertThat(host.waitingFor()).isEmpty();
+          assertThat(notes(host).findById("note")).isEqualTo(notes(ann).findById("note"));
+        });
+  }
+
+  @Test
   void awaitPeers_forPurgedCommit_isConfirmed() {
     TestNetwork.run(
         1,

@@ -195,8 +195,7 @@ final class PurgeChecks {
       checkAbsent(
           secrets,
           secret -> text.contains(secret) || device.diskContains(secret),
-          "the disk of " + device,
-          Optional.empty());
+          "the disk of " + device);
     }
     if (run.has(Feature.FOLDER)) {
       List<Block> blocks =
@@ -205,7 +204,7 @@ final class PurgeChecks {
               copy.peer().database().scope(copy.location().collection()));
       String text = plaintext(copy, originals, blocks);
       requireReadable(copy, text, "the folder");
-      checkAbsent(secrets, text::contains, "the folder", Optional.empty());
+      checkAbsent(secrets, text::contains, "the folder");
     }
   }
 
@@ -220,20 +219,12 @@ final class PurgeChecks {
         () -> "the search does not find the live secret of " + copy.location() + " on " + place);
   }
 
-  private void checkAbsent(
-      List<String> secrets, Predicate<String> isPresent, String place, Optional<Cause> cause) {
+  private void checkAbsent(List<String> secrets, Predicate<String> isPresent, String place) {
     for (String secret : secrets) {
-      if (isPresent.test(secret)) {
-        run.fail(
-            Invariant.PURGED_IS_GONE,
-            cause.or(
-                () ->
-                    Cause.PURGE_AFTER_REVOKED_PURGE.when(
-                        place.endsWith("host")
-                            && run.model.purges.stream()
-                                .anyMatch(one -> run.rights.hasLostAdminRole(one.author())))),
-            "the purged " + secret + " is on " + place);
-      }
+      run.check(
+          !isPresent.test(secret),
+          Invariant.PURGED_IS_GONE,
+          () -> "the purged " + secret + " is on " + place);
     }
   }
 

@@ -21,6 +21,7 @@ import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -132,17 +133,18 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
         .orElse(0);
   }
 
-  /** Returns the size of the originals that the pending purge records of a document list. */
+  /**
+   * Returns the size of the originals and records that the pending purges of a document replace.
+   */
   private long bytesToBeFreed(PurgeIndex.Target target) {
+    List<PurgeIndex.Entry> entries = local.purges().entries(target);
     List<PurgeIndex.Entry> pending =
-        local.purges().entries(target).stream()
-            .filter(entry -> entry.state() == PurgeIndex.State.PENDING)
-            .toList();
+        entries.stream().filter(entry -> entry.state() == PurgeIndex.State.PENDING).toList();
     if (pending.isEmpty()) {
       return 0;
     }
-    if (!pending.equals(measuredRecords)) {
-      long[] bytes = {0};
+    if (!entries.equals(measuredRecords)) {
+      long[] bytes = {entries.stream().mapToLong(entry -> sizeIfReplaced(entry, pending)).sum()};
       local
           .blocks()
           .forEachPage(
@@ -158,10 +160,27 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
                   bytes[0] += isListed ? block.length() : 0;
                 }
               });
-      measuredRecords = pending;
+      measuredRecords = entries;
       measuredBytes = bytes[0];
     }
     return measuredBytes;
+  }
+
+  /**
+   * Returns the size of a record whose rows a pending record repeats, and otherwise 0. After the
+   * first purge of a block, the remaining values of the block are in such a record.
+   */
+  private long sizeIfReplaced(PurgeIndex.Entry entry, List<PurgeIndex.Entry> pending) {
+    PurgeRecord record = local.purges().record(entry).orElse(null);
+    if (record == null) {
+      return 0;
+    }
+    boolean isReplaced =
+        pending.stream()
+            .filter(other -> !other.equals(entry) && other.heights().overlaps(entry.heights()))
+            .flatMap(other -> local.purges().record(other).stream())
+            .anyMatch(other -> !Collections.disjoint(other.keys(), record.keys()));
+    return isReplaced ? record.block().length() : 0;
   }
 
   @Override
