@@ -18,8 +18,9 @@ public interface ConflictHandler {
    * Returns the merged value, of any type that a {@link Document} accepts.
    *
    * @param base the value in the latest version that both sides had seen, or the result of this
-   *     handler if the version has a conflict. Empty if the field had no value, if the value is
-   *     purged, or if the base cannot be determined, as inside a list
+   *     handler if the version has a conflict. Empty if the field had no value, and inside a list.
+   *     If the base is purged, the handler is called with an empty base and with each value as the
+   *     base, and the conflict stays unless all results are equal
    * @param ours the winning value of the conflict, which another device may have written. With more
    *     than two values, later calls receive the result of the previous call
    * @param theirs a concurrent value

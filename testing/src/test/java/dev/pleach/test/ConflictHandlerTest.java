@@ -266,6 +266,102 @@ class ConflictHandlerTest {
     assertValuesAfterSync(List.of(json("[1, 2]")));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"[9]|[1]|[2,9]", "9|1|2"})
+  void purgedBase_leavesTheConflictUnlessTheHandlerIgnoresTheBase(String versions) {
+    List<Value> written = Stream.of(versions.split("\\|")).map(ConflictHandlerTest::json).toList();
+    set(ann, written.get(0));
+    team.network.meet(ann, bob);
+    createConflict(written.get(1), written.get(2));
+    team.collection(ann, "till").purgeHistory(Filter.all());
+
+    resolveOn(
+        ann,
+        (base, ours, theirs) ->
+            Stream.of(ours, theirs)
+                .filter(value -> !base.equals(Optional.of(value)))
+                .max(Sort.ofValues())
+                .orElse(ours));
+    assertValuesAfterSync(written.subList(1, 3));
+
+    resolveOn(bob, MAX);
+    assertValuesAfterSync(List.of(written.get(2)));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "false | false | {\"$set\": {\"tags\": [7]}} | [7,9]",
+        "false | true | {\"$set\": {\"tags\": [7]}} | [7,9]",
+        "true | false | {\"$set\": {\"tags\": [6,7]}} | [7,9]",
+        "true | false | {\"$push\": {\"tags\": 9}} | [9,9]",
+        "true | false | {\"$set\": {\"sum\": 1}} | [9]",
+        "true | true | {\"$set\": {\"sum\": 1}} | [9]"
+      })
+  void list_writtenAfterAnOverriddenDelete_replacesTheEarlierList(
+      boolean hasBobSeenTheList, boolean isInserted, String ofBob, String expected) {
+    Collection till = team.collection(ann, "till");
+    set(ann, List.of(6));
+    if (hasBobSeenTheList) {
+      team.network.meet(ann, bob);
+    }
+    till.deleteOne(Filter.all());
+    update(bob, Update.parse(Document.parse(ofBob)));
+    if (isInserted) {
+      till.insertOne(Document.of("_id", "x", "tags", List.of(9)));
+    } else {
+      till.insertOne(Document.of("_id", "x"));
+      set(ann, List.of(9));
+    }
+
+    register(team.database(ann));
+
+    assertValuesAfterSync(List.of(json(expected)));
+  }
+
+  @Test
+  void purgedBase_withAPurgedFieldName_leavesTheConflict() {
+    set(ann, List.of(9));
+    team.network.meet(ann, bob);
+    update(ann, Update.unset("tags"));
+    team.collection(ann, "till").purgeHistory(Filter.all());
+    createConflict(List.of(1), List.of(2, 9));
+
+    register(team.database(ann));
+
+    assertValuesAfterSync(List.of(json("[1]"), json("[2, 9]")));
+  }
+
+  @Test
+  void purgedList_restoredByAnOverriddenDelete_isNotMerged() {
+    Collection till = team.collection(ann, "till");
+    set(ann, List.of(6));
+    till.deleteOne(Filter.all());
+    till.insertOne(Document.of("_id", "x"));
+    till.purgeHistory(Filter.all());
+    createConflict(List.of(9), List.of(7));
+
+    register(team.database(ann));
+
+    assertValuesAfterSync(List.of(json("[7, 9]")));
+  }
+
+  @Test
+  void purgedList_thatNoWriteHasReplaced_leavesTheConflict() {
+    Collection till = team.collection(ann, "till");
+    set(ann, List.of(6));
+    till.deleteOne(Filter.all());
+    till.insertOne(Document.of("_id", "x"));
+    till.purgeHistory(Filter.all());
+    team.network.pass(Duration.ofSeconds(2));
+    set(bob, List.of(7));
+
+    register(team.database(ann));
+
+    assertValuesAfterSync(List.of(json("[7]"), json("[null]")));
+  }
+
   @Test
   void resolution_ofPurgedValues_isMergedWithAThirdValue() {
     TestDevice cat = team.join("cat");

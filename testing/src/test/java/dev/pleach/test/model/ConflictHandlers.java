@@ -1,6 +1,12 @@
 package dev.pleach.test.model;
 
+import dev.pleach.crdt.Op;
+import dev.pleach.crdt.Payload;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.block.Block;
 import dev.pleach.docdb.Conflict;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Filter;
@@ -8,7 +14,9 @@ import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.Watch;
 import dev.pleach.simulator.SeededRandom;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -56,6 +64,9 @@ final class ConflictHandlers {
               .collection(name)
               .conflicts(Filter.all())
               .filter(conflict -> Set.of(FIELD, TAGS).contains(conflict.path()))
+              .filter(conflict -> !hasPurgedBase(run, peer, name, conflict))
+              .filter(
+                  conflict -> !Exemption.PURGED.covers(run.mayPurge() && hasPurgedTag(conflict)))
               .toList();
       run.check(
           conflicts.isEmpty(),
@@ -64,6 +75,50 @@ final class ConflictHandlers {
     }
     DocumentLocation.ALL.forEach(
         location -> checkTags(run, DocumentView.read(run, peer, location).orElseThrow()));
+  }
+
+  /**
+   * Returns true if a purge has blanked a write of the field that two concurrent writes of the
+   * field had seen. Both handlers need the base, so the conflict must then stay.
+   */
+  private static boolean hasPurgedBase(Run run, Peer peer, String collection, Conflict conflict) {
+    DocumentId id = peer.database().collection(collection).documentId(conflict.id());
+    ScopeId scope = peer.database().scope(collection).scopeId();
+    List<Block> history = run.ask(peer, replica -> replica.history(id));
+    Map<Cid, List<Block>> versions = new HashMap<>();
+    List<Block> purged = new ArrayList<>();
+    for (Block block : history) {
+      List<List<Value>> written =
+          valuesOf(run.recorder.original(scope, block.cid()), conflict.path());
+      if (!written.isEmpty()) {
+        versions.put(block.cid(), PurgeChecks.ancestors(history, List.of(block.cid())));
+      }
+      if (!written.equals(valuesOf(block, conflict.path()))) {
+        purged.add(block);
+      }
+    }
+    for (List<Block> ours : versions.values()) {
+      for (List<Block> theirs : versions.values()) {
+        if (!ours.containsAll(theirs)
+            && !theirs.containsAll(ours)
+            && purged.stream().anyMatch(base -> ours.contains(base) && theirs.contains(base))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean hasPurgedTag(Conflict conflict) {
+    return conflict.path().equals(TAGS)
+        && conflict.values().stream().anyMatch(list -> elements(list).contains(Value.NULL));
+  }
+
+  private static List<List<Value>> valuesOf(Block block, String field) {
+    return Payload.of(block).ops().stream()
+        .filter(op -> op.container().key().equals(Optional.of(Value.of(field))))
+        .map(Op::values)
+        .toList();
   }
 
   /**
@@ -122,10 +177,55 @@ final class ConflictHandlers {
             .anyMatch(losing -> !elements(losing).contains(tag)));
   }
 
+  /**
+   * Returns true if a list lacks a tag because of a delete, and another user has concurrently
+   * written the tag after receiving the same delete. The base of the two lists lacks the tag.
+   */
+  private static boolean isAddedAgain(Run run, Edit adder, Edit remover, Set<Edit> sets) {
+    Value tag = tagOf(adder.write.orElseThrow());
+    return run.model.replacedTags.get(remover.write.orElseThrow()).stream()
+            .noneMatch(seen -> elements(seen).contains(tag))
+        && sets.stream()
+            .filter(remover::isConcurrentWith)
+            .filter(
+                edit ->
+                    edit.write.filter(write -> run.model.tags.get(write).contains(tag)).isPresent())
+            .flatMap(edit -> edit.past.stream())
+            .anyMatch(
+                one ->
+                    one.kind == Edit.Kind.DELETE
+                        && one.past.contains(adder)
+                        && remover.past.contains(one));
+  }
+
+  /**
+   * Returns true if a delete and a purge have removed a list that a concurrent edit would restore.
+   */
+  private static boolean isPurgedAfterDelete(Run run, DocumentView view, Edit adder) {
+    Value tag = tagOf(adder.write.orElseThrow());
+    return Exemption.PURGED.covers(
+        view.expected().ofKind(Edit.Kind.DELETE).anyMatch(delete -> delete.past.contains(adder))
+            && run.ask(view.peer(), replica -> replica.history(view.document().id())).stream()
+                .filter(block -> block.isStub() && block.cid().equals(adder.cid))
+                .anyMatch(
+                    stub ->
+                        valuesOf(stub, TAGS).stream().noneMatch(values -> values.contains(tag))));
+  }
+
   /** Checks that each tag is present unless a user has set a list without the tag. */
   private static void checkTags(Run run, DocumentView view) {
     Expectation expected = view.expected();
     List<Value> shown = view.shown().flatMap(one -> one.list(TAGS)).orElse(List.of());
+    // A conflict with a purged base stays, and then one of its values must show each change.
+    List<List<Value>> lists = new ArrayList<>(List.of(shown));
+    view
+        .peer()
+        .find(view.location().collection())
+        .orElseThrow()
+        .conflicts(view.location().id(), TAGS)
+        .stream()
+        .skip(1)
+        .forEach(losing -> lists.add(elements(losing)));
     Set<Edit> sets =
         Ledger.select(
             expected.edits,
@@ -144,31 +244,15 @@ final class ConflictHandlers {
               || run.rights.isContested(adder))) {
         continue; // An undo, or a handler that did not see the revoked tag, has set the whole list.
       }
-      if (shown.contains(tag)
+      if (lists.stream().allMatch(list -> list.contains(tag))
           ? removers.stream()
               .filter(expected::isInEffect)
+              .filter(remover -> !isAddedAgain(run, adder, remover, later))
               .anyMatch(remover -> !isOverwrittenAsConflict(run, tag, remover, later))
-          : removers.isEmpty()) {
-        Optional<Cause> cause =
-            new MergeCauses(expected, run)
-                .of(adder)
-                .or(
-                    () ->
-                        Cause.PURGED_BASE.when(
-                            !removers.isEmpty()
-                                && run.recorder.targets().contains(adder.document.id())))
-                .or(
-                    () ->
-                        Cause.TAG_BEFORE_DELETE.when(
-                            !removers.isEmpty()
-                                && removers.stream()
-                                    .allMatch(
-                                        remover ->
-                                            remover.past.stream()
-                                                .anyMatch(
-                                                    one ->
-                                                        one.kind == Edit.Kind.DELETE
-                                                            && one.past.contains(adder)))));
+          : removers.isEmpty()
+              && lists.stream().noneMatch(list -> list.contains(tag))
+              && !isPurgedAfterDelete(run, view, adder)) {
+        Optional<Cause> cause = new MergeCauses(expected, run).of(adder);
         run.fail(
             removers.isEmpty() ? Invariant.DURABILITY : Invariant.STAYS_REMOVED,
             cause,

@@ -78,7 +78,7 @@ enum Invariant {
   BACKUP_RESTORES,
   /** Every device can read each attachment that a document names. */
   ATTACHMENTS_READABLE,
-  /** No conflict remains in a field that has a conflict handler. */
+  /** No conflict remains in a field that has a conflict handler, unless an input is purged. */
   CONFLICTS_RESOLVED,
   /** The devices stop writing when the application makes no edits. */
   SETTLES,

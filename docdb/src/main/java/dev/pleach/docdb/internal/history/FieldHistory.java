@@ -32,6 +32,11 @@ final class FieldHistory {
   private final Map<Cid, Integer> indexes = new HashMap<>();
   private final BitSet edits = new BitSet();
   private final BitSet resolutions = new BitSet();
+  private final BitSet deletes = new BitSet();
+  private final BitSet stubs = new BitSet();
+
+  /** The writes that discard the earlier content of the field. */
+  private final BitSet replacements = new BitSet();
 
   /** Classifies the blocks of a document, which must be in topological order. */
   FieldHistory(Path path, List<Block> blocks, Set<Cid> excluded) {
@@ -40,6 +45,7 @@ final class FieldHistory {
     this.keys = path.steps().stream().<Value>map(Value::of).toList();
     for (int i = 0; i < blocks.size(); i++) {
       indexes.put(blocks.get(i).cid(), i);
+      stubs.set(i, blocks.get(i).isStub());
       if (!excluded.contains(blocks.get(i).cid())) {
         classify(i, Payload.of(blocks.get(i)));
       }
@@ -56,13 +62,20 @@ final class FieldHistory {
               && depth.getAsInt() == keys.size()
               && payload.ops().stream().noneMatch(FieldHistory::isRevertMarker);
       (isResolution ? resolutions : edits).set(block);
+      replacements.set(block, payload.ops().stream().anyMatch(this::clearsField));
     }
+    deletes.set(
+        block, payload.ops().stream().anyMatch(op -> clearsField(op) && targetOf(op).isEmpty()));
+  }
+
+  private boolean clearsField(Op op) {
+    return (op.kind() == OpKind.REMOVE || op.kind() == OpKind.CLEAR)
+        && startsWith(keys, targetOf(op));
   }
 
   private boolean writesField(Op op) {
     List<Value> target = targetOf(op);
-    boolean removes = op.kind() == OpKind.REMOVE || op.kind() == OpKind.CLEAR;
-    return startsWith(target, keys) || (removes && !target.isEmpty() && startsWith(keys, target));
+    return startsWith(target, keys) || (clearsField(op) && !target.isEmpty());
   }
 
   private static List<Value> targetOf(Op op) {
@@ -99,6 +112,19 @@ final class FieldHistory {
     return withAncestors(head);
   }
 
+  /**
+   * Returns the version of an edit, or for a resolution the version of the merged writes. A
+   * resolution may follow a delete that none of these writes had seen.
+   */
+  BitSet versionSeenByUsers(int write) {
+    BitSet version = versionOf(write);
+    if (!resolutions.get(write)) {
+      return version;
+    }
+    version.clear(write);
+    return withAncestors(writesIn(version));
+  }
+
   private BitSet withAncestors(BitSet heads) {
     BitSet version = copyOf(heads);
     for (int i = version.length() - 1; i >= 0; i--) {
@@ -113,6 +139,24 @@ final class FieldHistory {
 
   BitSet writesIn(BitSet version) {
     return intersection(version, union(edits, resolutions));
+  }
+
+  /** Returns the writes that were deleted with the document, and then replaced by another write. */
+  BitSet replacedAfterDelete(BitSet writes) {
+    BitSet earlierDeletes = intersection(deletes, ancestorsOf(intersection(writes, replacements)));
+    // A stub may write the field under a purged name.
+    return intersection(union(writes, stubs), ancestorsOf(earlierDeletes));
+  }
+
+  private BitSet ancestorsOf(BitSet heads) {
+    BitSet parents = new BitSet();
+    for (int head : indexesIn(heads)) {
+      blocks.get(head).links().stream()
+          .filter(indexes::containsKey)
+          .map(indexes::get)
+          .forEach(parents::set);
+    }
+    return withAncestors(parents);
   }
 
   Set<Cid> writeIds() {

@@ -22,10 +22,28 @@ final class FieldMerger {
   /** A conflicting value, and a version that the writer of the value had seen. */
   private record Branch(Value value, BitSet version) {}
 
+  /** Thrown if the result of the handler depends on an unknown base. */
+  private static final class UnknownBaseException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    UnknownBaseException() {
+      super(
+          "the result of the handler depends on a base value that is purged or too costly to find;"
+              + " write the field, or use Update.resolve");
+    }
+  }
+
+  /**
+   * The value of the field in a common version. A known base is empty if the field had no value.
+   */
+  private record Base(boolean isKnown, Optional<Value> value) {
+    static final Base UNKNOWN = new Base(false, Optional.empty());
+  }
+
   private final Path path;
   private final FieldHistory history;
   private final ValidatedConflictHandler handler;
-  private final Map<BitSet, Optional<Value>> bases = new HashMap<>();
+  private final Map<BitSet, Base> bases = new HashMap<>();
   private int replays;
 
   FieldMerger(Path path, FieldHistory history, ValidatedConflictHandler handler) {
@@ -47,22 +65,69 @@ final class FieldMerger {
     if (!resolutions.isEmpty() && (values.size() > 1 || history.hasOutdatedResolution(version))) {
       DocumentState edited = replay(version, resolutions);
       // After a purge, only the resolutions may still represent the edits that they have replaced.
-      if (edited.snapshot().exists() && !edited.lacksPurgedContent(path)) {
+      if (edited.snapshot().exists()
+          && (!edited.lacksPurgedContent(path) || lacksOnlyReplacedContent(version, resolutions))) {
         values = valuesIn(edited);
         writes.andNot(resolutions);
       }
     }
-    return values.size() < 2
-        ? values.stream().findFirst()
-        : branchesOf(values, latestWriters(writes)).stream()
-            .reduce(this::mergePair)
-            .map(Branch::value);
+    if (values.size() < 2) {
+      return values.stream().findFirst();
+    }
+    List<Branch> writers = latestWriters(writes);
+    List<Value> inputs = withoutReplacedLists(values, writers, version, writes);
+    if (inputs.stream().anyMatch(FieldMerger::hasNullElement) && state.lacksPurgedContent(path)) {
+      throw new IllegalStateException(
+          "a conflicting list has purged elements; write the field, or use Update.resolve");
+    }
+    return branchesOf(inputs, writers).stream().reduce(this::mergePair).map(Branch::value);
+  }
+
+  /**
+   * Removes the losing lists that a later write has replaced. An overridden delete restores such a
+   * list, because the later write could only remove the elements that were visible.
+   */
+  private List<Value> withoutReplacedLists(
+      List<Value> values, List<Branch> writers, BitSet version, BitSet writes) {
+    BitSet replaced = history.replacedAfterDelete(writes);
+    if (replaced.isEmpty()) {
+      return values;
+    }
+    BitSet skipped = history.writesIn(version);
+    skipped.andNot(writes);
+    skipped.or(replaced);
+    List<Value> remaining = valuesIn(replay(version, skipped));
+    return values.stream()
+        .filter(
+            value ->
+                value.equals(values.get(0))
+                    || !(value instanceof Value.ListValue)
+                    || remaining.contains(value)
+                    || writers.stream().anyMatch(writer -> writer.value().equals(value)))
+        .toList();
+  }
+
+  private boolean lacksOnlyReplacedContent(BitSet version, BitSet resolutions) {
+    BitSet edits = history.writesIn(version);
+    edits.andNot(resolutions);
+    BitSet replaced = history.replacedAfterDelete(edits);
+    return !replaced.isEmpty()
+        && !replay(version, FieldHistory.union(replaced, resolutions)).lacksPurgedContent(path);
+  }
+
+  /** Returns true for a list that may have purged elements, which are read as null. */
+  private static boolean hasNullElement(Value value) {
+    return value instanceof Value.ListValue list && list.values().contains(Value.NULL);
   }
 
   private Branch mergePair(Branch ours, Branch theirs) {
-    Optional<Value> base = baseAt(FieldHistory.intersection(ours.version(), theirs.version()));
+    Base base = baseAt(FieldHistory.intersection(ours.version(), theirs.version()));
     return new Branch(
-        handler.merge(base, ours.value(), theirs.value()),
+        base.isKnown()
+            ? handler.merge(base.value(), ours.value(), theirs.value())
+            : handler
+                .mergeWithUnknownBase(ours.value(), theirs.value())
+                .orElseThrow(UnknownBaseException::new),
         FieldHistory.union(ours.version(), theirs.version()));
   }
 
@@ -82,7 +147,8 @@ final class FieldMerger {
       // A commit that only edits the winning value of a conflict has not caused the conflict.
       if (values.size() < 2) {
         superseded.or(version);
-        values.forEach(value -> writers.add(new Branch(value, version)));
+        BitSet seen = history.versionSeenByUsers(i);
+        values.forEach(value -> writers.add(new Branch(value, seen)));
       }
     }
     return writers.size() < 2 ? List.of() : writers;
@@ -117,23 +183,25 @@ final class FieldMerger {
    * visible list gets all new elements, and the other list contains no edit.
    */
   private boolean isUnchangedList(Value value, BitSet common) {
-    return value instanceof Value.ListValue && baseAt(common).equals(Optional.of(value));
+    return value instanceof Value.ListValue && baseAt(common).value().equals(Optional.of(value));
   }
 
-  private Optional<Value> baseAt(BitSet version) {
+  private Base baseAt(BitSet version) {
     if (!bases.containsKey(version) && replays < REPLAYS_MAX) {
       bases.put(version, computeBase(version));
     }
-    return bases.getOrDefault(version, Optional.empty());
+    return bases.getOrDefault(version, Base.UNKNOWN);
   }
 
-  private Optional<Value> computeBase(BitSet version) {
+  private Base computeBase(BitSet version) {
     DocumentState state = replay(version, new BitSet());
     try {
-      return state.lacksPurgedContent(path) ? Optional.empty() : merge(version, state);
+      return state.lacksPurgedContent(path) ? Base.UNKNOWN : new Base(true, merge(version, state));
+    } catch (UnknownBaseException e) {
+      return Base.UNKNOWN;
     } catch (RuntimeException e) {
       // A handler that rejects the values of a former conflict can still merge the current values.
-      return Optional.empty();
+      return new Base(true, Optional.empty());
     }
   }
 

@@ -6,6 +6,7 @@ import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.value.JsonText;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A conflict handler that was commutative, associative and idempotent on all combinations of
@@ -40,6 +41,18 @@ public final class ValidatedConflictHandler {
 
   Value merge(Optional<Value> base, Value ours, Value theirs) {
     return ValueConverter.of(handler.merge(base, ours, theirs));
+  }
+
+  /**
+   * Returns the result for an empty base, or empty if the result changes when either value is the
+   * base. Such a handler needs the real base to tell which side has made a change.
+   */
+  Optional<Value> mergeWithUnknownBase(Value ours, Value theirs) {
+    Value merged = merge(Optional.empty(), ours, theirs);
+    boolean ignoresBase =
+        Stream.of(ours, theirs)
+            .allMatch(base -> merge(Optional.of(base), ours, theirs).equals(merged));
+    return ignoresBase ? Optional.of(merged) : Optional.empty();
   }
 
   private void validate(Optional<Value> base, List<Value> values) {
