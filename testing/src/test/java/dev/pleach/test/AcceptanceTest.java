@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
@@ -60,6 +61,28 @@ class AcceptanceTest {
       team.network.meet(bob, team.ann);
       assertThat(team.sum(team.ann, "till")).isEqualTo(60);
       assertThat(bob.pleach().pendingRemovals()).isEmpty();
+    }
+  }
+
+  @Test
+  void evictedWrite_onlyOnARemovedAdmin_arrivesAfterAGrantOfTheRelayRole() {
+    try (Team team = new Team(true)) {
+      TestDevice bob = team.join("bob", Role.ADMIN, "*");
+      TestDevice cat = team.join("cat");
+      team.collection(cat, "till").insertOne(Document.of("_id", "of cat"));
+      team.database(cat).evictCollection("till");
+      team.network.meet(cat, bob);
+      team.collection(bob, "till").insertOne(Document.of("_id", "of bob"));
+      team.database(team.ann).members().revoke("bob");
+      team.connect();
+      assertThat(team.collection(team.ann, "till").findById("of cat")).isEmpty();
+      assertThat(team.database(bob).evictCollection("till", UnsentChanges.KEEP)).isFalse();
+
+      team.database(team.ann).members().grant("bob", Role.RELAY, List.of());
+      team.network.settle();
+
+      assertThat(team.collection(team.ann, "till").findById("of cat")).isPresent();
+      assertThat(team.collection(team.ann, "till").findById("of bob")).isEmpty();
     }
   }
 
