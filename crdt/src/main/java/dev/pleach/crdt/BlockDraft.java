@@ -126,7 +126,12 @@ final class BlockDraft {
   void requireRange(Path path, int index, int count, int size) {
     if (index < 0 || count < 0 || index > size || count > size - index) {
       throw fail(
-          path, "index " + index + " and count " + count + " are out of range for size " + size);
+          path,
+          "index "
+              + index
+              + (count == 0 ? " is" : " and count " + count + " are")
+              + " out of range for size "
+              + size);
     }
   }
 
@@ -266,7 +271,7 @@ final class BlockDraft {
   private static String invalidStepMessage(String step) {
     return "'"
         + step
-        + "' is not an index of the list or a node of the tree, or its parent is not a"
+        + "' is not an index of the list or the id of a node of the tree, or its parent is not a"
         + " container";
   }
 

@@ -100,7 +100,7 @@ public final class DocumentState {
     Optional<Container> parent = visibleContainer(path.parent());
     return parent.isEmpty()
         ? lacksPurgedContent(path.parent())
-        : parent.get().visibleSlot(path.last()).filter(PurgedFields::lacksContent).isPresent();
+        : PurgedFields.lacksContent(parent.get(), path.last());
   }
 
   void collectLive(LiveContent live) {

@@ -136,4 +136,22 @@ final class TextCharacters {
         ? OptionalInt.of(unit.fromCodePoints(rope(), ids.indexAfter(id.getAsInt())))
         : OptionalInt.empty();
   }
+
+  int indexAfter(int id) {
+    return text.ids().indexAfter(id);
+  }
+
+  /**
+   * Returns the ascending indexes of the visible characters that some ops have inserted into this
+   * text.
+   */
+  int[] visibleIndexes(List<Long> ops) {
+    TextIds ids = text.ids();
+    return ops.stream()
+        .mapToInt(op -> ids.idOf(op).orElse(-1))
+        .filter(id -> id >= 0 && ids.indexOf(id) < ids.indexAfter(id))
+        .map(ids::indexOf)
+        .sorted()
+        .toArray();
+  }
 }

@@ -41,6 +41,8 @@ final class TextUndo {
   /** The ids of the characters before the step. The array is empty if the ids are unknown. */
   private final int[] idsBefore;
 
+  private final int[] idsCurrent;
+
   /** Null values that remove every mark that an inserted character might inherit. */
   private final SortedMap<String, Value> unmarked = new TreeMap<>(Value.KEY_ORDER);
 
@@ -72,7 +74,7 @@ final class TextUndo {
     before = TextVersion.of(beforeStep);
     current = TextVersion.of(text);
     characters = context.characters(text);
-    int[] idsCurrent = ids(op -> true, current);
+    idsCurrent = ids(op -> true, current);
     int[] idsAfter = ids(context::isInOrBeforeStep, after);
     int[] idsOld = ids(context::isBeforeStep, before);
     // A text that was restored entirely has no op of the step in its history.
@@ -163,20 +165,9 @@ final class TextUndo {
     }
   }
 
-  /**
-   * Writes the ops. A restored character goes directly after the nearest preceding character that
-   * still exists. Marks are written last.
-   */
+  /** Writes the ops. Marks are written last. */
   void write(Target text) {
-    Map<Integer, List<Integer>> restoredAfter = new HashMap<>();
-    int[] fromBefore = Alignment.inverse(toBefore, before.size());
-    for (int i = 0, last = -1; i < fromBefore.length; i++) {
-      if (fromBefore[i] < 0) {
-        restoredAfter.computeIfAbsent(last, any -> new ArrayList<>()).add(i);
-      } else if (toCurrent[fromBefore[i]] >= 0) {
-        last = toCurrent[fromBefore[i]];
-      }
-    }
+    Map<Integer, List<Integer>> restoredAfter = placeRestored();
     int[] fromCurrent = Alignment.inverse(toCurrent, current.size());
     insert(text, restoredAfter.getOrDefault(-1, List.of()));
     int deleted = 0;
@@ -192,6 +183,59 @@ final class TextUndo {
     }
     delete(text, deleted);
     SnapshotWriter.writeMarks(text, marks);
+  }
+
+  /**
+   * Returns the characters to restore, by the current index that they follow. A character goes
+   * after the nearest preceding character that still exists, and after the characters that were
+   * concurrently typed between the two.
+   */
+  private Map<Integer, List<Integer>> placeRestored() {
+    Map<Integer, List<Integer>> restoredAfter = new HashMap<>();
+    int[] fromBefore = Alignment.inverse(toBefore, before.size());
+    int[] fromCurrent = Alignment.inverse(toCurrent, current.size());
+    int last = -1;
+    int next = 0;
+    for (int i = 0; i < fromBefore.length; i++) {
+      if (fromBefore[i] < 0) {
+        int formerIndex =
+            idsBefore.length == 0 ? 0 : characters.orElseThrow().indexAfter(idsBefore[i]);
+        for (;
+            next < formerIndex && (fromCurrent[next] < 0 || toBefore[fromCurrent[next]] < 0);
+            next++) {
+          last = context.isConcurrent(characters.orElseThrow().op(idsCurrent[next])) ? next : last;
+        }
+        restoredAfter.computeIfAbsent(last, any -> new ArrayList<>()).add(i);
+      } else if (toCurrent[fromBefore[i]] >= 0) {
+        last = toCurrent[fromBefore[i]];
+        next = last + 1;
+      }
+    }
+    return restoredAfter;
+  }
+
+  /**
+   * Undoes a step that has only typed characters that are all still visible, without comparing the
+   * texts. Returns false for any other step.
+   */
+  static boolean tryDeleteTyped(
+      UndoContext context, Node after, Node before, Node current, Target text) {
+    int count =
+        after.asText().orElseThrow().rope().length()
+            - before.asText().orElseThrow().rope().length();
+    int[] indexes =
+        context
+            .characters(current)
+            .map(all -> all.visibleIndexes(context.typedOps()))
+            .orElse(new int[0]);
+    if (count == 0 || indexes.length != count) {
+      return false;
+    }
+    for (int i = 0; i < count; i++) {
+      int index = indexes[i] - i;
+      text.emit(ref -> Op.delete(OpKind.DELETE, ref, index, 1));
+    }
+    return true;
   }
 
   private void delete(Target text, int count) {

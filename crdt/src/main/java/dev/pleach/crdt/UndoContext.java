@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * consecutive blocks by one author.
  */
 final class UndoContext {
+  private static final int TYPED_MAX = 1_024;
+
   /** Maps the ops of the undo edit that restore something to the fingerprints of the originals. */
   final Map<OpWriter.OpId, Long> copied = new HashMap<>();
 
@@ -171,5 +173,34 @@ final class UndoContext {
     } else if (node instanceof Node.OfTree tree) {
       tree.items().forEach(item -> collectPaths(path.key(item.id), item.fields));
     }
+  }
+
+  boolean isConcurrent(long op) {
+    return !isInOrBeforeStep(op) && !events.isAncestor(last, Causality.event(op));
+  }
+
+  /**
+   * Returns the ops of the characters that the step has inserted, or none if the step is long, or
+   * has other edits.
+   */
+  List<Long> typedOps() {
+    List<Long> typed = new ArrayList<>();
+    for (int event = first; event <= last; event++) {
+      long op = Causality.op(event, 0);
+      for (Op run :
+          isInOrBeforeStep(op) && !isBeforeStep(op)
+              ? ((Payload) events.op(event)).ops()
+              : List.<Op>of()) {
+        if (run.kind() == OpKind.INSERT_TEXT && typed.size() + run.length() <= TYPED_MAX) {
+          for (int i = 0; i < run.length(); i++) {
+            typed.add(op + i);
+          }
+        } else if (run.kind() != OpKind.TIME && !Blanker.isNonce(run)) {
+          return List.of();
+        }
+        op += run.opCount();
+      }
+    }
+    return typed;
   }
 }

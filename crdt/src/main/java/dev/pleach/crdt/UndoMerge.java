@@ -473,7 +473,9 @@ final class UndoMerge extends ThreeWayMerge {
       }
       text = text.child(() -> OpId.of(string.writtenBy()), ContainerType.TEXT);
     }
-    new TextUndo(context, after, before, current).write(text);
+    if (!TextUndo.tryDeleteTyped(context, after, before, current, text)) {
+      new TextUndo(context, after, before, current).write(text);
+    }
   }
 
   /** Matches list elements by identity, and restored elements by content. */

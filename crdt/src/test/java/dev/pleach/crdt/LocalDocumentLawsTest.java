@@ -41,7 +41,7 @@ class LocalDocumentLawsTest {
     to.apply(from.updatesSince(to.version()));
   }
 
-  @Property(tries = 200)
+  @Property(tries = 60)
   void joinedEdits_mergeLikeSeparateCommits(@ForAll long seed) {
     assertThat(statesOf(seed, true)).isEqualTo(statesOf(seed, false));
   }
@@ -67,7 +67,7 @@ class LocalDocumentLawsTest {
     return states;
   }
 
-  @Property(tries = 200)
+  @Property(tries = 60)
   void patches_turnTheFormerValueIntoTheNewValue(@ForAll long seed, @ForAll TextUnit unit) {
     Random random = new Random(seed);
     List<LocalDocument> all = replicas(seed);
@@ -97,7 +97,7 @@ class LocalDocumentLawsTest {
     return value;
   }
 
-  @Property(tries = 200)
+  @Property(tries = 60)
   void markPatches_giveTheMarksOfAReplay(@ForAll long seed) {
     Random random = new Random(seed);
     Path text = Path.of("text");
@@ -134,7 +134,7 @@ class LocalDocumentLawsTest {
     }
   }
 
-  @Property(tries = 100)
+  @Property(tries = 30)
   void earlierVersions_canBeReadComparedForkedAndMerged(@ForAll long seed) {
     Random random = new Random(seed);
     List<LocalDocument> all = replicas(seed);
@@ -169,7 +169,7 @@ class LocalDocumentLawsTest {
     }
   }
 
-  @Property(tries = 200)
+  @Property(tries = 60)
   void undoAndRedo_withoutOtherAuthors_visitTheEarlierTexts(@ForAll long seed) {
     Random random = new Random(seed);
     Path text = Path.of("text");

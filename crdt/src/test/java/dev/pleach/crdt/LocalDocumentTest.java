@@ -369,4 +369,16 @@ class LocalDocumentTest {
     }
     assertThat(bob.read().string(TEXT)).contains("hedgerow");
   }
+
+  @Example
+  void undo_ofADeletion_keepsAConcurrentInsertionInPlace() {
+    ann.edit(editor -> editor.insertText(TEXT, 0, "hello world"));
+    LocalDocument bob = ann.fork();
+    UndoHistory undo = ann.enableUndo(1);
+    ann.edit(editor -> editor.deleteText(TEXT, 0, 11));
+    bob.edit(editor -> editor.insertText(TEXT, 6, "big "));
+    exchange(ann, bob);
+    undo.undo();
+    assertThat(ann.read().string(TEXT)).contains("hello big world");
+  }
 }

@@ -65,7 +65,7 @@ class WorkloadSpeedTest {
 
   @Test
   void settingFields_hasNotRegressed() {
-    assertSpeed(Workload.FIELDS, TypingHistoryGenerator.fields(SIGNED_EDITS), 43, SLOWDOWN_MAX);
+    assertSpeed(Workload.FIELDS, TypingHistoryGenerator.fields(SIGNED_EDITS), 4, SLOWDOWN_MAX);
   }
 
   @Test

@@ -23,28 +23,10 @@ enum Cause {
   EVICTED_TO_REMOVED_MEMBER,
 
   /**
-   * A demotion or a readmission affects only a part of a transaction, or a later listing omits a
-   * transaction.
+   * After a change of rights, an event has a wrong earlier state for a large document that is not
+   * cached or waits for a transaction.
    */
-  REVOKED_PART,
-
-  /** A conflict handler keeps a removed tag, because a purge has removed the base value. */
-  PURGED_BASE,
-
-  /**
-   * A conflict handler keeps a tag from before an overridden delete, although a later write has set
-   * the list without the tag.
-   */
-  TAG_BEFORE_DELETE,
-
-  /**
-   * A device that joins or is readmitted shows a part of a transaction before it syncs the
-   * collection of another part.
-   */
-  PART_BEFORE_JOIN,
-
-  /** A host keeps a purged value after an earlier purge of the document was revoked. */
-  PURGE_AFTER_REVOKED_PURGE;
+  STATE_BEFORE_REVOCATION;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

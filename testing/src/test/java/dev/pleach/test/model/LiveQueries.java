@@ -65,10 +65,15 @@ final class LiveQueries {
 
   private void changed(ChangeEvent event) {
     Optional<Document> last = Optional.ofNullable(watched.get(event.id()));
-    require(
-        event.before().equals(last),
-        Invariant.EVENT_SEQUENCE,
-        () -> peer + " had " + last + ", and gets " + event);
+    if (!event.before().equals(last)) {
+      boolean isLarge =
+          event.after().or(event::before).flatMap(document -> document.get("padding")).isPresent();
+      run.fail(
+          Invariant.EVENT_SEQUENCE,
+          Cause.STATE_BEFORE_REVOCATION.when(
+              isLarge && !run.ledger.edits(run.rights::isContested).isEmpty()),
+          peer + " had " + last + ", and gets " + event);
+    }
     watched.compute(event.id(), (id, old) -> event.after().orElse(null));
   }
 

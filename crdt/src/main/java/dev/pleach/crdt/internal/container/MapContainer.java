@@ -328,4 +328,12 @@ final class MapContainer extends Container {
         ? Optional.ofNullable(slots.get(key.value()))
         : Optional.empty();
   }
+
+  /** Returns the slot of a key that ops have addressed only by its token. */
+  Optional<Slot> unnamedSlot(String key) {
+    return causality
+        .purges()
+        .nameTokens()
+        .map(tokens -> unnamedSlots.get(PurgedKeys.placeholderOf(tokens.tokenOf(Value.of(key)))));
+  }
 }

@@ -4,10 +4,18 @@ package dev.pleach.crdt.internal.container;
 public final class PurgedFields {
   private PurgedFields() {}
 
-  /** Returns true if any value of a slot would contain content that a purge has removed. */
-  public static boolean lacksContent(Slot slot) {
+  /** Returns true if a purge has removed the key of a field, or content of one of its values. */
+  public static boolean lacksContent(Container parent, String step) {
     LiveContent live = new LiveContent();
-    slot.collectLive(live);
+    parent.visibleSlot(step).ifPresent(slot -> slot.collectLive(live));
+    if (parent instanceof MapContainer map) {
+      map.unnamedSlot(step)
+          .ifPresent(
+              slot -> {
+                live.addPurged(slot.isVisible());
+                slot.collectLive(live);
+              });
+    }
     return live.lacksPurgedContent();
   }
 }

@@ -115,7 +115,7 @@ public final class TextIds {
    * Returns the current index of a character. For a deleted character, returns the index of the
    * next visible character.
    */
-  int indexOf(int id) {
+  public int indexOf(int id) {
     return walker().visibleBefore(id, false);
   }
 
