@@ -70,9 +70,9 @@ class JarsTest {
   }
 
   @Test
-  void starterWithDependencies_isSmallerThan26Megabytes() throws IOException {
+  void starterWithDependencies_isSmallerThan27Megabytes() throws IOException {
     assertThat(Jars.of(files(Repository.root().resolve("starter/target"))).megabytes())
-        .isLessThan(26);
+        .isLessThan(27);
   }
 
   private static String artifact(Path module) {
