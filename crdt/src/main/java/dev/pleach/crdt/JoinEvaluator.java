@@ -3,10 +3,8 @@ package dev.pleach.crdt;
 import dev.pleach.crdt.internal.graph.IntList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -22,9 +20,6 @@ final class JoinEvaluator<T, O> {
   /** For each needed event, the last event of this batch that needs its value. */
   private final Map<Integer, Integer> lastUses = new HashMap<>();
 
-  /** The new events that follow all earlier events, and therefore start from the current value. */
-  private final Set<Integer> followAll = new HashSet<>();
-
   JoinEvaluator(JoinCrdt<T, O> crdt, Joined<T> state, Events<O> all) {
     this.crdt = crdt;
     this.state = state;
@@ -35,8 +30,8 @@ final class JoinEvaluator<T, O> {
     int[] planned = plan(from);
     state.recordBatch(all.size() - from, planned.length - (all.size() - from), all.size());
     for (int event : planned) {
-      T before = followAll.contains(event) ? state.value : crdt.initial();
-      for (int parent : neededParents(event)) {
+      T before = crdt.initial();
+      for (int parent : parentsOf(event)) {
         before =
             crdt.join()
                 .apply(
@@ -61,17 +56,11 @@ final class JoinEvaluator<T, O> {
   private int[] plan(int from) {
     IntList planned = new IntList();
     for (int event = from; event < all.size(); event++) {
-      for (int i = 0; i < all.parentCount(event); i++) {
-        state.heads.remove(all.parent(event, i));
-      }
-      if (state.heads.isEmpty()) {
-        followAll.add(event);
-      }
-      state.heads.add(event);
+
       planned.add(event);
     }
     for (int i = 0; i < planned.size(); i++) {
-      for (int parent : neededParents(planned.get(i))) {
+      for (int parent : parentsOf(planned.get(i))) {
         if (parent < from && !lastUses.containsKey(parent)) {
           T cached = state.cached(parent);
           if (cached == null) {
@@ -88,18 +77,10 @@ final class JoinEvaluator<T, O> {
     return sorted;
   }
 
-  /**
-   * Omits a parent that is an ancestor of another parent, because the later value contains the
-   * earlier value.
-   */
-  private int[] neededParents(int event) {
-    int[] parents =
-        IntStream.range(0, followAll.contains(event) ? 0 : all.parentCount(event))
-            .map(i -> all.parent(event, i))
-            .distinct()
-            .toArray();
-    return Arrays.stream(parents)
-        .filter(parent -> Arrays.stream(parents).noneMatch(other -> all.isAncestor(parent, other)))
+  private int[] parentsOf(int event) {
+    return IntStream.range(0, all.parentCount(event))
+        .map(i -> all.parent(event, i))
+        .distinct()
         .toArray();
   }
 }

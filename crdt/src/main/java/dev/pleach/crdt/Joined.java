@@ -1,10 +1,8 @@
 package dev.pleach.crdt;
 
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +27,6 @@ public final class Joined<T> {
   private final Map<Integer, T> chainEnds = new LinkedHashMap<>();
   private int capacity = CAPACITY_MIN;
   private long recomputed;
-  final Set<Integer> heads = new HashSet<>();
 
   T value;
 
