@@ -9,7 +9,6 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.history.DocumentUpdates;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -17,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -243,7 +243,7 @@ final class BlockGraph {
               block.author(),
               block.seq(),
               block.links(),
-              time > 1 ? Optional.of(Instant.ofEpochSecond(time)) : Optional.empty(),
+              time > 1 ? OptionalLong.of(time) : OptionalLong.empty(),
               CommitMessage.find(Payload.of(block))));
     }
     return Collections.unmodifiableList(commits);

@@ -10,7 +10,6 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.history.DocumentUpdates;
-import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +19,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +55,7 @@ public final class LocalDocument {
 
   private @Nullable UndoHistory undo;
   private TextUnit unit = TextUnit.CODE_POINT;
-  private Supplier<Instant> clock = () -> Instant.EPOCH;
+  private LongSupplier clock = () -> 0;
   private int recordings;
   private boolean isEditing;
 
@@ -182,9 +181,10 @@ public final class LocalDocument {
    * Sets the clock of this instance and its forks, and returns this document. Commits then have a
    * time, and the later of two concurrent values wins.
    *
-   * @param now returns the current time, such as {@code Instant::now}
+   * @param now returns the milliseconds since 1970-01-01T00:00Z, such as {@code
+   *     System::currentTimeMillis}
    */
-  public LocalDocument useClock(Supplier<Instant> now) {
+  public LocalDocument useClock(LongSupplier now) {
     clock = Objects.requireNonNull(now);
     return this;
   }
@@ -251,12 +251,12 @@ public final class LocalDocument {
       return change.getAsBoolean();
     }
     DocumentSnapshot before = read();
-    writer.state().causality().recording = ++recordings;
+    writer.state().causality().setRecording(++recordings);
     try {
       return change.getAsBoolean();
     } finally {
       DocumentSnapshot after = read();
-      writer.state().causality().recording = 0;
+      writer.state().causality().setRecording(0);
       listeners.publish(before, after);
     }
   }
@@ -331,7 +331,7 @@ public final class LocalDocument {
 
   /** Makes an edit without notifying or recording. Returns true if the edit has written an op. */
   boolean write(Optional<String> message, Consumer<DocumentEditor> change) {
-    DocumentEditor editor = newEditor().writtenAt(clock.get().getEpochSecond());
+    DocumentEditor editor = newEditor().writtenAt(clock.getAsLong() / 1_000);
     isEditing = true;
     try {
       if (isEmpty()) {

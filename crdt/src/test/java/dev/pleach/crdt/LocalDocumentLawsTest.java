@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.dag.Value;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -51,7 +50,7 @@ class LocalDocumentLawsTest {
     List<LocalDocument> all = replicas(seed);
     List<Value> states = new ArrayList<>();
     for (int turn = 1; turn < 25; turn++) {
-      Instant now = Instant.ofEpochSecond(100L * turn);
+      long now = 100_000L * turn;
       LocalDocument one = all.get(random.nextInt(3)).useClock(() -> now);
       for (int i = random.nextInt(20); i > 0; i--) {
         edit(one, random);

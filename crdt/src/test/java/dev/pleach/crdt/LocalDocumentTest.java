@@ -11,7 +11,6 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.BlockFields;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.history.DocumentUpdates;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -239,10 +238,9 @@ class LocalDocumentTest {
 
   @Example
   void history_listsAuthorsTimesAndMessages() {
-    ann.useClock(() -> Instant.ofEpochSecond(1_000));
+    ann.useClock(() -> 1_000_000);
     IntStream.range(0, 50).forEach(i -> ann.edit(editor -> editor.insertText(TEXT, i, "x")));
-    ann.useClock(() -> Instant.ofEpochSecond(1_005))
-        .edit("Kürzen", editor -> editor.deleteText(TEXT, 0, 49));
+    ann.useClock(() -> 1_005_000).edit("Kürzen", editor -> editor.deleteText(TEXT, 0, 49));
 
     List<DocumentCommit> commits = LocalDocument.load(ann.save(), random::nextBytes).history();
 
@@ -250,7 +248,7 @@ class LocalDocumentTest {
     assertThat(commits)
         .extracting(commit -> commit.message().orElse(""))
         .containsExactly("", "", "Kürzen");
-    assertThat(commits.get(2).time()).contains(Instant.ofEpochSecond(1_005));
+    assertThat(commits.get(2).time()).hasValue(1_005);
     assertThat(ann.readAt(commits.get(1).version()).string(TEXT)).contains("x".repeat(50));
   }
 

@@ -427,8 +427,8 @@ public final class TextContainer extends SequenceContainer {
   }
 
   private void record(int index, int deleted, CharSequence inserted) {
-    RopeEdit previous = recordedIn == causality.recording ? edits : null;
-    recordedIn = causality.recording;
+    RopeEdit previous = recordedIn == causality.recording() ? edits : null;
+    recordedIn = causality.recording();
     edits =
         recordedIn == 0
             ? null

@@ -39,10 +39,7 @@ public final class Causality {
 
   private Events<?> events;
 
-  /**
-   * While this number is not 0, the snapshot of a text lists the edits since the number was set.
-   */
-  public int recording;
+  private int recording;
 
   /** The event that may still get more ops and another CID, or -1. */
   private int openEvent = -1;
@@ -346,5 +343,16 @@ public final class Causality {
       first[i] = first[i - 1] + runs.get(i - 1).opCount();
     }
     return first;
+  }
+
+  /**
+   * While this number is not 0, the snapshot of a text lists the edits since the number was set.
+   */
+  public int recording() {
+    return recording;
+  }
+
+  public void setRecording(int number) {
+    recording = number;
   }
 }
