@@ -50,7 +50,17 @@ public final class RopeBuilder {
   public void delete(int index, int count) {
     Buffer buffer = bufferFor(index, count, -count);
     int typed = Math.min(buffer.count, buffer.index + buffer.count - index);
-    buffer.text.setLength(buffer.text.offsetByCodePoints(buffer.text.length(), -typed));
+    // TeaVM's offsetByCodePoints cannot count backwards.
+    int end = buffer.text.length();
+    for (int i = 0; i < typed; i++) {
+      end -=
+          end > 1
+                  && Character.isSurrogatePair(
+                      buffer.text.charAt(end - 2), buffer.text.charAt(end - 1))
+              ? 2
+              : 1;
+    }
+    buffer.text.setLength(end);
     buffer.count -= typed;
     buffer.replaced += count - typed;
     buffer.index = Math.min(buffer.index, index);
