@@ -18,7 +18,17 @@ public final class StoreFormat {
   private static final String WITH_SMALL_DOCUMENTS =
       PREFIX + "6 (this store needs a later release)";
 
+  private static final String WITH_CHECKPOINTS = PREFIX + "7 (this store needs a later release)";
+
   private StoreFormat() {}
+
+  /**
+   * Returns the record to include in every batch that stores a checkpoint or a pack summary.
+   * Earlier releases would not delete these rows.
+   */
+  public static StateRecord checkpointRecord() {
+    return StateRecord.put(WITH_CHECKPOINTS, new byte[] {7});
+  }
 
   /** Returns the record to include in every batch that releases of format 3 would misread. */
   public static StateRecord record() {
@@ -49,12 +59,13 @@ public final class StoreFormat {
     boolean isKnown =
         record.equals(WITH_PACKS)
             || record.equals(WITH_STUBS)
-            || record.equals(WITH_SMALL_DOCUMENTS);
+            || record.equals(WITH_SMALL_DOCUMENTS)
+            || record.equals(WITH_CHECKPOINTS);
     if (record.startsWith(PREFIX) && !isKnown) {
       throw new StoreException(
           "the store has the record '"
               + record
-              + "', and this release reads formats up to 6: use the release that wrote it");
+              + "', and this release reads formats up to 7: use the release that wrote it");
     }
     return isKnown;
   }

@@ -45,6 +45,8 @@ public final class StoreSchema {
     /** Cache: the merged states of long documents. */
     public static final String SNAPSHOTS = "shown";
 
+    public static final String CHECKPOINTS = "checkpoint";
+
     /** The tips of each document. */
     public static final String TIPS = "tip";
 
