@@ -1,5 +1,6 @@
 package dev.pleach.crdt;
 
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.container.BlockApplier;
 import dev.pleach.crdt.internal.container.Container;
 import dev.pleach.crdt.internal.container.LiveContent;
@@ -230,5 +231,11 @@ public final class DocumentState {
 
   private BlockApplier ops() {
     return new BlockApplier(root, ContainerRef.ROOT);
+  }
+
+  void transfer(StateCodec codec) {
+    applied = codec.transfer(applied);
+    causality.transfer(codec);
+    root.transfer(codec);
   }
 }

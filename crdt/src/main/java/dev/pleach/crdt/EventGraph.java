@@ -1,8 +1,11 @@
 package dev.pleach.crdt;
 
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.CidIndex;
 import dev.pleach.crdt.internal.graph.IntList;
 import dev.pleach.crdt.internal.graph.PagedList;
+import dev.pleach.crdt.internal.graph.Segment;
+import dev.pleach.crdt.internal.graph.SegmentList;
 import dev.pleach.crdt.internal.graph.VersionVector;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
@@ -14,6 +17,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
@@ -48,27 +52,6 @@ public final class EventGraph<O> implements Events<O> {
   private static final int BACK = 2;
   private static final int WIDTH = 3;
 
-  /**
-   * Consecutive events of one chain that have the same op count, where every event after the first
-   * has its {@code back} as its only parent.
-   *
-   * @param position the position of the first event in the chain
-   * @param lamport the Lamport number of the first event
-   * @param parents the parents of the first event other than its {@code back}
-   * @param otherChainsVector the version vector of the events for the other chains
-   */
-  private record Segment(
-      int chain,
-      int position,
-      long lamport,
-      int opCount,
-      int[] parents,
-      VersionVector otherChainsVector) {
-    long lamportAt(int at) {
-      return lamport + (long) (at - position) * opCount;
-    }
-  }
-
   /** The newest chain of each author. */
   private final Map<AuthorId, Integer> authors = new HashMap<>();
 
@@ -78,9 +61,16 @@ public final class EventGraph<O> implements Events<O> {
   private final Map<Digest, int[]> nonEventBlocks = new HashMap<>();
 
   private PagedList<O> ops = new PagedList<>();
-  private int[] events = new int[4 * WIDTH];
-  private Segment[] segments = new Segment[4];
-  private int segmentCount;
+  private IntList events = new IntList();
+  private SegmentList segments = new SegmentList();
+
+  /**
+   * The number of events that were restored from a checkpoint. {@link #cids} and {@link #ops} have
+   * only the later events.
+   */
+  private int restored;
+
+  private @Nullable CheckpointCids restoredCids;
 
   /**
    * The author of each chain. The next two fields store, for each chain, the first bytes of the
@@ -128,7 +118,7 @@ public final class EventGraph<O> implements Events<O> {
     if (loader == null) {
       return;
     }
-    for (; releasedEnd < size; releasedEnd++) {
+    for (; releasedEnd < ops.size(); releasedEnd++) {
       ops.clear(releasedEnd);
       if (releasedEnd > 0 && releasedEnd % PagedList.PAGE_LENGTH == 0) {
         ops.releasePage(releasedEnd / PagedList.PAGE_LENGTH - 1);
@@ -167,7 +157,7 @@ public final class EventGraph<O> implements Events<O> {
     if (!extendsChain) {
       // Only this case needs a lookup. A block that extends the end of a chain must be new, because
       // no event has that back yet.
-      int existing = authors.containsKey(block.author()) ? cids.find(block.cid()) : -1;
+      int existing = authors.containsKey(block.author()) ? indexOf(block.cid()) : -1;
       if (existing >= 0) {
         return existing;
       }
@@ -178,18 +168,15 @@ public final class EventGraph<O> implements Events<O> {
     int position = extendsChain ? chainPosition(back) + 1 : 0;
     int segment =
         extendsChain && extendsSegment(block, segment(back), position)
-            ? events[WIDTH * back + SEGMENT]
+            ? events.get(WIDTH * back + SEGMENT)
             : startSegment(block, back, position);
     boolean isBackOnlyParent =
-        segments[segment].position < position || segments[segment].parents.length == 0;
+        segments.get(segment).position() < position || segments.get(segment).parents().length == 0;
     int event = size++;
-    if (WIDTH * event == events.length) {
-      events = Arrays.copyOf(events, 2 * events.length);
-    }
-    events[WIDTH * event + SEGMENT] = segment;
-    events[WIDTH * event + POSITION] = position;
-    events[WIDTH * event + BACK] = back >= 0 && isBackOnlyParent ? back : -2 - back;
-    chainEnds.set(segments[segment].chain, event);
+    events.add(segment);
+    events.add(position);
+    events.add(back >= 0 && isBackOnlyParent ? back : -2 - back);
+    chainEnds.set(segments.get(segment).chain(), event);
     cids.add(block.cid());
     ops.add(op);
     lastAuthor = block.author();
@@ -208,18 +195,16 @@ public final class EventGraph<O> implements Events<O> {
     if (back.isEmpty() || size == 0) {
       return -1;
     }
-    if (block.author().equals(lastAuthor) && cids.matches(size - 1, back.get())) {
+    if (block.author().equals(lastAuthor) && hasId(size - 1, back.get())) {
       return size - 1;
     }
     Integer chain = authors.get(block.author());
-    return chain != null && cids.matches(chainEnds.get(chain), back.get())
-        ? chainEnds.get(chain)
-        : -1;
+    return chain != null && hasId(chainEnds.get(chain), back.get()) ? chainEnds.get(chain) : -1;
   }
 
   private static boolean extendsSegment(Block block, Segment segment, int position) {
     return block.parents().isEmpty()
-        && block.opCount() == segment.opCount
+        && block.opCount() == segment.opCount()
         && block.lamport() == segment.lamportAt(position);
   }
 
@@ -231,7 +216,7 @@ public final class EventGraph<O> implements Events<O> {
     int[] parentEvents =
         nonEventBlocks.isEmpty() ? requireAll(block.parents()) : parentEvents(block, back);
     int chain = position > 0 ? chain(back) : startChain(block.author());
-    return addSegment(
+    return segments.add(
         new Segment(
             chain,
             position,
@@ -255,7 +240,7 @@ public final class EventGraph<O> implements Events<O> {
   }
 
   private Segment segment(int event) {
-    return segments[events[WIDTH * event + SEGMENT]];
+    return segments.get(events.get(WIDTH * event + SEGMENT));
   }
 
   private void skip(int event) {
@@ -294,7 +279,7 @@ public final class EventGraph<O> implements Events<O> {
     return isNonEventBlock(block.cid())
         || (findChainEnd(block) < 0
             && authors.containsKey(block.author())
-            && cids.find(block.cid()) >= 0);
+            && indexOf(block.cid()) >= 0);
   }
 
   private boolean isNonEventBlock(Cid block) {
@@ -326,7 +311,7 @@ public final class EventGraph<O> implements Events<O> {
   }
 
   private int require(Cid link) {
-    int event = cids.findLink(link);
+    int event = withRestored(cids.findLink(link), link);
     if (event < 0) {
       throw new IllegalStateException("block " + link + " is not in the graph");
     }
@@ -351,7 +336,7 @@ public final class EventGraph<O> implements Events<O> {
 
   /** Returns the version vector of the event for all chains other than its own. */
   VersionVector otherChainsVector(int event) {
-    return segment(event).otherChainsVector;
+    return segment(event).otherChainsVector();
   }
 
   @Override
@@ -361,7 +346,7 @@ public final class EventGraph<O> implements Events<O> {
 
   @Override
   public O op(int event) {
-    O op = event < releasedEnd ? null : ops.get(event);
+    O op = event - restored < releasedEnd ? null : ops.get(event - restored);
     return op != null ? op : loader == null ? ops.get(event) : load(event, loader);
   }
 
@@ -383,17 +368,19 @@ public final class EventGraph<O> implements Events<O> {
 
   @Override
   public int opCount(int event) {
-    return segment(event).opCount;
+    return segment(event).opCount();
   }
 
   @Override
   public Cid id(int event) {
-    return cids.get(event);
+    return event >= restored
+        ? cids.get(event - restored)
+        : Objects.requireNonNull(restoredCids).get(event);
   }
 
   @Override
   public OptionalInt find(Cid id) {
-    int event = cids.find(id);
+    int event = indexOf(id);
     return event < 0 ? OptionalInt.empty() : OptionalInt.of(event);
   }
 
@@ -409,17 +396,17 @@ public final class EventGraph<O> implements Events<O> {
 
   @Override
   public int parentCount(int event) {
-    int back = events[WIDTH * event + BACK];
-    return back >= 0 ? 1 : segment(event).parents.length + (back < -1 ? 1 : 0);
+    int back = events.get(WIDTH * event + BACK);
+    return back >= 0 ? 1 : segment(event).parents().length + (back < -1 ? 1 : 0);
   }
 
   @Override
   public int parent(int event, int index) {
-    int back = events[WIDTH * event + BACK];
+    int back = events.get(WIDTH * event + BACK);
     if (back >= 0) {
       return back;
     }
-    int[] parentEvents = segment(event).parents;
+    int[] parentEvents = segment(event).parents();
     return index < parentEvents.length ? parentEvents[index] : -2 - back;
   }
 
@@ -430,18 +417,20 @@ public final class EventGraph<O> implements Events<O> {
 
   @Override
   public int chain(int event) {
-    return segment(event).chain;
+    return segment(event).chain();
   }
 
   @Override
   public int chainPosition(int event) {
-    return events[WIDTH * event + POSITION];
+    return events.get(WIDTH * event + POSITION);
   }
 
   @Override
   public int known(int event, int chain) {
     Segment segment = segment(event);
-    return segment.chain == chain ? chainPosition(event) + 1 : segment.otherChainsVector.get(chain);
+    return segment.chain() == chain
+        ? chainPosition(event) + 1
+        : segment.otherChainsVector().get(chain);
   }
 
   @Override
@@ -452,7 +441,7 @@ public final class EventGraph<O> implements Events<O> {
     }
     int byPrefix = Long.compare(chainPrefixes[chain(event)], chainPrefixes[chain(otherEvent)]);
     int byAuthor = byPrefix != 0 ? byPrefix : author(event).compareTo(author(otherEvent));
-    return byAuthor != 0 ? byAuthor : cids.get(event).compareTo(cids.get(otherEvent));
+    return byAuthor != 0 ? byAuthor : id(event).compareTo(id(otherEvent));
   }
 
   /** Returns an independent graph with the same events. The two graphs share the op objects. */
@@ -467,18 +456,18 @@ public final class EventGraph<O> implements Events<O> {
     copy.cids = cids.copy();
     copy.nonEventBlocks.putAll(nonEventBlocks);
     copy.ops = ops.copy();
-    copy.events = events.clone();
-    copy.segments = segments.clone();
-    copy.segmentCount = segmentCount;
+    copy.events = events.copy();
+    copy.segments = segments.copy();
+    copy.restored = restored;
+    copy.restoredCids = restoredCids;
     copy.chainAuthors.addAll(chainAuthors);
     copy.chainPrefixes = chainPrefixes.clone();
     copy.chainEnds = chainEnds.copy();
     copy.size = size;
     copy.lastAuthor = lastAuthor;
-    for (int event = 0; skipped != null && event < size; event++) {
-      if (!counts(event)) {
-        copy.skip(event);
-      }
+    if (skipped != null) {
+      copy.skipped = new BitSet();
+      copy.skipped.or(skipped);
     }
     return copy;
   }
@@ -487,29 +476,24 @@ public final class EventGraph<O> implements Events<O> {
   void replaceLast(Cid cid, int opCount, O op) {
     int event = size - 1;
     Segment old = segment(event);
-    if (old.opCount != opCount) {
-      boolean isFirst = old.position == chainPosition(event);
-      segmentCount -= isFirst ? 1 : 0;
-      events[WIDTH * event + SEGMENT] =
-          addSegment(
+    if (old.opCount() != opCount) {
+      boolean isFirst = old.position() == chainPosition(event);
+      if (isFirst) {
+        segments.removeLast();
+      }
+      events.set(
+          WIDTH * event + SEGMENT,
+          segments.add(
               new Segment(
-                  old.chain,
+                  old.chain(),
                   chainPosition(event),
                   lamport(event),
                   opCount,
-                  isFirst ? old.parents : NO_PARENTS,
-                  old.otherChainsVector));
+                  isFirst ? old.parents() : NO_PARENTS,
+                  old.otherChainsVector())));
     }
     cids.replaceLast(cid);
     ops.setLast(op);
-  }
-
-  private int addSegment(Segment segment) {
-    if (segmentCount == segments.length) {
-      segments = Arrays.copyOf(segments, 2 * segmentCount);
-    }
-    segments[segmentCount] = segment;
-    return segmentCount++;
   }
 
   /**
@@ -528,5 +512,53 @@ public final class EventGraph<O> implements Events<O> {
     int[] sorted = outside.toArray();
     Arrays.sort(sorted);
     return sorted;
+  }
+
+  private int indexOf(Cid cid) {
+    return withRestored(cids.find(cid), cid);
+  }
+
+  /**
+   * Converts an index of {@link #cids} to an event, or searches the restored events if the index is
+   * -1.
+   */
+  private int withRestored(int index, Cid cid) {
+    return index >= 0 ? restored + index : restoredCids == null ? -1 : restoredCids.find(cid);
+  }
+
+  private boolean hasId(int event, Cid cid) {
+    return event >= restored ? cids.matches(event - restored, cid) : id(event).equals(cid);
+  }
+
+  List<Cid> chainEndIds() {
+    return Arrays.stream(chainEnds.toArray()).mapToObj(this::id).toList();
+  }
+
+  boolean hasAuthor(AuthorId author) {
+    return authors.containsKey(author);
+  }
+
+  /** Transfers a graph in which each block is an event. The state must be transferred first. */
+  void transfer(StateCodec codec, Checkpoint.Storage storage) {
+    size = codec.transfer(size);
+    events.transfer(codec, WIDTH);
+    segments.transfer(codec);
+    skipped = codec.optional(skipped, BitSet::new, codec::transfer);
+    int[] ends = codec.transfer(chainEnds.toArray(), 1);
+    for (int chain = 0; chain < ends.length; chain++) {
+      byte[] author =
+          codec.transfer(codec.isReading() ? new byte[0] : chainAuthors.get(chain).bytes());
+      if (codec.isReading()) {
+        chainEnds.set(startChain(AuthorId.of(author)), ends[chain]);
+      }
+      codec.markLive(ends[chain]);
+    }
+    // A peer that is slightly behind links to recent events.
+    IntStream.range(Math.max(0, size - storage.pageLength() / 64), size).forEach(codec::markLive);
+    CheckpointCids known = CheckpointCids.transfer(codec, storage, this);
+    if (codec.isReading()) {
+      restored = size;
+      restoredCids = known;
+    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.pleach.crdt.internal.container;
 
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -152,5 +153,18 @@ class Antichain<T> {
     }
     indexes.sort((left, right) -> causality.compare(ops[right], ops[left]));
     return indexes;
+  }
+
+  /** Transfers the ops and their values. */
+  Antichain<T> transfer(StateCodec codec, T blank, UnaryOperator<T> content) {
+    long[] used = codec.transfer(Arrays.copyOf(ops, size()));
+    ops = used.length == 0 ? ops : used;
+    codec.each(contents, () -> blank, content);
+    return this;
+  }
+
+  /** Transfers ops that have no values. */
+  static Antichain<Boolean> transferOps(StateCodec codec, Antichain<Boolean> all) {
+    return all.transfer(codec, true, same -> same);
   }
 }

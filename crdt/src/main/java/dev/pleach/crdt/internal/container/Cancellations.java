@@ -1,5 +1,6 @@
 package dev.pleach.crdt.internal.container;
 
+import dev.pleach.crdt.internal.codec.StateCodec;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -52,5 +53,16 @@ final class Cancellations {
 
   Set<Long> ops() {
     return targets.keySet();
+  }
+
+  Cancellations transfer(StateCodec codec) {
+    codec.entries(
+        targets,
+        0L,
+        codec::transfer,
+        op -> new Target(0, 0),
+        target -> new Target(codec.transfer(target.op), codec.transfer(target.increment)));
+    codec.entries(counts, 0L, codec::transfer, op -> 0, codec::transfer);
+    return this;
   }
 }

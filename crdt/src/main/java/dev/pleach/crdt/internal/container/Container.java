@@ -4,6 +4,7 @@ import dev.pleach.crdt.ContainerRef;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import java.util.Collection;
 import java.util.List;
@@ -304,4 +305,12 @@ public abstract class Container {
   LongStream writeOps() {
     return LongStream.empty();
   }
+
+  /** Writes or reads all state that is not a cache. */
+  public final void transfer(StateCodec codec) {
+    Antichain.transferOps(codec, makes);
+    transferOwn(codec);
+  }
+
+  abstract void transferOwn(StateCodec codec);
 }

@@ -3,6 +3,7 @@ package dev.pleach.crdt.internal.container;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;
@@ -67,5 +68,10 @@ final class CounterContainer extends Container {
   @Override
   List<IncrementLog> incrementLogs() {
     return List.of(adds);
+  }
+
+  @Override
+  void transferOwn(StateCodec codec) {
+    adds.transfer(codec);
   }
 }

@@ -4,6 +4,7 @@ import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Decimals;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;
@@ -232,5 +233,16 @@ public final class DecimalIncrements extends Container {
    */
   Optional<BigDecimal> sumOn(long write) {
     return sumFor(clearsBefore(write));
+  }
+
+  @Override
+  void transferOwn(StateCodec codec) {
+    ineffectiveClears.transfer(codec);
+    codec.entries(
+        byScale,
+        0,
+        codec::transfer,
+        scale -> new IncrementLog(causality),
+        log -> log.transfer(codec));
   }
 }

@@ -1,6 +1,10 @@
 package dev.pleach.crdt.internal.container;
 
+import dev.pleach.crdt.internal.codec.StateCodec;
+import dev.pleach.crdt.internal.graph.LongList;
 import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
@@ -9,45 +13,59 @@ import java.util.Arrays;
  */
 final class DecimalList {
   private static final int DIGITS_MAX = 16;
-  private static final BigDecimal[] NONE = {};
+
+  /** The scale that marks a decimal in {@link #large}. The upper bits are then its index there. */
+  private static final byte LARGE = Byte.MIN_VALUE;
 
   /** The unscaled value of each decimal in the upper 56 bits, and the scale in the lowest byte. */
-  private long[] encoded = new long[2];
+  private LongList encoded = new LongList();
 
-  /** The decimals that cannot be encoded, by index. All other elements are null. */
-  private BigDecimal[] large = NONE;
-
-  private int size;
+  /**
+   * For each other decimal, its scale and its number of bytes in one number, followed by the bytes
+   * of its unscaled value.
+   */
+  private LongList large = new LongList();
 
   DecimalList copy() {
     DecimalList copy = new DecimalList();
-    copy.encoded = encoded.clone();
-    copy.large = large.clone();
-    copy.size = size;
+    copy.encoded = encoded.copy();
+    copy.large = large.copy();
     return copy;
   }
 
   void add(BigDecimal value) {
-    if (size == encoded.length) {
-      encoded = Arrays.copyOf(encoded, size + Math.max(2, size / 2));
-    }
     int scale = value.scale();
-    if (scale == (byte) scale && value.precision() <= DIGITS_MAX) {
-      encoded[size] = (value.scaleByPowerOfTen(scale).longValue() << Byte.SIZE) | (scale & 0xff);
-    } else {
-      if (size >= large.length) {
-        large = Arrays.copyOf(large, encoded.length);
-      }
-      large[size] = value;
+    if (scale == (byte) scale && scale != LARGE && value.precision() <= DIGITS_MAX) {
+      encoded.add((value.scaleByPowerOfTen(scale).longValue() << Byte.SIZE) | (scale & 0xff));
+      return;
     }
-    size++;
+    encoded.add(((long) large.size() << Byte.SIZE) | (LARGE & 0xff));
+    byte[] unscaled = value.unscaledValue().toByteArray();
+    large.add(((long) scale << Integer.SIZE) | unscaled.length);
+    ByteBuffer words = ByteBuffer.wrap(Arrays.copyOf(unscaled, unscaled.length + Long.BYTES));
+    while (words.position() < unscaled.length) {
+      large.add(words.getLong());
+    }
   }
 
   /** Returns a decimal that equals the added decimal, also in its scale. */
   BigDecimal get(int index) {
-    if (index < large.length && large[index] != null) {
-      return large[index];
+    long number = encoded.get(index);
+    if ((byte) number != LARGE) {
+      return BigDecimal.valueOf(number >> Byte.SIZE, (byte) number);
     }
-    return BigDecimal.valueOf(encoded[index] >> Byte.SIZE, (byte) encoded[index]);
+    int at = (int) (number >> Byte.SIZE);
+    long header = large.get(at);
+    ByteBuffer words = ByteBuffer.allocate((int) header + Long.BYTES);
+    while (words.position() < (int) header) {
+      words.putLong(large.get(++at));
+    }
+    return new BigDecimal(
+        new BigInteger(Arrays.copyOf(words.array(), (int) header)), (int) (header >> Integer.SIZE));
+  }
+
+  void transfer(StateCodec codec) {
+    encoded.transfer(codec);
+    large.transfer(codec);
   }
 }

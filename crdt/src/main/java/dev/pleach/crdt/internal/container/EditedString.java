@@ -3,6 +3,7 @@ package dev.pleach.crdt.internal.container;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
 import java.util.Optional;
@@ -23,10 +24,17 @@ public final class EditedString extends Container implements RegisterContainer.W
   private final TextContainer text;
 
   EditedString(RegisterContainer register, long writtenBy, String string) {
+    this(
+        register,
+        writtenBy,
+        new TextContainer(register.causality, string, Causality.event(writtenBy)));
+  }
+
+  EditedString(RegisterContainer register, long writtenBy, TextContainer text) {
     super(ContainerType.TEXT, register.causality);
     this.register = register;
     this.writtenBy = writtenBy;
-    text = new TextContainer(causality, string, Causality.event(writtenBy));
+    this.text = text;
     setParent(register);
   }
 
@@ -122,5 +130,10 @@ public final class EditedString extends Container implements RegisterContainer.W
       case OpKind.INSERT, OpKind.INSERT_ONCE -> Optional.of(run.values().get(index));
       default -> Optional.empty();
     };
+  }
+
+  @Override
+  void transferOwn(StateCodec codec) {
+    text.transfer(codec);
   }
 }

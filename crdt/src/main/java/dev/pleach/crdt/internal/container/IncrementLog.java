@@ -1,9 +1,10 @@
 package dev.pleach.crdt.internal.container;
 
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
+import dev.pleach.crdt.internal.graph.LongList;
 import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,7 +102,11 @@ final class IncrementLog {
 
   boolean anyEntry(LongPredicate ops) {
     return byChain.values().stream()
-        .anyMatch(chain -> Arrays.stream(chain.ops, chain.first, chain.end).anyMatch(ops));
+        .anyMatch(
+            chain ->
+                IntStream.range(chain.first, chain.end)
+                    .mapToLong(i -> chain.ops.get(chain.end - 1 - i + chain.first))
+                    .anyMatch(ops));
   }
 
   /**
@@ -113,7 +119,7 @@ final class IncrementLog {
     }
     for (ChainIncrements increments : byChain.values()) {
       for (int i = increments.first; i < increments.end; i++) {
-        action.accept(increments.ops[i]);
+        action.accept(increments.ops.get(i));
       }
     }
   }
@@ -152,7 +158,7 @@ final class IncrementLog {
     for (ChainIncrements chain : byChain.values()) {
       int end = chain.firstNotDominatedBy(op, causality);
       if (end > chain.first) {
-        latest.add(chain.ops[end - 1]);
+        latest.add(chain.ops.get(end - 1));
       }
     }
     return latest;
@@ -201,7 +207,7 @@ final class IncrementLog {
       if (index < increments.first) {
         continue;
       }
-      long last = increments.ops[index];
+      long last = increments.ops.get(index);
       if (greatest < 0 || causality.compare(last, greatest) > 0) {
         greatest = last;
       }
@@ -214,7 +220,7 @@ final class IncrementLog {
    * removed.
    */
   private static final class ChainIncrements {
-    private long[] ops = new long[2];
+    private LongList ops = new LongList();
     private DecimalList sums = new DecimalList();
     private int first;
     private int end;
@@ -228,7 +234,8 @@ final class IncrementLog {
     private BigDecimal cancelledSum = BigDecimal.ZERO;
 
     int indexOf(long op) {
-      return Arrays.binarySearch(ops, first, end, op);
+      int index = firstNotMatching(other -> other < op);
+      return index < end && ops.get(index) == op ? index : -1;
     }
 
     /** The result is less than {@code first} if no increment is in effect. */
@@ -273,7 +280,7 @@ final class IncrementLog {
 
     ChainIncrements copy() {
       ChainIncrements copy = new ChainIncrements();
-      copy.ops = ops.clone();
+      copy.ops = ops.copy();
       copy.sums = sums.copy();
       copy.first = first;
       copy.end = end;
@@ -287,11 +294,10 @@ final class IncrementLog {
     }
 
     void add(long op, BigDecimal delta) {
-      if (end == ops.length) {
-        ops = Arrays.copyOf(ops, end + Math.max(2, end / 2));
-      }
+
       sums.add(end == 0 ? delta : sums.get(end - 1).add(delta));
-      ops[end++] = op;
+      ops.add(op);
+      end++;
     }
 
     boolean isEmpty() {
@@ -311,11 +317,33 @@ final class IncrementLog {
 
     /** Returns the index of the first increment that the op does not dominate. */
     int firstNotDominatedBy(long op, Causality causality) {
+      return firstNotMatching(other -> causality.isPast(other, op));
+    }
+
+    ChainIncrements transfer(StateCodec codec) {
+      ops.transfer(codec);
+      sums.transfer(codec);
+      end = ops.size();
+      first = codec.transfer(first);
+      purgedEnd = codec.transfer(purgedEnd);
+      cancelled = codec.optional(cancelled, BitSet::new, codec::transfer);
+      cancelledSum = codec.transfer(cancelledSum);
+      return this;
+    }
+
+    /**
+     * Tests both ends first, because most ops precede or follow all increments, and a search would
+     * read many pages.
+     */
+    private int firstNotMatching(LongPredicate isInPrefix) {
+      if (first == end || isInPrefix.test(ops.get(end - 1))) {
+        return end;
+      }
       int low = first;
-      int high = end;
+      int high = isInPrefix.test(ops.get(first)) ? end : first;
       while (low < high) {
         int middle = (low + high) >>> 1;
-        if (causality.isPast(ops[middle], op)) {
+        if (isInPrefix.test(ops.get(middle))) {
           low = middle + 1;
         } else {
           high = middle;
@@ -323,5 +351,17 @@ final class IncrementLog {
       }
       return low;
     }
+  }
+
+  IncrementLog transfer(StateCodec codec) {
+    codec.entries(
+        byChain,
+        0,
+        codec::transfer,
+        chain -> new ChainIncrements(),
+        chain -> chain.transfer(codec));
+    cancellations =
+        codec.optional(cancellations, Cancellations::new, known -> known.transfer(codec));
+    return this;
   }
 }

@@ -4,6 +4,7 @@ import dev.pleach.crdt.ContainerRef;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.IntList;
 import dev.pleach.crdt.internal.sequence.PersistentList;
@@ -11,6 +12,7 @@ import dev.pleach.crdt.internal.sequence.SequenceLog;
 import dev.pleach.crdt.internal.sequence.SequenceWalker;
 import dev.pleach.dag.Value;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -481,6 +484,23 @@ final class ListContainer extends SequenceContainer {
       slot = original.slot.copy(list.causality, list);
     }
 
+    Element transfer(StateCodec codec, int firstId) {
+      Element read =
+          new Element(
+              list,
+              firstId,
+              codec.transfer(op),
+              codec.transfer(atomicWrite),
+              codec.transfer(isInsertOnce));
+      Element element = codec.isReading() ? read : this;
+      element.fingerprint = codec.transfer(fingerprint);
+      element.placedBy = element.op + codec.transfer(placedBy - op);
+      element.placedAt = firstId + codec.transfer(placedAt - id);
+      element.slot.transfer(codec, list);
+      codec.markLive(Causality.event(op));
+      return element;
+    }
+
     void write(long by, Op set) {
       if (!isDeleted) {
         slot.child(ContainerType.REGISTER.number(), list).apply(by, set);
@@ -503,6 +523,36 @@ final class ListContainer extends SequenceContainer {
 
     Value value() {
       return node().visible().value();
+    }
+  }
+
+  @Override
+  void transferOwn(StateCodec codec) {
+    log.transfer(codec);
+    walker.transfer(codec);
+    for (Antichain<Boolean> ops : List.of(touches, atomicWrites, nestedOps)) {
+      Antichain.transferOps(codec, ops);
+    }
+    count = codec.transfer(count);
+    atomicWrite = codec.transfer(atomicWrite);
+    hasInsertOnce = codec.transfer(hasInsertOnce);
+    firstConcurrentId = codec.transfer(firstConcurrentId);
+    int[] liveIds =
+        codec.transfer(
+            IntStream.range(0, elements.size())
+                .filter(
+                    id ->
+                        Optional.ofNullable(elements.get(id))
+                            .filter(element -> !element.isDeleted)
+                            .isPresent())
+                .toArray(),
+            1);
+    elements.addAll(Collections.nCopies(codec.transfer(elements.size()) - elements.size(), null));
+    Element blank = new Element(this, 0, 0, -1, false);
+    for (int id : liveIds) {
+      Element element = Optional.ofNullable(elements.get(id)).orElse(blank);
+      int distance = codec.transfer(id - element.id); // A moved element occurs more than once.
+      elements.set(id, distance == 0 ? element.transfer(codec, id) : elements.get(id - distance));
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.pleach.crdt.internal.container;
 
 import dev.pleach.crdt.OpKind;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -112,5 +113,18 @@ final class LiveWrites<T> extends Antichain<T> {
       }
     }
     return outcomes;
+  }
+
+  @Override
+  LiveWrites<T> transfer(StateCodec codec, T blank, UnaryOperator<T> content) {
+    super.transfer(codec, blank, content);
+    for (int i = 0; i < size(); i++) {
+      codec.markLive(Causality.event(op(i)));
+    }
+    if (codec.transfer(!bounds.isEmpty())) {
+      bounds = new HashMap<>(bounds);
+      codec.entries(bounds, 0L, codec::transfer, op -> 0, codec::transfer);
+    }
+    return this;
   }
 }

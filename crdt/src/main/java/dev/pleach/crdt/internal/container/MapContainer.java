@@ -5,6 +5,7 @@ import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.Payload;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.NameTokens;
 import dev.pleach.dag.Value;
@@ -335,5 +336,25 @@ final class MapContainer extends Container {
         .purges()
         .nameTokens()
         .map(tokens -> unnamedSlots.get(PurgedKeys.placeholderOf(tokens.tokenOf(Value.of(key)))));
+  }
+
+  @Override
+  void transferOwn(StateCodec codec) {
+    changeCount = CHANGES_MAX + 1;
+    codec.entries(
+        slots, "", codec::transfer, key -> new Slot(), slot -> slot.transfer(codec, this));
+    if (codec.transfer(!atomicWrites.isEmpty())) {
+      atomicWrites = Antichain.transferOps(codec, atomicWrites.copy());
+    }
+    purgedKeys =
+        codec.optional(
+            purgedKeys,
+            () -> new PurgedKeys(causality.purges().nameTokens().orElseThrow()),
+            keys -> keys.transfer(codec));
+    if (purgedKeys != null) {
+      unnamedSlots = new HashMap<>(unnamedSlots);
+      codec.entries(
+          unnamedSlots, "", codec::transfer, key -> new Slot(), slot -> slot.transfer(codec, this));
+    }
   }
 }

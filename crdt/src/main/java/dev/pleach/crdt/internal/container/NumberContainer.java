@@ -3,6 +3,7 @@ package dev.pleach.crdt.internal.container;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;
@@ -201,5 +202,13 @@ final class NumberContainer extends Container {
         .filter(this::isPresent)
         .boxed()
         .collect(Collectors.toMap(writes::op, write -> Numbers.toValue(totalAfter(write))));
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality")
+  void transferOwn(StateCodec codec) {
+    adds.transfer(codec);
+    writes.transfer(
+        codec, PURGED, value -> codec.transfer(value == PURGED) ? PURGED : codec.transfer(value));
   }
 }

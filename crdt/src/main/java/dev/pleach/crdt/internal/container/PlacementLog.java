@@ -1,10 +1,13 @@
 package dev.pleach.crdt.internal.container;
 
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,5 +165,22 @@ final class PlacementLog {
       }
     }
     return low;
+  }
+
+  /** Transfers all placements. They are pending after reading. */
+  void transfer(StateCodec codec, TreeNode top, Function<String, TreeNode> nodes) {
+    List<Placement> all =
+        codec.isReading() ? pending : Stream.concat(log.stream(), pending.stream()).toList();
+    codec.each(
+        all,
+        () -> new Placement(0, top, top, new byte[0]),
+        one ->
+            new Placement(
+                codec.transfer(one.op),
+                nodes.apply(codec.transfer(one.node.id)),
+                codec.transfer(one.parent == top)
+                    ? top
+                    : nodes.apply(codec.transfer(one.parent.id)),
+                codec.transfer(one.key)));
   }
 }

@@ -1,10 +1,13 @@
 package dev.pleach.crdt.internal.container;
 
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.NameTokens;
 import dev.pleach.dag.Hex;
 import dev.pleach.dag.Value;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -46,5 +49,12 @@ final class PurgedKeys {
 
   Optional<String> keyOf(String placeholder) {
     return Optional.ofNullable(keysByPlaceholder.get(placeholder));
+  }
+
+  PurgedKeys transfer(StateCodec codec) {
+    List<String> all = new ArrayList<>(keys);
+    codec.each(all, () -> "", codec::transfer);
+    all.forEach(this::add);
+    return this;
   }
 }

@@ -7,6 +7,7 @@ import dev.pleach.crdt.DocumentState;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.ValueOrder;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.PurgeTracker;
 import dev.pleach.dag.Value;
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.IntPredicate;
@@ -303,8 +305,20 @@ public final class RegisterContainer extends Container {
     EditedString existing = strings.get(writtenBy);
     return existing != null
         ? Optional.of(existing)
-        : EditedString.writtenBy(writtenBy, causality)
+        : liveString(writtenBy)
+            .or(() -> EditedString.writtenBy(writtenBy, causality))
             .map(string -> createEditedString(writtenBy, string));
+  }
+
+  /** Returns the string of a live write, which saves reading its block from a store. */
+  private Optional<String> liveString(long op) {
+    return writes.size() == 1
+            && writes.op(0) == op
+            && writes.content(0) instanceof PlainValue plain
+            && !plain.isIncomplete()
+            && plain.value() instanceof Value.Text string
+        ? Optional.of(string.value())
+        : Optional.empty();
   }
 
   private EditedString createEditedString(long writtenBy, String string) {
@@ -339,5 +353,37 @@ public final class RegisterContainer extends Container {
         .mapToLong(writes::op)
         .filter(ops)
         .reduce(this::maxOp);
+  }
+
+  @Override
+  void transferOwn(StateCodec codec) {
+    if (codec.transfer(!strings.isEmpty())) {
+      strings = new HashMap<>(strings);
+      codec.entries(
+          strings,
+          0L,
+          codec::transfer,
+          op -> new EditedString(this, op, new TextContainer(causality)),
+          string -> {
+            string.transfer(codec);
+            return string;
+          });
+    }
+    writes.transfer(codec, ABSENT, content -> transferWrite(codec, content));
+  }
+
+  private WriteContent transferWrite(StateCodec codec, WriteContent content) {
+    long edited = codec.transfer(content instanceof EditedString string ? string.writtenBy : -1);
+    if (edited >= 0) {
+      codec.markLive(Causality.event(edited));
+      return Objects.requireNonNull(strings.get(edited));
+    }
+    if (codec.transfer(content == ABSENT)) {
+      return ABSENT;
+    }
+    Value value = codec.transfer(content.value());
+    return codec.transfer(content.isIncomplete())
+        ? new IncompleteValue(value)
+        : new PlainValue(value);
   }
 }

@@ -4,6 +4,7 @@ import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.DocumentState;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.NameTokens;
 import dev.pleach.dag.Backports;
@@ -157,5 +158,20 @@ final class SetContainer extends Container {
     Node.OfSet built = Node.OfSet.of(shown);
     snapshot = causality.purges().nameTokens().isEmpty() ? built : null;
     return built;
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality")
+  void transferOwn(StateCodec codec) {
+    codec.entries(
+        members,
+        new byte[0],
+        codec::transfer,
+        key -> new Antichain<>(),
+        adds ->
+            adds.transfer(
+                codec,
+                Value.NULL,
+                value -> codec.transfer(value == PURGED) ? PURGED : codec.transfer(value)));
   }
 }

@@ -1,6 +1,7 @@
 package dev.pleach.crdt.internal.container;
 
 import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
 import java.util.ArrayList;
@@ -292,5 +293,14 @@ public final class Slot {
         && register.hasContent()
         && (containers.get(1) instanceof MapContainer || containers.get(1) instanceof ListContainer)
         && containers.get(1).isMadeAfter(register.greatest());
+  }
+
+  Slot transfer(StateCodec codec, Container parent) {
+    int count = codec.transfer(containers.size());
+    for (int i = 0; i < count; i++) {
+      child(codec.transfer(codec.isReading() ? 0 : containers.get(i).typeNumber()), parent)
+          .transfer(codec);
+    }
+    return this;
   }
 }

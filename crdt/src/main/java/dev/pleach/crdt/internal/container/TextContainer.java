@@ -3,6 +3,7 @@ package dev.pleach.crdt.internal.container;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.IntList;
 import dev.pleach.crdt.internal.payload.ShortFormRun;
@@ -47,7 +48,7 @@ public final class TextContainer extends SequenceContainer {
    */
   private static final int RETAINED_CAPACITY = 1_024;
 
-  private final RopeBuilder rope;
+  private RopeBuilder rope;
 
   /**
    * The edits of the rope in the {@linkplain Causality#recording recording} {@link #recordedIn}.
@@ -451,5 +452,27 @@ public final class TextContainer extends SequenceContainer {
     public void deleted(int index, int id, int length) {
       deleteRange(index, length);
     }
+  }
+
+  @Override
+  void transferOwn(StateCodec codec) {
+    flush();
+    // The walkers are read first, because their constructors expect an empty log.
+    marks = codec.optional(marks, this::marks, known -> known.transfer(codec));
+    boolean needsWalker = walker != null && walker.firstEntry() >= criticalEntries.last();
+    walker =
+        codec.optional(
+            needsWalker ? walker : null,
+            () -> new SequenceWalker(log, causality, 0, 0),
+            known -> known.transfer(codec));
+    log.transfer(codec);
+    criticalEntries.transfer(codec);
+    criticalLengths.transfer(codec);
+    Antichain.transferOps(codec, touches);
+    clears = codec.optional(clears, Antichain::new, ops -> Antichain.transferOps(codec, ops));
+    rope = new RopeBuilder(Rope.of(codec.transfer(rope.build().toString())));
+    last = codec.transfer(last);
+    firstConcurrent = codec.transfer(firstConcurrent);
+    firstPending = codec.transfer(firstPending);
   }
 }

@@ -4,6 +4,7 @@ import dev.pleach.crdt.ContainerRef;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
 import java.util.HashMap;
@@ -212,5 +213,22 @@ final class TreeContainer extends Container {
     return ref.key().orElse(Value.NULL) instanceof Value.Text id
         ? visibleChild(id.value())
         : Optional.empty();
+  }
+
+  @Override
+  void transferOwn(StateCodec codec) {
+    liveCount = codec.transfer(liveCount);
+    codec.entries(
+        nodes,
+        "",
+        codec::transfer,
+        this::newNode,
+        node -> {
+          node.fields.transfer(codec);
+          Antichain.transferOps(codec, node.touches);
+          return node;
+        });
+    placements.transfer(codec, top, this::node);
+    changedIds.addAll(nodes.keySet());
   }
 }

@@ -4,6 +4,7 @@ import dev.pleach.crdt.Events;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpRef;
 import dev.pleach.crdt.Payload;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
 import java.util.Arrays;
@@ -354,5 +355,18 @@ public final class Causality {
 
   public void setRecording(int number) {
     recording = number;
+  }
+
+  public void transfer(
+      StateCodec
+          codec) { // This call advances the lazy parts of the tracker, which the next edit would
+                   // compute from all events.
+    Optional<Op> unused = skips.declarationForNextBlock(events);
+    deletes.transfer(codec);
+    skips.transfer(codec);
+    times.transfer(codec);
+    purges.transfer(codec);
+    rules.transfer(codec);
+    incarnations = codec.optional(incarnations, Incarnations::new, known -> known.transfer(codec));
   }
 }

@@ -4,6 +4,7 @@ import dev.pleach.crdt.Events;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.Payload;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -327,5 +328,33 @@ public final class DocumentDeletes {
   /** Returns true for a delete, and for a block without ops that merges only deletes. */
   boolean isEmptyAfter(int event) {
     return empty.get(event);
+  }
+
+  void transfer(StateCodec codec) {
+    codec.transfer(heads);
+    codec.transfer(empty);
+    wasOverriddenInEffectiveEvent = codec.transfer(wasOverriddenInEffectiveEvent);
+    codec.entries(
+        deletesByChain, 0, codec::transfer, chain -> new IntList(), list -> list.transfer(codec));
+    overridden = transferFirsts(codec, overridden);
+    // Many events have the same overridden deletes.
+    Map<Map<Integer, Integer>, BitSet> eventsByFirsts = new HashMap<>();
+    overriddenAt.forEach(
+        (event, firsts) -> eventsByFirsts.computeIfAbsent(firsts, any -> new BitSet()).set(event));
+    codec.entries(
+        eventsByFirsts,
+        NONE,
+        firsts -> transferFirsts(codec, firsts),
+        any -> new BitSet(),
+        codec::transfer);
+    eventsByFirsts.forEach(
+        (firsts, all) -> all.stream().forEach(event -> overriddenAt.put(event, firsts)));
+  }
+
+  private static Map<Integer, Integer> transferFirsts(
+      StateCodec codec, Map<Integer, Integer> firsts) {
+    Map<Integer, Integer> copy = new HashMap<>(firsts);
+    codec.entries(copy, 0, codec::transfer, chain -> 0, codec::transfer);
+    return copy;
   }
 }

@@ -1,7 +1,7 @@
 package dev.pleach.crdt.internal.graph;
 
 import dev.pleach.crdt.Events;
-import java.util.Arrays;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import java.util.OptionalLong;
 
 /**
@@ -13,19 +13,18 @@ import java.util.OptionalLong;
  * ancestors, even if clocks are wrong, and events with and without a timestamp share one order.
  */
 public final class EventTimes {
-  private static final int[] NONE = {};
 
   /**
-   * The time of each event, in seconds, as an unsigned value. The array is empty until the first
+   * The time of each event, in seconds, as an unsigned value. The list is empty until the first
    * timestamp arrives.
    */
-  private int[] times = NONE;
+  private IntList times = new IntList();
 
   private long newest;
 
   EventTimes copy() {
     EventTimes copy = new EventTimes();
-    copy.times = times.clone();
+    copy.times = times.copy();
     copy.newest = newest;
     return copy;
   }
@@ -39,16 +38,16 @@ public final class EventTimes {
     for (int i = 0; i < events.parentCount(event); i++) {
       time = Math.max(time, at(events.parent(event, i)));
     }
-    if (event >= times.length) {
-      times = Arrays.copyOf(times, Math.max(event + 1, event + (event >> 1)));
+    while (times.size() < event) {
+      times.add(0);
     }
-    times[event] = (int) time;
+    times.add((int) time);
     newest = Math.max(newest, time);
   }
 
   /** Returns the time of an event, in seconds since 1970-01-01T00:00Z. */
   public long at(int event) {
-    return event < times.length ? Integer.toUnsignedLong(times[event]) : 0;
+    return event < times.size() ? Integer.toUnsignedLong(times.get(event)) : 0;
   }
 
   /**
@@ -57,5 +56,10 @@ public final class EventTimes {
    */
   public long newest() {
     return newest;
+  }
+
+  void transfer(StateCodec codec) {
+    times.transfer(codec);
+    newest = codec.transfer(newest);
   }
 }

@@ -1,6 +1,7 @@
 package dev.pleach.crdt.internal.graph;
 
 import dev.pleach.crdt.Events;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -195,5 +196,15 @@ final class Incarnations {
   private static boolean isEffectiveAndCurrent(Causality causality, int delete) {
     return causality.rules().isCurrent(delete)
         && !causality.deletes().isOverridden(causality.events(), delete);
+  }
+
+  Incarnations transfer(StateCodec codec) {
+    parents.transfer(codec);
+    deletes.transfer(codec);
+    passives.transfer(codec);
+    codec.each(heads, () -> 0, codec::transfer);
+    live = new HashSet<>(live);
+    codec.each(live, () -> 0, codec::transfer);
+    return this;
   }
 }

@@ -1,6 +1,7 @@
 package dev.pleach.crdt.internal.graph;
 
 import dev.pleach.crdt.Events;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import java.util.BitSet;
 
 /**
@@ -62,5 +63,11 @@ public final class MergeRules {
 
   public boolean anyPassive() {
     return !passive.isEmpty();
+  }
+
+  void transfer(StateCodec codec) {
+    firstCurrent = codec.transfer(firstCurrent);
+    codec.transfer(former);
+    codec.transfer(passive);
   }
 }

@@ -2,6 +2,8 @@ package dev.pleach.crdt.internal.graph;
 
 import dev.pleach.crdt.Payload;
 import dev.pleach.crdt.PurgeMask;
+import dev.pleach.crdt.internal.codec.StateCodec;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import java.util.Optional;
 
@@ -77,5 +79,15 @@ public final class PurgeTracker {
 
   private Payload payloadOf(long op) {
     return (Payload) causality.events().op(Causality.event(op));
+  }
+
+  void transfer(StateCodec codec) {
+    hasPurged = codec.transfer(hasPurged);
+    byte[] document =
+        codec.transfer(nameTokens.map(tokens -> tokens.document().bytes()).orElse(new byte[0]));
+    nameTokens =
+        document.length == 0
+            ? Optional.empty()
+            : Optional.of(new NameTokens(DocumentId.of(document)));
   }
 }

@@ -4,6 +4,7 @@ import dev.pleach.crdt.ContainerRef;
 import dev.pleach.crdt.Events;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.dag.Value;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -237,5 +238,44 @@ public final class SkipTracker {
     changed.xor(hidden);
     hidden = events;
     return changed.isEmpty() ? Integer.MAX_VALUE : changed.nextSetBit(0);
+  }
+
+  void transfer(StateCodec codec) {
+    size = codec.transfer(size);
+    headsEnd = codec.transfer(headsEnd);
+    codec.transfer(skipped);
+    codec.transfer(heads);
+    hidden = codec.transfer(codec.isReading() ? new BitSet(0) : hidden);
+    List<SkipSet> sets = new ArrayList<>(known.values());
+    codec.each(
+        sets,
+        () -> new SkipSet(new ArrayList<>()),
+        set -> {
+          codec.each(set.toggles, () -> 0, codec::transfer);
+          codec.transfer(set.events);
+          set.end = codec.transfer(set.end);
+          known.put(set.toggles, set);
+          return set;
+        });
+    if (codec.transfer(hasDeclarations())) {
+      transferDeclarations(codec, sets);
+    }
+  }
+
+  /** Transfers the runs of events that have the same skip set. */
+  private void transferDeclarations(StateCodec codec, List<SkipSet> sets) {
+    List<@Nullable SkipSet> all = new ArrayList<>(size);
+    while (all.size() < size) {
+      SkipSet set = at(all.size());
+      int end = all.size();
+      while (hasDeclarations() && end < size && at(end) == set) {
+        end++;
+      }
+      int index = codec.transfer(sets.indexOf(set));
+      all.addAll(
+          Collections.nCopies(
+              codec.transfer(end - all.size()), index < 0 ? null : sets.get(index)));
+    }
+    skipSetByEvent = all;
   }
 }

@@ -1,5 +1,6 @@
 package dev.pleach.crdt.internal.graph;
 
+import dev.pleach.crdt.internal.codec.StateCodec;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +43,10 @@ public final class VersionVector {
 
   /** Returns a vector whose count for the chain is at least the given count. */
   public VersionVector atLeast(int chain, int count) {
-    if (get(chain) >= count) {
-      return this;
-    }
+    return get(chain) >= count ? this : with(chain, count);
+  }
+
+  private VersionVector with(int chain, int count) {
     int needed = height;
     while (chain >>> BITS * needed >= FAN_OUT) {
       needed++;
@@ -161,5 +163,20 @@ public final class VersionVector {
       return left;
     }
     return isRight ? right : joined;
+  }
+
+  /** Transfers the counts that differ in another vector. */
+  VersionVector transfer(StateCodec codec, VersionVector previous) {
+    IntList chains = new IntList();
+    if (!codec.isReading()) {
+      differences(previous, chains);
+    }
+    VersionVector vector = previous;
+    for (int chain : codec.transfer(chains.toArray(), 1)) {
+      vector =
+          vector.with(
+              chain, previous.get(chain) + codec.transfer(get(chain) - previous.get(chain)));
+    }
+    return codec.isReading() ? vector : this;
   }
 }

@@ -1,5 +1,6 @@
 package dev.pleach.crdt.internal.sequence;
 
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.IntList;
 
 /**
@@ -15,7 +16,7 @@ final class AppliedEntries {
   private static final int WIDTH = 3;
 
   private final SequenceLog log;
-  private final int firstGroup;
+  private int firstGroup;
 
   /** For each group, the id at offset 0, or the next unused id if the group does not insert. */
   private final IntList firstIds;
@@ -158,5 +159,14 @@ final class AppliedEntries {
       }
     }
     return log.opAtOffset(firstGroup + low, id - firstIds.get(low));
+  }
+
+  void transfer(StateCodec codec) {
+    firstGroup = codec.transfer(firstGroup);
+    nextEntry = codec.transfer(nextEntry);
+    nextId = codec.transfer(nextId);
+    firstIds.transfer(codec);
+    firstTargets.transfer(codec);
+    targets.transfer(codec, WIDTH);
   }
 }

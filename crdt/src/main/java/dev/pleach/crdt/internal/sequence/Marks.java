@@ -3,6 +3,7 @@ package dev.pleach.crdt.internal.sequence;
 import com.google.common.collect.ImmutableSortedMap;
 import dev.pleach.crdt.DocumentState;
 import dev.pleach.crdt.Op;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
 import java.util.ArrayList;
@@ -265,5 +266,23 @@ public final class Marks implements SequenceWalker.Effect {
   private static SortedMap<String, Value> firstVisible(SortedMap<String, Value> active) {
     Optional<String> next = active.keySet().stream().skip(VISIBLE_MAX).findFirst();
     return ImmutableSortedMap.copyOfSorted(next.map(active::headMap).orElse(active));
+  }
+
+  public Marks transfer(StateCodec codec) {
+    ids.transfer(codec);
+    codec.entries(greatestOps, "", codec::transfer, name -> 0L, codec::transfer);
+    codec.each(
+        marks,
+        () -> new Mark(0, "", Value.NULL, 0, 0, false, false),
+        mark ->
+            new Mark(
+                codec.transfer(mark.op),
+                codec.transfer(mark.name),
+                codec.transfer(mark.value),
+                codec.transfer(mark.from),
+                codec.transfer(mark.to),
+                codec.transfer(mark.expands),
+                codec.transfer(mark.isPurged)));
+    return this;
   }
 }

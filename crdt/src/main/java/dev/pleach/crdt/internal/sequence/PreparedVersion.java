@@ -1,5 +1,6 @@
 package dev.pleach.crdt.internal.sequence;
 
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.IntList;
 import java.util.Arrays;
 
@@ -84,5 +85,16 @@ final class PreparedVersion {
     int state = states[record];
     presentSum[record] = presentSum[left] + presentSum[right] + (state == PRESENT ? length : 0);
     knownSum[record] = knownSum[left] + knownSum[right] + (state != ABSENT ? length : 0);
+  }
+
+  /** Transfers the states of the first records. */
+  void transfer(StateCodec codec, int records) {
+    states = codec.transferUsed(states, records);
+    prefixes = codec.transfer(prefixes, 2);
+    left.transfer(codec);
+    event = codec.transfer(event);
+    revertedGroups = codec.transfer(revertedGroups);
+    presentSum = codec.transferUsed(presentSum, records);
+    knownSum = codec.transferUsed(knownSum, records);
   }
 }

@@ -1,6 +1,7 @@
 package dev.pleach.crdt.internal.sequence;
 
 import dev.pleach.crdt.Events;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.IntList;
 import java.util.Arrays;
 
@@ -425,5 +426,28 @@ final class RecordTree {
       }
     }
     updateSums(parentRecord);
+  }
+
+  void transfer(StateCodec codec) {
+    root = codec.transfer(root);
+    count = codec.transfer(count);
+    ids = codec.transferUsed(ids, count);
+    lengths = codec.transferUsed(lengths, count);
+    left = codec.transferUsed(left, count);
+    right = codec.transferUsed(right, count);
+    parent = codec.transferUsed(parent, count);
+    visibleSum = codec.transferUsed(visibleSum, count);
+    allSum = codec.transferUsed(allSum, count);
+    prepared.transfer(codec, count);
+    if (codec.isReading()) {
+      visible = new boolean[capacity()];
+      for (int record = 1; record < count; record++) {
+        visible[record] = visibleSum[record] > visibleSum[left[record]] + visibleSum[right[record]];
+      }
+    }
+  }
+
+  int count() {
+    return count;
   }
 }

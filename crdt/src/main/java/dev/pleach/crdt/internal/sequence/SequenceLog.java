@@ -1,8 +1,10 @@
 package dev.pleach.crdt.internal.sequence;
 
 import dev.pleach.crdt.Events;
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.IntList;
+import dev.pleach.crdt.internal.graph.LongList;
 import dev.pleach.crdt.internal.graph.SkipTracker;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -87,9 +89,9 @@ public final class SequenceLog {
    * The op of each entry, followed by the low bits of the total length of all entries up to and
    * including the entry. Within a group, the difference of two totals is exact.
    */
-  private long[] entries = new long[8];
+  private LongList entries = new LongList();
 
-  private int[] groups = new int[2 * WIDTH];
+  private IntList groups = new IntList();
   private int groupCount;
 
   /** The last value of {@link #entries}. The next field contains the position of that entry. */
@@ -125,8 +127,8 @@ public final class SequenceLog {
     copy.chainCount = chainCount;
     copy.lastChain = lastChain;
     copy.lastChainIndex = lastChainIndex;
-    copy.entries = entries.clone();
-    copy.groups = groups.clone();
+    copy.entries = entries.copy();
+    copy.groups = groups.copy();
     copy.groupCount = groupCount;
     copy.lastEntry = lastEntry;
     copy.lastPosition = lastPosition;
@@ -145,14 +147,10 @@ public final class SequenceLog {
   /** Appends an entry that starts a new group, and returns the number of the entry. */
   public int add(Kind kind, long op, int position, int length) {
     int chainIndex = getOrAddChainIndex(causality.events().chain(Causality.event(op)));
-    int at = WIDTH * groupCount;
-    if (at == groups.length) {
-      groups = Arrays.copyOf(groups, 2 * at);
-    }
-    groups[at + FIRST_ENTRY] = size;
-    groups[at + POSITION] = position;
-    groups[at + CHAIN_INDEX] = chainIndex;
-    groups[at + KIND] = kind.ordinal();
+    groups.add(size);
+    groups.add(position);
+    groups.add(chainIndex);
+    groups.add(kind.ordinal());
     groupsByChain[chainIndex].add(groupCount++);
     boolean takesEffect = causality.takesEffect(op);
     groupLength = takesEffect && (kind == Kind.INSERT || kind == Kind.DELETE) ? 0 : GROUP_MAX;
@@ -193,12 +191,12 @@ public final class SequenceLog {
   public boolean tryExtendGroupWithSuccessor(Kind kind, long op, int position, int length) {
     int kindAt = WIDTH * (groupCount - 1) + KIND;
     if (length > GROUP_MAX - groupLength
-        || kind.ordinal() != (groups[kindAt] & ~BACKWARD)
+        || kind.ordinal() != (groups.get(kindAt) & ~BACKWARD)
         || !isNextTo(kind, position, length)) {
       return false;
     }
     if (position < lastPosition) {
-      groups[kindAt] |= BACKWARD;
+      groups.set(kindAt, groups.get(kindAt) | BACKWARD);
     }
     put(op, position, length);
     return true;
@@ -211,7 +209,7 @@ public final class SequenceLog {
   private boolean isNextTo(Kind kind, int position, int length) {
     int group = groupCount - 1;
     if (kind == Kind.INSERT) {
-      return position - groups[WIDTH * group + POSITION] == groupLength;
+      return position - groups.get(WIDTH * group + POSITION) == groupLength;
     }
     return position == lastPosition
         ? !isBackward(group)
@@ -220,10 +218,7 @@ public final class SequenceLog {
 
   private int put(long op, int position, int length) {
     lastEntry = (op << TOTAL_BITS) | ((lastEntry + length) & GROUP_MAX);
-    if (size == entries.length) {
-      entries = Arrays.copyOf(entries, 2 * size);
-    }
-    entries[size] = lastEntry;
+    entries.add(lastEntry);
     lastPosition = position;
     groupLength += length;
     return size++;
@@ -231,7 +226,7 @@ public final class SequenceLog {
 
   /** Returns a number whose low bits are those of the total length of all earlier entries. */
   private int totalBefore(int entry) {
-    return entry == 0 ? 0 : (int) entries[entry - 1];
+    return entry == 0 ? 0 : (int) entries.get(entry - 1);
   }
 
   /**
@@ -254,7 +249,7 @@ public final class SequenceLog {
 
   /** Returns the first entry of a group. */
   int groupStart(int group) {
-    return groups[WIDTH * group + FIRST_ENTRY];
+    return groups.get(WIDTH * group + FIRST_ENTRY);
   }
 
   /** Returns the entry after the last entry of a group. */
@@ -263,12 +258,12 @@ public final class SequenceLog {
   }
 
   Kind groupKind(int group) {
-    return KINDS[groups[WIDTH * group + KIND] & ~BACKWARD];
+    return KINDS[groups.get(WIDTH * group + KIND) & ~BACKWARD];
   }
 
   /** Returns true if each later entry of the group deletes to the left of the previous entry. */
   boolean isBackward(int group) {
-    return groups[WIDTH * group + KIND] >= BACKWARD;
+    return groups.get(WIDTH * group + KIND) >= BACKWARD;
   }
 
   /** Returns the number of elements before an entry in its group. */
@@ -290,7 +285,7 @@ public final class SequenceLog {
   }
 
   int position(int group, int from, int to) {
-    int first = groups[WIDTH * group + POSITION];
+    int first = groups.get(WIDTH * group + POSITION);
     if (isBackward(group)) {
       return first - length(groupStart(group) + 1, to);
     }
@@ -375,7 +370,7 @@ public final class SequenceLog {
   }
 
   public long op(int entry) {
-    return entries[entry] >>> TOTAL_BITS;
+    return entries.get(entry) >>> TOTAL_BITS;
   }
 
   public int length(int entry) {
@@ -387,7 +382,7 @@ public final class SequenceLog {
    * entries.
    */
   int chainIndexOf(int group) {
-    return groups[WIDTH * group + CHAIN_INDEX];
+    return groups.get(WIDTH * group + CHAIN_INDEX);
   }
 
   int chainCount() {
@@ -584,5 +579,24 @@ public final class SequenceLog {
       }
     }
     return low;
+  }
+
+  public void transfer(StateCodec codec) {
+    for (int chain : codec.transfer(chains.toArray(), 1)) {
+      int index = codec.isReading() ? addChain(chain) : indexOfChain(chain);
+      groupsByChain[index].transfer(codec);
+    }
+    groups.transfer(codec, WIDTH);
+    entries.transfer(codec);
+    clears.transfer(codec);
+    skipped = (skipped == NONE ? new IntList() : skipped).transfer(codec);
+    lastChain = codec.transfer(lastChain);
+    lastChainIndex = codec.transfer(lastChainIndex);
+    groupCount = codec.transfer(groupCount);
+    lastEntry = codec.transfer(lastEntry);
+    lastPosition = codec.transfer(lastPosition);
+    groupLength = codec.transfer(groupLength);
+    startedBy = codec.transfer(startedBy);
+    size = codec.transfer(size);
   }
 }

@@ -1,5 +1,6 @@
 package dev.pleach.crdt.internal.sequence;
 
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.IntList;
 import dev.pleach.crdt.internal.graph.SkipTracker;
@@ -109,8 +110,8 @@ public final class SequenceWalker {
   private long[] firstOps = new long[16];
 
   private final AppliedEntries applied;
-  private final int firstEntry;
-  private final int startLength;
+  private int firstEntry;
+  private int startLength;
 
   /** The first op of the run that is being inserted. */
   private long insertingOp;
@@ -693,5 +694,25 @@ public final class SequenceWalker {
     rightOrigins[record] = rightOrigin;
     records.add(tree.id(record), record);
     return record;
+  }
+
+  public SequenceWalker transfer(StateCodec codec) {
+    firstEntry = codec.transfer(firstEntry);
+    startLength = codec.transfer(startLength);
+    tree.transfer(codec);
+    applied.transfer(codec);
+    rightOrigins = codec.transferUsed(rightOrigins, tree.count());
+    rightChildren = codec.transferUsed(rightChildren, tree.count());
+    leftChildren = codec.transferUsed(leftChildren, tree.count());
+    earlier = codec.transferUsed(earlier, tree.count());
+    later = codec.transferUsed(later, tree.count());
+    nextSibling = codec.transferUsed(nextSibling, tree.count());
+    if (codec.isReading()) {
+      firstOps = new long[rightOrigins.length];
+      for (int record = 1; record < tree.count(); record++) {
+        records.add(tree.id(record), record);
+      }
+    }
+    return this;
   }
 }

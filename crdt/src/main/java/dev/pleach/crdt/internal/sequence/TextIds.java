@@ -1,5 +1,6 @@
 package dev.pleach.crdt.internal.sequence;
 
+import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.IntList;
 import java.util.Arrays;
@@ -13,7 +14,7 @@ import java.util.function.LongPredicate;
 public final class TextIds {
   private final SequenceLog log;
   private final SequenceWalker walker;
-  private final int startLength;
+  private int startLength;
   private SequenceWalker.Effect listener = SequenceWalker.Effect.NONE;
 
   /**
@@ -143,5 +144,10 @@ public final class TextIds {
    */
   int indexAmongAll(int id) {
     return walker.indexAmongAll(id);
+  }
+
+  void transfer(StateCodec codec) {
+    startLength = codec.transfer(startLength);
+    (codec.isReading() ? walker : walker()).transfer(codec);
   }
 }

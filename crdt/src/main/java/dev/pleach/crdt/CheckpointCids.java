@@ -1,0 +1,51 @@
+package dev.pleach.crdt;
+
+import dev.pleach.crdt.internal.codec.StateCodec;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.Digest;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The CIDs of the events in a checkpoint. The checkpoint has the CIDs that edits usually need, and
+ * the stored blocks have the others.
+ */
+final class CheckpointCids {
+  private static final Cid BLANK = Cid.ofBlock(Digest.of(new byte[32]));
+
+  private final Checkpoint.Storage storage;
+  private final int size;
+  private final Map<Integer, Cid> byEvent = new HashMap<>();
+  private final Map<Cid, Integer> byCid = new HashMap<>();
+
+  private CheckpointCids(Checkpoint.Storage storage, int size) {
+    this.storage = storage;
+    this.size = size;
+  }
+
+  static CheckpointCids transfer(StateCodec codec, Checkpoint.Storage storage, Events<?> events) {
+    CheckpointCids cids = new CheckpointCids(storage, events.size());
+    for (int event :
+        codec.transfer(codec.liveEvents().stream().mapToInt(one -> one).toArray(), 1)) {
+      Cid cid =
+          Cid.ofBlock(
+              Digest.of(
+                  codec.transfer((codec.isReading() ? BLANK : events.id(event)).digest().bytes())));
+      cids.byEvent.put(event, cid);
+      cids.byCid.put(cid, event);
+    }
+    return cids;
+  }
+
+  Cid get(int event) {
+    Cid known = byEvent.get(event);
+    return known == null ? storage.cidOf(event) : known;
+  }
+
+  /** Returns the event of a CID, or -1. */
+  int find(Cid cid) {
+    Integer known = byCid.get(cid);
+    int event = known == null ? storage.eventOf(cid) : known;
+    return event < size ? event : -1;
+  }
+}
