@@ -15,6 +15,7 @@ import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.StoredBlock;
 import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.commit.CheckpointCheck;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LogicalStore;
@@ -98,6 +99,10 @@ public final class StoreCheck {
     check.runStep("reading all documents' rows", check::checkOrphans);
     check.runStep("reading all attachments", check::checkChunks);
     check.unreadableHeaders.forEach(check::addFinding);
+    if (check.findingCount == 0) {
+      check.runStep(
+          "checking the checkpoints", () -> CheckpointCheck.run(store, check::addFinding));
+    }
     return new Report(
         check.blocks, check.signatures, check.documents, check.findingCount, check.findings);
   }

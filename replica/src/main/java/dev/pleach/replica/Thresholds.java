@@ -1,6 +1,7 @@
 package dev.pleach.replica;
 
 import dev.pleach.dag.InternalApi;
+import java.time.Duration;
 
 /**
  * The sizes at which a replica switches to its code for long histories and large commits. The
@@ -100,5 +101,36 @@ public enum Thresholds {
   /** Returns the number of evicted documents of one scope whose history stays on the device. */
   public int hiddenDocumentsMax(int cacheSize) {
     return this == SMALL ? 1 : Math.max(100, cacheSize);
+  }
+
+  /**
+   * Returns the number of blocks from which a document gets a checkpoint. A cached document with as
+   * many blocks after its checkpoint is loaded again, which bounds its memory.
+   */
+  public int checkpointBlocksMin() {
+    return this == SMALL ? 5 : 256;
+  }
+
+  /** Returns the maximum number of blocks that one step adds to a checkpoint. */
+  public int checkpointStepBlocks() {
+    return this == SMALL ? 4 : 2_048;
+  }
+
+  /** Returns the number of items in a page of a checkpoint. */
+  public int checkpointPageLength() {
+    return this == SMALL ? 4 : 1_024;
+  }
+
+  /**
+   * Returns the delay from the first change of any document until histories are packed and
+   * checkpoints are written.
+   */
+  public Duration compactionDelay() {
+    return this == SMALL ? Duration.ofMillis(50) : Duration.ofSeconds(10);
+  }
+
+  /** Returns true if each restored checkpoint is compared with a replay. */
+  public boolean verifiesCheckpoints() {
+    return this == SMALL;
   }
 }

@@ -33,6 +33,7 @@ final class StoreCopy {
           "moved",
           "pack",
           "shown",
+          "checkpoint",
           "erased",
           "edition",
           "storage");

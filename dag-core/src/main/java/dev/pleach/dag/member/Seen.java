@@ -2,6 +2,8 @@ package dev.pleach.dag.member;
 
 import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.Value;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -86,5 +88,15 @@ public final class Seen {
    */
   static long scopeKey(byte[] bytes) {
     return ByteBuffer.wrap(bytes).getLong();
+  }
+
+  /**
+   * Returns a value that differs for different sets.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Value toValue() {
+    return isAll ? Value.NULL : Value.of(prefixes.stream().map(Value::of).toList());
   }
 }

@@ -357,4 +357,12 @@ final class MapContainer extends Container {
           unnamedSlots, "", codec::transfer, key -> new Slot(), slot -> slot.transfer(codec, this));
     }
   }
+
+  /** Returns the slot of a key that ops have addressed only by its token. */
+  Optional<Slot> unnamedSlot(String key) {
+    return causality
+        .purges()
+        .nameTokens()
+        .map(tokens -> unnamedSlots.get(PurgedKeys.placeholderOf(tokens.tokenOf(Value.of(key)))));
+  }
 }

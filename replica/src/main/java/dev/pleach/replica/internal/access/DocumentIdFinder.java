@@ -14,7 +14,9 @@ import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.OrdinalReader;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -96,7 +98,13 @@ final class DocumentIdFinder {
 
   private Optional<Value> findInStore(ScopeSecret secret, DocumentId document) {
     List<Value> found = new ArrayList<>();
-    if (local.name(document).isPresent()) {
+    long blocks = local.rows().entry(document).map(DocumentRows.Entry::blockCount).orElse(0L);
+    if (blocks >= local.thresholds().checkpointBlocksMin()
+        && !local.corruption().isCorrupt(document)) {
+      // The first block usually has the id.
+      findIn(secret, new OrdinalReader(local, document).readFrom(1, 1)).ifPresent(found::add);
+    }
+    if (found.isEmpty() && blocks > 0) {
       local
           .blocks()
           .forEachPage(
@@ -134,5 +142,9 @@ final class DocumentIdFinder {
       name = Tombstones.nextIncarnation(name);
     }
     return isFound;
+  }
+
+  boolean isMissing(DocumentId document) {
+    return missing.containsKey(document) && !cache.containsKey(document);
   }
 }

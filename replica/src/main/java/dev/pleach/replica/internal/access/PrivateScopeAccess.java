@@ -3,8 +3,10 @@ package dev.pleach.replica.internal.access;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.BlockFields;
 import dev.pleach.dag.block.Tip;
@@ -24,6 +26,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Enforces the permissions that the member log defines for one scope of a private database. */
 final class PrivateScopeAccess implements ScopeAccess {
@@ -321,5 +324,40 @@ final class PrivateScopeAccess implements ScopeAccess {
   @Override
   public boolean isReadableBy(PublicKey peer) {
     return isVisibleTo(peer) && log.state().role(peer).filter(Role::mayRead).isPresent();
+  }
+
+  /** Names the whole member log only if necessary, because each invite changes the log. */
+  @Override
+  public Optional<Value> mergeDependencies(Supplier<List<Tip>> tips, boolean hasPurges) {
+    if (hasWriteRule()) {
+      return Optional.empty();
+    }
+    List<Value> restricted =
+        tips.get().stream()
+            .filter(tip -> !isFullyAuthorized(tip.author()))
+            .map(
+                tip ->
+                    Value.of(
+                        List.of(
+                            Value.of(tip.cid()),
+                            authorizedBlocks(tip.author()).toValue(),
+                            Value.of(isLocalAuthor(tip.author())))))
+            .toList();
+    boolean needsRoles = hasPurges || (hasRules() && !restricted.isEmpty());
+    return Optional.of(
+        Value.of(
+            List.of(
+                Value.of(restricted),
+                linksTo(rules.effectiveExtensions().stream()),
+                linksTo(needsRoles ? log.heads().stream() : Stream.empty()))));
+  }
+
+  private static Value linksTo(Stream<Cid> entries) {
+    return Value.of(entries.sorted().map(Value::of).toList());
+  }
+
+  @Override
+  public boolean lacksRuleInput(DocumentId document) {
+    return rules.lacksInput(document);
   }
 }

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.access;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.crdt.Payload;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.Value;
@@ -40,6 +41,7 @@ final class RuleFilter {
 
   private Optional<MemberRule> writeRule = Optional.empty();
   private @Nullable MemberState cachedState;
+  private boolean hasUnreadableRow;
 
   /** The extensions that concern this scope and are in effect in the cached state. */
   private Set<Cid> effective = Set.of();
@@ -78,6 +80,7 @@ final class RuleFilter {
     MemberState now = log.state();
     if (cachedState != now) {
       cachedState = now;
+      hasUnreadableRow = false;
       effective = RuleRecords.of(now).extensionsOf(scope);
       namedStates.clear();
     }
@@ -180,8 +183,9 @@ final class RuleFilter {
     if (row.isEmpty() || write.payload().ops().isEmpty()) {
       return Optional.empty();
     }
-    return row.get()
-        .decrypt(log)
+    var decrypted = row.get().decrypt(log);
+    hasUnreadableRow |= decrypted.isEmpty();
+    return decrypted
         .map(content -> write.findViolation(content, () -> id.apply(content.idSecret())))
         .orElseGet(() -> isAdmin ? Optional.empty() : Optional.of(RuleRow.UNREADABLE));
   }
@@ -201,5 +205,13 @@ final class RuleFilter {
       namedStates.put(heads, named);
     }
     return named;
+  }
+
+  Set<Cid> effectiveExtensions() {
+    return hasRules() ? effective : Set.of();
+  }
+
+  boolean lacksInput(DocumentId document) {
+    return hasRules() && (hasUnreadableRow || ids.isMissing(document));
   }
 }

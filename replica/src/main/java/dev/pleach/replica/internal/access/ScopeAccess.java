@@ -3,7 +3,9 @@ package dev.pleach.replica.internal.access;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.member.Role;
@@ -238,5 +240,25 @@ public interface ScopeAccess {
    */
   default Optional<PendingMemberEntry> pendingEntry() {
     return Optional.empty();
+  }
+
+  /**
+   * Returns a value that changes whenever the effect of a document's stored blocks may change, or
+   * empty if no value can tell.
+   *
+   * @param tips supplies the tips of the document
+   * @param hasPurges true if the document has purge records, whose effect depends on the rights of
+   *     their authors
+   */
+  default Optional<Value> mergeDependencies(Supplier<List<Tip>> tips, boolean hasPurges) {
+    return Optional.of(Value.NULL);
+  }
+
+  /**
+   * Returns true if the rules were applied to a document while its {@code _id} or the key of a rule
+   * was missing.
+   */
+  default boolean lacksRuleInput(DocumentId document) {
+    return false;
   }
 }

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.commit;
 
+import dev.pleach.crdt.Checkpoint;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.DataType;
 import dev.pleach.crdt.DocumentCrdt;
@@ -13,26 +14,33 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Frontier;
+import dev.pleach.dag.block.Tip;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.checkpoint.Checkpoints;
+import dev.pleach.replica.internal.checkpoint.UnusableCheckpointException;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.PurgeRecord;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Contains the merged state of one document in memory, and creates the blocks of local edits to the
@@ -40,6 +48,8 @@ import java.util.function.Supplier;
  * the engine thread.
  */
 public final class CachedDocument {
+  private static final Logger LOG = LoggerFactory.getLogger(CachedDocument.class);
+
   /** Rough estimates of the memory per document, per block and per payload byte, in bytes. */
   private static final int DOCUMENT_WEIGHT = 5_120;
 
@@ -58,23 +68,24 @@ public final class CachedDocument {
   private final DocumentName name;
   private final Supplier<AuthorId> author;
   private final Entropy entropy;
-  private final MergedState<?, ?, ?> merged;
+  private final DataType<?, ?, ?> dataType;
+  private final Checkpoints checkpoints;
   private final ScopeAccess access;
   private final HistoryReader histories;
   private final WallClock clock;
+  private MergedState<?, ?, ?> merged;
+  private NextParents parents = new NextParents();
+
+  /** The number of events that were restored from a checkpoint. */
+  private int restoredEvents;
+
+  /** True if a block was merged without its key or its purge record. */
+  private boolean hasUnreadableBlock;
 
   /**
-   * The heads of the visible blocks, which become the parents of the next local block. No local
-   * user has seen a hidden block, so a local edit must not overwrite the block in case it becomes
-   * visible again.
+   * The state that subscribers have, by its heads, while later blocks wait for their transaction.
    */
-  private final Map<Cid, Block> heads = new TreeMap<>();
-
-  /**
-   * The links of the hidden blocks, retained so that the ancestors of their descendants can be
-   * traversed.
-   */
-  private final Map<Cid, List<Cid>> hiddenBlocks = new HashMap<>();
+  private Map<Frontier, DocumentSnapshot> stateBeforeWait = Map.of();
 
   /** The state that subscribers last received, which excludes edits that are not durable yet. */
   private DocumentSnapshot publishedState;
@@ -88,7 +99,6 @@ public final class CachedDocument {
   private long estimatedWeight;
 
   private LongConsumer growthListener = addedBytes -> {};
-  private Optional<Block> latestOwnBlock = Optional.empty();
 
   /**
    * True once this instance has created a block with a nonce. That block and all its descendants
@@ -100,7 +110,8 @@ public final class CachedDocument {
       DocumentName name,
       Supplier<AuthorId> author,
       Entropy entropy,
-      MergedState<?, ?, ?> merged,
+      DataType<?, ?, ?> dataType,
+      Checkpoints checkpoints,
       ScopeAccess access,
       HistoryReader histories,
       WallClock clock) {
@@ -111,7 +122,9 @@ public final class CachedDocument {
     this.clock = clock;
     this.author = author;
     this.entropy = entropy;
-    this.merged = merged;
+    this.dataType = dataType;
+    this.checkpoints = checkpoints;
+    this.merged = new MergedState<>(dataType, cid -> histories.read(name, cid));
     this.publishedState = snapshot();
   }
 
@@ -120,13 +133,16 @@ public final class CachedDocument {
    * are never stored or sent.
    */
   CachedDocument copy() {
-    MergedState<?, ?, ?> mergedCopy = merged.as(containerType()).copy(DocumentState::copy);
-    CachedDocument copy =
-        new CachedDocument(name, author, entropy, mergedCopy, ScopeAccess.PUBLIC, histories, clock);
-    copy.heads.putAll(heads);
-    copy.hiddenBlocks.putAll(hiddenBlocks);
-    copy.latestOwnBlock = latestOwnBlock;
+    CachedDocument copy = emptyWith(ScopeAccess.PUBLIC);
+    copy.merged = merged.as(containerType()).copy(DocumentState::copy);
+    copy.parents = parents.copy();
+    copy.publishedState = copy.snapshot();
     return copy;
+  }
+
+  private CachedDocument emptyWith(ScopeAccess rules) {
+    return new CachedDocument(
+        name, author, entropy, dataType, checkpoints, rules, histories, clock);
   }
 
   DocumentId id() {
@@ -149,7 +165,7 @@ public final class CachedDocument {
 
   /** Returns true if the document has no block yet. */
   boolean isEmpty() {
-    return heads.isEmpty() && hiddenBlocks.isEmpty();
+    return parents.isEmpty();
   }
 
   boolean contains(Block block) {
@@ -185,8 +201,13 @@ public final class CachedDocument {
    * local edit were already merged when they were created.
    */
   void mergeDurable(List<Block> blocks) {
-    merge(blocks);
-    publishedState = snapshot();
+    try {
+      merge(blocks);
+      publishedState = snapshot();
+    } catch (UnusableCheckpointException e) {
+      clear();
+      replay(cid -> true);
+    }
     releasePayloadsIfLarge();
     if (retainedWeight == 0 && weight > 2 * estimatedWeight + retainedWeightMax()) {
       estimateWeight();
@@ -198,12 +219,117 @@ public final class CachedDocument {
    * updates the published state.
    */
   void mergeStored(Predicate<Cid> isSelected) {
-    histories.forEachPage(
-        name,
-        (page, isExcluded) -> {
-          merge(page.stream().filter(block -> isSelected.test(block.cid())).toList(), isExcluded);
-          releasePayloadsIfLarge();
-        });
+    if (!mergeFromCheckpoint(isSelected)) {
+      replay(isSelected);
+    } else if (histories.thresholds().verifiesCheckpoints() && !equalsReplay(isSelected)) {
+      throw new AssertionError("the checkpoint of " + id + " differs from a replay");
+    }
+  }
+
+  private boolean mergeFromCheckpoint(Predicate<Cid> isSelected) {
+    try {
+      Optional<Checkpoints.Content> stored =
+          checkpoints
+              .restore(name)
+              .filter(content -> content.merged().chainEnds().stream().allMatch(isSelected))
+              .filter(this::restore);
+      if (stored.isEmpty()) {
+        return false;
+      }
+      // The checkpoint must describe exactly the stored blocks before the later ones.
+      Set<Cid> tips = new HashSet<>(stored.get().merged().chainEnds());
+      boolean isOrdered =
+          histories.forEachPageAfter(
+              name,
+              restoredEvents,
+              (page, isExcluded) -> {
+                page.forEach(
+                    block -> {
+                      block.back().ifPresent(tips::remove);
+                      tips.add(block.cid());
+                    });
+                mergePage(page, isSelected, isExcluded);
+              });
+      if (isOrdered
+          && tips.equals(
+              histories.local().rows().tips(id).stream()
+                  .map(Tip::cid)
+                  .collect(Collectors.toSet()))) {
+        publishedState = snapshot();
+        weight += (long) PAYLOAD_BYTE_WEIGHT * stored.get().bytes();
+        return true;
+      }
+    } catch (UnusableCheckpointException | CorruptDataException | IllegalStateException e) {
+      LOG.debug("the history of {} is replayed", id, e);
+    }
+    checkpoints.discard(id);
+    clear();
+    return false;
+  }
+
+  private void clear() {
+    merged = emptyWith(access).merged;
+    parents = new NextParents();
+    restoredEvents = 0;
+  }
+
+  /**
+   * Gives an empty document the state of a checkpoint. Returns false if the checkpoint lacks the
+   * last block of the local author.
+   */
+  boolean restore(Checkpoints.Content content) {
+    NextParents restored = NextParents.decode(content.parents());
+    if (restored.backOf(author.get()).isEmpty() && content.merged().hasAuthor(author.get())) {
+      return false;
+    }
+    merged =
+        new MergedState<>(containerType(), content.merged().events(), content.merged().state());
+    parents = restored;
+    restoredEvents = merged.events().size();
+    return true;
+  }
+
+  Checkpoints.Content toCheckpoint(int pageCount) {
+    return new Checkpoints.Content(
+        new Checkpoint(merged.as(containerType()).events(), state()),
+        parents.encode(),
+        pageCount,
+        0);
+  }
+
+  int restoredEvents() {
+    return restoredEvents;
+  }
+
+  /**
+   * Returns false if a key, a purge record or an {@code _id} that arrives later may change the
+   * effect of the merged blocks.
+   */
+  boolean isFinal() {
+    return !hasUnreadableBlock && !access.lacksRuleInput(id);
+  }
+
+  /**
+   * Returns true unless a checkpoint has given this document another state than its selected blocks
+   * give.
+   */
+  boolean equalsReplay(Predicate<Cid> isSelected) {
+    if (restoredEvents == 0) {
+      return true;
+    }
+    CachedDocument replayed = emptyWith(access);
+    replayed.replay(isSelected);
+    return Arrays.equals(canonicalState(), replayed.canonicalState())
+        && parents.heads().equals(replayed.parents.heads());
+  }
+
+  private void mergePage(List<Block> page, Predicate<Cid> isSelected, Predicate<Cid> isExcluded) {
+    merge(page.stream().filter(block -> isSelected.test(block.cid())).toList(), isExcluded);
+    releasePayloadsIfLarge();
+  }
+
+  private void replay(Predicate<Cid> isSelected) {
+    histories.forEachPage(name, (page, isExcluded) -> mergePage(page, isSelected, isExcluded));
     publishedState = snapshot();
     if (weight > retainedWeightMax() && retainedWeight < weight - DOCUMENT_WEIGHT) {
       estimateWeight();
@@ -229,7 +355,7 @@ public final class CachedDocument {
     estimatedWeight =
         DOCUMENT_WEIGHT
             + retainedWeight
-            + (long) RELEASED_BLOCK_WEIGHT * merged.events().size()
+            + (long) RELEASED_BLOCK_WEIGHT * (merged.events().size() - restoredEvents)
             + (long) PAYLOAD_BYTE_WEIGHT * publishedState.canonicalBytes().length;
     growthListener.accept(estimatedWeight - weight);
     weight = estimatedWeight;
@@ -240,7 +366,7 @@ public final class CachedDocument {
    * loaded again.
    */
   boolean isInterrupted() {
-    return merged.isInterrupted();
+    return merged.isInterrupted() || (restoredEvents > 0 && checkpoints.isDiscarded(id));
   }
 
   /**
@@ -263,17 +389,32 @@ public final class CachedDocument {
     return publishedState;
   }
 
+  /** Retains the published state, unless an earlier state is retained. */
+  void retainPublishedState(Frontier heads) {
+    stateBeforeWait = stateBeforeWait.isEmpty() ? Map.of(heads, publishedState) : stateBeforeWait;
+  }
+
+  /** Releases the retained state, and returns the state if it has the given heads. */
+  Optional<DocumentSnapshot> takeRetainedState(Frontier heads) {
+    Optional<DocumentSnapshot> state = Optional.ofNullable(stateBeforeWait.get(heads));
+    stateBeforeWait = Map.of();
+    return state;
+  }
+
   /** Merges blocks, given in causal order. Blocks that are already merged are skipped. */
   void merge(List<Block> blocks) {
     merge(blocks, access.excludedBlocks(blocks)::contains);
   }
 
-  private void merge(List<Block> blocks, Predicate<Cid> isExcluded) {
+  void merge(List<Block> blocks, Predicate<Cid> isExcluded) {
     BlockOpener opener = histories.opener(name.scope());
     for (Block block : blocks) {
       if (!merged.contains(block)) {
         boolean isVisible = !isExcluded.test(block.cid()) && !opener.isRevokedStub(block);
-        merged.append(opener.open(block), isVisible);
+        Block view = opener.open(block);
+        hasUnreadableBlock |=
+            !view.isOpened() && (view.isStub() || view.payloadType() == Block.TYPE_SEALED);
+        merged.append(view, isVisible);
         trackBlock(block, isVisible);
       }
     }
@@ -285,28 +426,7 @@ public final class CachedDocument {
     weight += addedBytes;
     retainedWeight += addedBytes;
     growthListener.accept(addedBytes);
-    if (isVisible) {
-      removeAncestorsFromHeads(block);
-      heads.put(block.cid(), block);
-    } else {
-      hiddenBlocks.put(block.cid(), block.links());
-    }
-    boolean isNewest =
-        block.author().equals(author.get())
-            && latestOwnBlock.map(newest -> newest.seq() < block.seq()).orElse(true);
-    if (isNewest) {
-      latestOwnBlock = Optional.of(block);
-    }
-  }
-
-  private void removeAncestorsFromHeads(Block block) {
-    Deque<List<Cid>> toVisit = new ArrayDeque<>(List.of(block.links()));
-    while (!toVisit.isEmpty()) {
-      for (Cid link : toVisit.pop()) {
-        heads.remove(link);
-        Optional.ofNullable(hiddenBlocks.remove(link)).ifPresent(toVisit::push);
-      }
-    }
+    parents.add(block, isVisible, author.get());
   }
 
   /**
@@ -379,7 +499,8 @@ public final class CachedDocument {
     if (marker.isPresent()) {
       return editor.finishWithNote(marker.orElseThrow()); // The marker contains a nonce.
     }
-    if (hasUniqueBlock || (heads.isEmpty() && !histories.hasDiscardedDocuments(name.scope()))) {
+    if (hasUniqueBlock
+        || (parents.heads().isEmpty() && !histories.hasDiscardedDocuments(name.scope()))) {
       return editor.finish();
     }
     byte[] nonce = new byte[NONCE_BYTES];
@@ -404,10 +525,11 @@ public final class CachedDocument {
    */
   private <S, V, O> void append(DataType<S, V, O> type, O op, List<Block> created) {
     MergedState<S, V, O> document = merged.as(type);
-    latestOwnBlock = latestOwnBlock.filter(newest -> newest.author().equals(author.get()));
+
     joinSurplusHeads(created);
-    List<Block> parents = List.copyOf(heads.values());
-    Block plaintext = type.append(author.get(), id, latestOwnBlock, parents, op);
+
+    Block plaintext =
+        type.append(author.get(), id, parents.backOf(author.get()), parents.heads(), op);
     Block block = access.encrypt(plaintext);
     document.append(block, type.readBack(plaintext, op));
     trackBlock(block, true);
@@ -416,9 +538,10 @@ public final class CachedDocument {
   }
 
   private void joinSurplusHeads(List<Block> created) {
-    while (heads.size() > Block.LINKS_MAX && foreignHeads().size() > Block.LINKS_MAX) {
+    while (parents.heads().size() > Block.LINKS_MAX && foreignHeads().size() > Block.LINKS_MAX) {
       List<Block> group = foreignHeads().subList(0, Block.LINKS_MAX);
-      Block join = Block.append(author.get(), id, latestOwnBlock, group, 0, new byte[0]);
+      Block join =
+          Block.append(author.get(), id, parents.backOf(author.get()), group, 0, new byte[0]);
       created.add(mergeCreated(access.encrypt(join)));
     }
   }
@@ -434,21 +557,35 @@ public final class CachedDocument {
    * @param logHeads the parents of the block: the heads according to the member log
    */
   public Block appendMemberLogEntry(byte[] payload, List<Cid> logHeads) {
-    latestOwnBlock = latestOwnBlock.filter(newest -> newest.author().equals(author.get()));
-    List<Block> parents =
-        heads.values().stream().filter(head -> logHeads.contains(head.cid())).toList();
+
+    List<Block> linked =
+        parents.heads().stream().filter(head -> logHeads.contains(head.cid())).toList();
     return mergeCreated(
-        Block.append(author.get(), id, latestOwnBlock, parents, Block.TYPE_MEMBERS, 1, payload));
+        Block.append(
+            author.get(),
+            id,
+            parents.backOf(author.get()),
+            linked,
+            Block.TYPE_MEMBERS,
+            1,
+            payload));
   }
 
   /** Creates the blocks that record an erasure in this document, which must be an erasure list. */
   public List<Block> appendErasure(byte[] payload) {
     List<Block> created = new ArrayList<>();
-    latestOwnBlock = latestOwnBlock.filter(newest -> newest.author().equals(author.get()));
+
     joinSurplusHeads(created);
-    List<Block> parents = List.copyOf(heads.values());
+
     Block block =
-        Block.append(author.get(), id, latestOwnBlock, parents, Block.TYPE_ERASURE, 1, payload);
+        Block.append(
+            author.get(),
+            id,
+            parents.backOf(author.get()),
+            parents.heads(),
+            Block.TYPE_ERASURE,
+            1,
+            payload);
     created.add(mergeCreated(access.authorizeErasure(block)));
     return created;
   }
@@ -465,8 +602,8 @@ public final class CachedDocument {
   }
 
   private List<Block> foreignHeads() {
-    return heads.values().stream()
-        .filter(head -> !latestOwnBlock.map(head::equals).orElse(false))
+    return parents.heads().stream()
+        .filter(head -> !parents.backOf(author.get()).map(head::equals).orElse(false))
         .toList();
   }
 }

@@ -71,6 +71,9 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
           write.isNew()
               ? documents.emptyState(name)
               : write.storedState().orElseGet(() -> documents.open(name).publishedState()));
+      if (!write.isNew() && write.storedState().isEmpty()) {
+        documents.open(name).retainPublishedState(write.headsBefore());
+      }
       if (!write.isNew()
           && write.storedState().isEmpty()
           && histories.access(name.scope()) != ScopeAccess.PUBLIC) {
@@ -104,6 +107,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
       documents.findCached(id).ifPresent(document -> document.mergeDurable(write.blocks()));
     }
     if (before.isPresent()) {
+      documents.findCached(id).ifPresent(document -> document.takeRetainedState(Frontier.EMPTY));
       DocumentSnapshot after =
           write.stateAfter().orElseGet(() -> documents.open(name).publishedState());
       subscriptions.notifyListeners(
@@ -133,7 +137,9 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
             ChangeCause.RELEASED,
             name,
             false,
-            gate.mergeUpTo(name, formerHeads).snapshot(),
+            document
+                .takeRetainedState(formerHeads)
+                .orElseGet(() -> gate.mergeUpTo(name, formerHeads).snapshot()),
             document.snapshot(),
             added);
         documents.trimBytes();

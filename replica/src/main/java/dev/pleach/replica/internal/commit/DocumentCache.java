@@ -10,6 +10,7 @@ import dev.pleach.port.Entropy;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.ReplicaOptions;
+import dev.pleach.replica.internal.checkpoint.Checkpoints;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Caches the merged states of documents, and evicts the least recently used ones. A state is a pure
@@ -40,6 +42,7 @@ public final class DocumentCache {
   private final Supplier<AuthorId> author;
   private final Entropy entropy;
   private final HistoryReader histories;
+  private final Checkpoints checkpoints;
   private final Ticker ticker;
   private final DataTypeRegistry types = new DataTypeRegistry();
   private final int max;
@@ -97,6 +100,7 @@ public final class DocumentCache {
     this.author = author;
     this.entropy = entropy;
     this.histories = histories;
+    this.checkpoints = new Checkpoints(histories);
     this.max = options.documentsHotMax();
     this.bytesMax = options.documentsHotBytesMax();
   }
@@ -112,7 +116,8 @@ public final class DocumentCache {
         name,
         author,
         entropy,
-        new MergedState<>(types.of(name.rootType()), cid -> histories.read(name, cid)),
+        types.of(name.rootType()),
+        checkpoints,
         histories.access(name.scope()),
         histories,
         clock);
@@ -314,6 +319,35 @@ public final class DocumentCache {
    */
   void reserve(long commitBytes) {
     reservedBytes = Math.min(commitBytes, bytesMax - bytesMax / 16);
+  }
+
+  Checkpoints checkpoints() {
+    return checkpoints;
+  }
+
+  /**
+   * Replaces a cached document after its checkpoint was written, if that frees memory.
+   *
+   * @param isNew true if the pages of the earlier checkpoint were deleted
+   * @param isCurrent true if the checkpoint has all blocks
+   */
+  void onCheckpoint(DocumentName name, boolean isNew, boolean isCurrent) {
+    DocumentId id = name.documentId();
+    CachedDocument cached = cache.get(id);
+    boolean lacksPages =
+        isNew
+            && Stream.of(cached, drafts.get(id))
+                .anyMatch(one -> one != null && one.restoredEvents() > 0);
+    if (lacksPages
+        || (cached != null
+            && isCurrent
+            && cached.events().size() - cached.restoredEvents()
+                >= histories.thresholds().checkpointBlocksMin())) {
+      evict(id);
+      if (cached != null && isCurrent) {
+        load(name);
+      }
+    }
   }
 
   public int size() {

@@ -2,7 +2,6 @@ package dev.pleach.replica.internal.commit;
 
 import dev.pleach.crdt.DataType;
 import dev.pleach.crdt.EventGraph;
-import dev.pleach.crdt.Events;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
 import dev.pleach.port.StoreException;
@@ -34,7 +33,7 @@ final class MergedState<S, V, O> {
         type.crdt().empty());
   }
 
-  Events<O> events() {
+  EventGraph<O> events() {
     return graph;
   }
 
@@ -54,7 +53,7 @@ final class MergedState<S, V, O> {
     return failure.filter(StoreException.class::isInstance).isPresent();
   }
 
-  private MergedState(DataType<S, V, O> type, EventGraph<O> graph, S state) {
+  MergedState(DataType<S, V, O> type, EventGraph<O> graph, S state) {
     this.type = type;
     this.graph = graph;
     this.state = state;

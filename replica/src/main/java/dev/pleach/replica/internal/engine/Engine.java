@@ -44,6 +44,7 @@ import dev.pleach.replica.internal.attachment.AttachmentGc;
 import dev.pleach.replica.internal.chunk.ChunkFetcher;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.commit.ChangePublisher;
+import dev.pleach.replica.internal.commit.CheckpointBuilder;
 import dev.pleach.replica.internal.commit.CommitPipeline;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DataTypeRegistry;
@@ -180,7 +181,7 @@ public final class Engine {
     documents = newDocumentCache(options, clocks);
     gate =
         new TransactionGate(local, scopes, histories, documents, ports.wallClock(), this::maySync);
-    compactor = new HistoryCompactor(executor, jobs, ports.ticker(), local, scopes, documents);
+    compactor = newCompactor();
     reader = new DocumentReader(documents, compactor, gate, local.tombstones());
     views = new ViewManager(store, executor, jobs, scopes, histories, documents, reader::visible);
     roots = new RootHashCalculator(jobs, local, scopes, documents, compactor);
@@ -363,6 +364,17 @@ public final class Engine {
     return new PurgeService(
         ports, executor, jobs, local, scopes, documents, gate, compactor, author, committer,
         commits, links);
+  }
+
+  private HistoryCompactor newCompactor() {
+    return new HistoryCompactor(
+        executor,
+        jobs,
+        ports.ticker(),
+        local,
+        scopes,
+        documents,
+        new CheckpointBuilder(histories, documents, gate));
   }
 
   private DocumentCache newDocumentCache(ReplicaOptions options, WallClock clocks) {

@@ -10,6 +10,8 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Ticker;
+import dev.pleach.replica.internal.checkpoint.CheckpointTable;
+import dev.pleach.replica.internal.commit.CheckpointBuilder;
 import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
@@ -29,19 +31,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Packs the blocks of documents some seconds after they were written, and caches the state of
- * documents that have been idle for the same time. The work runs one step per time slice. On close,
- * the remaining work is done as far as time allows. Must be used only on the engine thread.
+ * Packs the blocks of documents some seconds after they were written, advances their checkpoints,
+ * and caches the state of documents that have been idle for the same time. The work runs one step
+ * per time slice. On close, the remaining work is done as far as time allows. Must be used only on
+ * the engine thread.
  */
 public final class HistoryCompactor implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryCompactor.class);
-
-  /** The delay from the first change of any document until packing starts. */
-  static final Duration IDLE_DELAY = Duration.ofSeconds(10);
 
   /** The maximum time that closing spends on packing, in addition to finishing the last pack. */
   private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
@@ -61,6 +62,8 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
 
   private final Packer packer;
   private final SnapshotCache snapshots;
+  private final CheckpointBuilder checkpoints;
+  private final Duration idleDelay;
 
   /**
    * The documents with a long history whose state is not cached, each with the time of its last
@@ -71,6 +74,10 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
   /** The documents whose blocks are being packed. */
   private final Set<DocumentId> queue = new LinkedHashSet<>();
 
+  /** The packed documents whose checkpoints are being advanced. */
+  private final Set<DocumentId> checkpointQueue = new LinkedHashSet<>();
+
+  private long roundStartNanos;
   private boolean isPacking;
   private boolean isClosing;
 
@@ -80,7 +87,10 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
       Ticker ticker,
       LocalStore local,
       Scopes scopes,
-      DocumentCache documents) {
+      DocumentCache documents,
+      CheckpointBuilder checkpoints) {
+    this.checkpoints = checkpoints;
+    this.idleDelay = local.thresholds().compactionDelay();
     this.jobs = jobs;
     this.packing = jobs.register(JobRunner.Policy.CONTINUOUS, this::packStep);
     this.ticker = ticker;
@@ -100,7 +110,7 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
   public void resume() {
     if (local.store().states().get(ALL_CHECKED_RECORD).isEmpty()) {
       jobs.register(JobRunner.Policy.CONTINUOUS, BackgroundJob.scanning(this::checkAllDocuments))
-          .startAfter(IDLE_DELAY);
+          .startAfter(idleDelay);
     }
   }
 
@@ -125,7 +135,7 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
       byte[] last = page.get(PAGE - 1).bytes();
       return Optional.of(Arrays.copyOf(last, last.length + 1));
     }
-    packing.startAfter(IDLE_DELAY); // Packs the documents of the last page.
+    packing.startAfter(idleDelay); // Packs the documents of the last page.
     local
         .store()
         .commit(Batch.ofStates(List.of(StateRecord.put(ALL_CHECKED_RECORD, new byte[] {1}))));
@@ -158,19 +168,36 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
 
   private void markChanged(DocumentId document) {
     changed.put(document, ticker.nanos());
-    packing.startAfter(IDLE_DELAY);
+    packing.startAfter(idleDelay);
   }
 
   /** Packs the documents that had changed when the round began, and then plans the next round. */
   private boolean packStep() {
     if (!isPacking) {
+      roundStartNanos = ticker.nanos();
       queue.addAll(changed.keySet());
     }
-    isPacking = packNext();
+    isPacking = workNext();
     if (!isPacking && !changed.isEmpty()) {
-      packing.startAfter(IDLE_DELAY);
+      packing.startAfter(idleDelay);
     }
     return isPacking;
+  }
+
+  /**
+   * Performs the next step of packing, or else of a checkpoint. Returns false if nothing is left to
+   * do.
+   */
+  private boolean workNext() {
+    if (queue.isEmpty()) {
+      checkpointQueue.stream()
+          .findFirst()
+          .filter(document -> !attempt(document, checkpoints::advance))
+          .ifPresent(checkpointQueue::remove);
+    } else {
+      packNext();
+    }
+    return !queue.isEmpty() || !checkpointQueue.isEmpty();
   }
 
   /**
@@ -188,23 +215,22 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
   /** Performs the next packing step. Returns false if nothing is left to do. */
   private boolean packNext() {
     Optional<DocumentId> next = queue.stream().findFirst();
-    next.filter(document -> !pack(document)).ifPresent(this::onPacked);
+    next.filter(document -> !attempt(document, packer::packNext)).ifPresent(this::onPacked);
     return !queue.isEmpty();
   }
 
   /**
-   * Performs one packing step for a document. Returns false if nothing is left to pack or the step
-   * failed.
+   * Performs one step for a document. Returns false if nothing is left to do or the step failed.
    */
-  private boolean pack(DocumentId document) {
+  private boolean attempt(DocumentId document, Predicate<DocumentId> step) {
     try {
-      return !local.corruption().isCorrupt(document) && packer.packNext(document);
+      return !local.corruption().isCorrupt(document) && step.test(document);
     } catch (CorruptDataException e) {
       local.corruption().reportSuspect(document, e);
     } catch (StoreException e) {
-      LOG.debug("the blocks of {} are left unpacked", document, e);
+      LOG.debug("the compaction of {} is postponed", document, e);
     } catch (RuntimeException e) { // a bug must not affect other documents
-      LOG.error("the blocks of {} cannot be packed and are left unchanged", document, e);
+      LOG.error("the blocks of {} cannot be compacted and are left unchanged", document, e);
     }
     return false;
   }
@@ -215,8 +241,12 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
    */
   private void onPacked(DocumentId document) {
     queue.remove(document);
+    checkpointQueue.add(document);
     Long since = changed.get(document);
-    if (since != null && !isClosing && ticker.nanos() - since < IDLE_DELAY.toNanos()) {
+    if (since != null
+        && !isClosing
+        && (ticker.nanos() - since < idleDelay.toNanos()
+            || (isPacking && since - roundStartNanos > 0))) {
       return;
     }
     changed.remove(document);
@@ -273,11 +303,13 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
   }
 
   /**
-   * Returns the rows that delete the cached state of a document, for use when its state has
-   * changed.
+   * Returns the rows that delete the cached state and the checkpoint of a document, for use when
+   * its state has changed.
    */
   public List<IndexRow> snapshotCacheDeletes(DocumentId document) {
-    return snapshots.deletions(document);
+    List<IndexRow> rows = snapshots.deletions(document);
+    rows.addAll(new CheckpointTable(local.store().indexes()).deleteAll(document));
+    return rows;
   }
 
   /** Packs the remaining documents, as far as time allows. */
@@ -285,7 +317,7 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
     isClosing = true;
     queue.addAll(changed.keySet());
     long end = ticker.nanos() + CLOSE_TIMEOUT.toNanos();
-    while ((ticker.nanos() < end || packer.isBuilding()) && packNext()) {
+    while ((ticker.nanos() < end || packer.isBuilding()) && workNext()) {
       LOG.trace("packed while closing");
     }
   }

@@ -9,8 +9,8 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.store.Compression;
+import dev.pleach.replica.internal.store.StoreFormat;
 import dev.pleach.replica.internal.store.StoreSchema;
-import dev.pleach.replica.internal.view.ViewRecord;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ public final class SnapshotCache {
 
   private byte[] header(DocumentId document) {
     Digest heads = store.heads().heads(document).stateDigest();
-    return ByteBuffer.allocate(36).putInt(ViewRecord.SEMANTICS_VERSION).put(heads.bytes()).array();
+    return ByteBuffer.allocate(36).putInt(StoreFormat.SEMANTICS_VERSION).put(heads.bytes()).array();
   }
 
   /** Caches the state of a document, unless it is already cached. */

@@ -7,9 +7,13 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.Thresholds;
 import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.OrdinalReader;
+import dev.pleach.replica.internal.store.PackRules;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,6 +33,10 @@ public final class HistoryReader {
   public HistoryReader(LocalStore local, Scopes scopes) {
     this.local = local;
     this.scopes = scopes;
+  }
+
+  public LocalStore local() {
+    return local;
   }
 
   public Thresholds thresholds() {
@@ -134,38 +142,86 @@ public final class HistoryReader {
 
   /** Visits all stored blocks in pages of limited size. */
   public void forEachPage(DocumentName name, PageVisitor visitor) {
-    ScopeAccess access = scopes.access(name.scope());
-    List<Block> headers = headersOfRevokedAuthors(name.documentId(), access);
-    Set<Cid> revoked = access.excludedBlocks(headers);
-    Map<Cid, Role> roles = access.reducedRoles(headers);
-    local
-        .blocks()
-        .forEachPage(
-            name.documentId(),
-            page -> {
-              Set<Cid> violations = access.ruleViolations(page, roles);
-              visitor.visit(page, cid -> revoked.contains(cid) || violations.contains(cid));
-            });
+    forEachPage(name, pages -> local.blocks().forEachPage(name.documentId(), pages), visitor);
   }
 
   /**
    * Whether a block is revoked depends on the later blocks of its chain, which may be on any page.
    */
-  private List<Block> headersOfRevokedAuthors(DocumentId document, ScopeAccess access) {
-    if (access == ScopeAccess.PUBLIC
-        || local.rows().tips(document).stream()
-            .allMatch(tip -> access.isFullyAuthorized(tip.author()))) {
-      return List.of();
-    }
+  private void forEachPage(
+      DocumentName name, Consumer<Consumer<List<Block>>> source, PageVisitor visitor) {
     List<Block> headers = new ArrayList<>();
-    local
-        .blocks()
-        .forEachPage(
-            document,
-            page ->
-                page.stream()
-                    .filter(block -> !access.isFullyAuthorized(block.author()))
-                    .forEach(block -> headers.add(block.toStub())));
-    return headers;
+    if (hasRestrictedAuthor(name)) {
+      source.accept(page -> headers.addAll(restrictedHeaders(name, page)));
+    }
+    Exclusions exclusions = exclusions(name, headers);
+    source.accept(page -> visitor.visit(page, exclusions.among(page)));
+  }
+
+  /**
+   * Visits the blocks that have arrived after a number of blocks. Returns false, and visits
+   * nothing, if the order of arrival is unknown.
+   */
+  public boolean forEachPageAfter(DocumentName name, long skipped, PageVisitor visitor) {
+    OrdinalReader reader = new OrdinalReader(local, name.documentId());
+    long last = local.rows().entry(name.documentId()).map(DocumentRows.Entry::ordinal).orElse(0L);
+    if (!reader.isOrdered() || last < skipped) {
+      return false;
+    }
+    forEachPage(
+        name,
+        pages -> {
+          long next = skipped + 1;
+          while (next <= last) {
+            List<Block> page = requireFrom(reader, next);
+            pages.accept(page);
+            next += page.size();
+          }
+        },
+        visitor);
+    return true;
+  }
+
+  /** Returns at least the block with an ordinal. */
+  public List<Block> requireFrom(OrdinalReader reader, long ordinal) {
+    List<Block> page = reader.readFrom(ordinal, PackRules.BLOCKS_MAX);
+    if (page.isEmpty()) {
+      throw new CorruptDataException(
+          "the block with the ordinal " + ordinal + " is missing; run verify");
+    }
+    return page;
+  }
+
+  /** Determines the blocks of one document that have no effect on this device. */
+  public record Exclusions(ScopeAccess access, Set<Cid> revoked, Map<Cid, Role> roles) {
+    public Predicate<Cid> among(List<Block> page) {
+      Set<Cid> violations = access.ruleViolations(page, roles);
+      return cid -> revoked.contains(cid) || violations.contains(cid);
+    }
+  }
+
+  /**
+   * Returns the exclusions from some block on, given the {@link #restrictedHeaders} of that block
+   * and all later blocks.
+   */
+  public Exclusions exclusions(DocumentName name, List<Block> headers) {
+    ScopeAccess access = access(name.scope());
+    return new Exclusions(access, access.excludedBlocks(headers), access.reducedRoles(headers));
+  }
+
+  public boolean hasRestrictedAuthor(DocumentName name) {
+    ScopeAccess access = access(name.scope());
+    return access != ScopeAccess.PUBLIC
+        && !local.rows().tips(name.documentId()).stream()
+            .allMatch(tip -> access.isFullyAuthorized(tip.author()));
+  }
+
+  /** Returns the blocks whose authors have lost rights, without their payloads. */
+  public List<Block> restrictedHeaders(DocumentName name, List<Block> page) {
+    ScopeAccess access = access(name.scope());
+    return page.stream()
+        .filter(block -> !access.isFullyAuthorized(block.author()))
+        .map(Block::toStub)
+        .toList();
   }
 }

@@ -13,7 +13,11 @@ public final class Compression {
   private Compression() {}
 
   public static byte[] deflate(byte[] bytes) {
-    Deflater deflater = new Deflater(Deflater.DEFAULT_COMPRESSION, true);
+    return deflate(bytes, Deflater.DEFAULT_COMPRESSION);
+  }
+
+  public static byte[] deflate(byte[] bytes, int level) {
+    Deflater deflater = new Deflater(level, true);
     try {
       deflater.setInput(bytes);
       deflater.finish();

@@ -11,6 +11,12 @@ import dev.pleach.port.StoreException;
  * with an error that quotes the record's name.
  */
 public final class StoreFormat {
+  /**
+   * The version of the read semantics. Increment it whenever a release interprets stored documents
+   * differently, so that views are rebuilt.
+   */
+  public static final int SEMANTICS_VERSION = 6;
+
   private static final String PREFIX = StoreSchema.Records.FORMAT;
   private static final String WITH_PACKS = PREFIX + "4 (this store needs a later release)";
   private static final String WITH_STUBS = PREFIX + "5 (this store needs a later release)";

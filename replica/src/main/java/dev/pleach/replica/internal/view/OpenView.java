@@ -12,6 +12,7 @@ import dev.pleach.replica.Position;
 import dev.pleach.replica.ViewFunction;
 import dev.pleach.replica.ViewOfView;
 import dev.pleach.replica.ViewRow;
+import dev.pleach.replica.internal.store.StoreFormat;
 import dev.pleach.replica.internal.view.ViewRecord.Stage;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -150,7 +151,7 @@ public final class OpenView {
   }
 
   ViewRecord record(Stage stage, Position position) {
-    return new ViewRecord(stage, rebuilds, ViewRecord.SEMANTICS_VERSION, version, position);
+    return new ViewRecord(stage, rebuilds, StoreFormat.SEMANTICS_VERSION, version, position);
   }
 
   List<IndexRow> derive(

@@ -7,6 +7,7 @@ import dev.pleach.port.StateStore;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.View;
+import dev.pleach.replica.internal.store.StoreFormat;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -20,19 +21,14 @@ import java.util.Optional;
  *
  * @param stage the current stage of the view
  * @param rebuilds the number of times the view was rebuilt because its rows were corrupt, up to 63
- * @param semanticsVersion the value of {@link #SEMANTICS_VERSION} when the documents were read
+ * @param semanticsVersion the value of {@link StoreFormat#SEMANTICS_VERSION} when the documents
+ *     were read
  * @param version the version of the view function
  * @param position the position up to which the view's rows are written
  */
 public record ViewRecord(
     Stage stage, int rebuilds, int semanticsVersion, int version, Position position) {
   static final String RECORD = StoreSchema.Records.VIEWS;
-
-  /**
-   * The version of the read semantics. Increment it whenever a release interprets stored documents
-   * differently, so that views are rebuilt.
-   */
-  public static final int SEMANTICS_VERSION = 6;
 
   private static final int STAGE_BITS = 2;
   private static final int REBUILDS_MAX = 63;
@@ -83,7 +79,7 @@ public record ViewRecord(
 
   boolean isUsableFor(int functionVersion) {
     return stage == Stage.FOLLOWING
-        && semanticsVersion == SEMANTICS_VERSION
+        && semanticsVersion == StoreFormat.SEMANTICS_VERSION
         && version == functionVersion;
   }
 

@@ -59,7 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HistoryCompactorTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
   private static final DocumentId DOC = Histories.NAME.documentId();
-  private static final Duration LONG_IDLE = HistoryCompactor.IDLE_DELAY.multipliedBy(3);
+  private static final Duration LONG_IDLE = Thresholds.DEFAULT.compactionDelay().multipliedBy(3);
 
   private final ManualScheduler scheduler = new ManualScheduler();
   private final InMemNetwork network = InMemNetwork.on(scheduler::run);
