@@ -67,6 +67,17 @@ public final class CheckpointTable {
     return read(document, id).filter(page -> idOf((int) (id >>> HASH_BITS), page) == id);
   }
 
+  /** Returns false if one of some consecutive pages is damaged. */
+  boolean arePagesIntact(DocumentId document, int firstNumber, int count) {
+    List<Long> ids = new ArrayList<>();
+    index.scan(
+        TABLE,
+        document.bytes(),
+        prefix(document, (long) firstNumber << HASH_BITS),
+        (key, value) -> ids.add(ByteBuffer.wrap(key).getLong(ID_BYTES)) && ids.size() < count);
+    return ids.stream().allMatch(id -> readPage(document, id).isPresent());
+  }
+
   private Optional<byte[]> read(DocumentId document, long id) {
     ByteArrayOutputStream parts = new ByteArrayOutputStream();
     try {

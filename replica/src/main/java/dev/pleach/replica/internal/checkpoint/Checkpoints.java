@@ -28,6 +28,7 @@ import java.util.Set;
  */
 public final class Checkpoints {
   private static final int DIGEST_BYTES = 32;
+  private static final int SAMPLED_PAGES = 16;
 
   private final HistoryReader histories;
   private final LocalStore local;
@@ -123,6 +124,16 @@ public final class Checkpoints {
   /** Ignores the checkpoint of a document until a new one is written. */
   public void discard(DocumentId document) {
     unusable.add(document);
+  }
+
+  /**
+   * Verifies a few pages, and other pages after each change, so that damage is repaired even if no
+   * merge reads the damaged page.
+   */
+  public boolean passesSample(DocumentId document, Content content) {
+    int sample =
+        Math.floorMod(content.merged.chainEnds().hashCode(), content.pageCount / SAMPLED_PAGES + 1);
+    return table.arePagesIntact(document, 1 + sample * SAMPLED_PAGES, SAMPLED_PAGES);
   }
 
   private CheckpointStorage storageOf(DocumentName name, int pageCount) {

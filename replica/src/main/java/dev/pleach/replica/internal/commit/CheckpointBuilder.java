@@ -76,7 +76,11 @@ public final class CheckpointBuilder {
     OrdinalReader reader = new OrdinalReader(local, name.documentId());
     CachedDocument built = documents.empty(name);
     Optional<Checkpoints.Content> earlier =
-        documents.checkpoints().restore(name).filter(built::restore);
+        documents
+            .checkpoints()
+            .restore(name)
+            .filter(content -> documents.checkpoints().passesSample(name.documentId(), content))
+            .filter(built::restore);
     long from = built.events().size() + 1L;
     List<Block> blocks =
         reader.isOrdered() && from <= entry.ordinal()

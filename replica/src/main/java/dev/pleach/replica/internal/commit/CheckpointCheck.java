@@ -42,7 +42,7 @@ public final class CheckpointCheck {
             findings.accept(
                 "the checkpoint of document "
                     + document
-                    + " is damaged; no data is lost, and the checkpoint is rebuilt when a read meets the damage");
+                    + " is damaged; no data is lost, and the checkpoint is rebuilt after further edits of the document");
           } else if (local
               .name(document)
               .filter(name -> documents.open(name).equalsReplay(cid -> true))

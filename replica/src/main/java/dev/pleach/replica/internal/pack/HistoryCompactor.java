@@ -304,11 +304,13 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
 
   /**
    * Returns the rows that delete the cached state and the checkpoint of a document, for use when
-   * its state has changed.
+   * its state has changed. A new checkpoint is built later.
    */
   public List<IndexRow> snapshotCacheDeletes(DocumentId document) {
     List<IndexRow> rows = snapshots.deletions(document);
-    rows.addAll(new CheckpointTable(local.store().indexes()).deleteAll(document));
+    if (rows.addAll(new CheckpointTable(local.store().indexes()).deleteAll(document))) {
+      markChanged(document);
+    }
     return rows;
   }
 
