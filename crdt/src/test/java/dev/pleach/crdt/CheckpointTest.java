@@ -34,7 +34,7 @@ class CheckpointTest {
     @Override
     public long writePage(byte[] page) {
       pages.add(page);
-      return pages.size() - 1;
+      return pages.size() - 1L;
     }
 
     @Override

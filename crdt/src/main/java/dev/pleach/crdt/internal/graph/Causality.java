@@ -357,10 +357,9 @@ public final class Causality {
     recording = number;
   }
 
-  public void transfer(
-      StateCodec
-          codec) { // This call advances the lazy parts of the tracker, which the next edit would
-                   // compute from all events.
+  public void transfer(StateCodec codec) {
+    // This call advances the lazy parts of the tracker, which the next edit would compute from all
+    // events.
     Optional<Op> unused = skips.declarationForNextBlock(events);
     deletes.transfer(codec);
     skips.transfer(codec);
