@@ -137,9 +137,8 @@ public final class AgedFigures {
     for (int round = 0; round < ROUNDS; round++, nextEdit++) {
       device.close();
       device.start();
-      notes(device)
-          .findById("other")
-          .orElseThrow(); // An open collection merges the edits that it receives.
+      // An open collection merges the edits that it receives.
+      var unused = notes(device).findById("other");
       connect(device);
       operation.accept("other");
       young[round] = millis(device, () -> operation.accept("young"));

@@ -1,5 +1,7 @@
 package dev.pleach.browser.check;
 
+import dev.pleach.crdt.Checkpoint;
+import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.DocumentCrdt;
 import dev.pleach.crdt.DocumentEditor;
 import dev.pleach.crdt.DocumentState;
@@ -12,9 +14,11 @@ import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.docdb.Json;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -25,12 +29,19 @@ import java.util.function.Consumer;
 final class SimulatedAuthor {
   private static final DocumentId DOCUMENT = DocumentId.of(new byte[32]);
 
+  /**
+   * The number of blocks after which an author continues from a checkpoint, so that runtimes are
+   * compared on checkpoints too.
+   */
+  private static final int CHECKPOINT_INTERVAL = 23;
+
   private final SigningKey key;
   private final AuthorId author;
-  private final EventGraph<Payload> graph = new EventGraph<>();
+  private EventGraph<Payload> graph = new EventGraph<>();
   private final Map<Cid, SignedBlock> blocks = new LinkedHashMap<>();
   private final Map<Cid, Block> heads = new LinkedHashMap<>();
-  private final DocumentState state = DocumentCrdt.MAP.empty();
+  private final Storage storage = new Storage();
+  private DocumentState state = DocumentCrdt.MAP.empty();
   private Optional<Block> last = Optional.empty();
 
   SimulatedAuthor(int name) {
@@ -74,6 +85,12 @@ final class SimulatedAuthor {
     int from = graph.size();
     graph.append(block, Payload.of(block));
     DocumentCrdt.MAP.advance(state, graph, from);
+    if (graph.size() % CHECKPOINT_INTERVAL == 0) {
+      Checkpoint restored =
+          Checkpoint.read(ContainerType.MAP, new Checkpoint(graph, state).write(storage), storage);
+      graph = restored.events();
+      state = restored.state();
+    }
   }
 
   List<Block> heads() {
@@ -86,5 +103,40 @@ final class SimulatedAuthor {
 
   String json() {
     return Json.write(state.snapshot().toValue());
+  }
+
+  private final class Storage implements Checkpoint.Storage {
+    private final List<byte[]> pages = new ArrayList<>();
+
+    @Override
+    public int pageLength() {
+      return 8;
+    }
+
+    @Override
+    public long writePage(byte[] page) {
+      pages.add(page);
+      return pages.size() - 1L;
+    }
+
+    @Override
+    public byte[] readPage(long id) {
+      return pages.get((int) id);
+    }
+
+    @Override
+    public Cid cidOf(int event) {
+      return new ArrayList<>(blocks.keySet()).get(event);
+    }
+
+    @Override
+    public int eventOf(Cid block) {
+      return new ArrayList<>(blocks.keySet()).indexOf(block);
+    }
+
+    @Override
+    public Payload payloadOf(Cid block) {
+      return Payload.of(Objects.requireNonNull(blocks.get(block)).block());
+    }
   }
 }
