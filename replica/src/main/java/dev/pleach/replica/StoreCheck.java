@@ -201,7 +201,7 @@ public final class StoreCheck {
     }
     boolean isListed =
         rows.isUnpacked(block.document(), block.tip())
-            || rows.packs().indexOf(block.document()).contains(block.cid());
+            || rows.packs().checkedIndexOf(block.document()).contains(block.cid());
     if (isListed == signatureBlocks.contains(block.document(), block.cid())) {
       addFinding("block " + block.cid() + " is in no index");
     }
@@ -222,9 +222,11 @@ public final class StoreCheck {
    * blocks' bytes when the pack was read.
    */
   private void checkPacks(DocumentId document) {
-    PackIndex packIndex = rows.packs().indexOf(document);
+    PackIndex packIndex = rows.packs().checkedIndexOf(document);
     if (!packIndex.isIntact()) {
       addFinding("document " + document + " has a pack of blocks that cannot be read");
+    } else if (rows.packs().hasWrongSummary(document)) {
+      addFinding("document " + document + " has a pack summary that differs from its pack");
     }
     packIndex.forEach(
         signed -> {

@@ -301,7 +301,7 @@ public final class StoreImport {
       skipped += received.size();
       return;
     }
-    boolean isIntact = rows.packs().indexOf(name.documentId()).isIntact();
+    boolean isIntact = rows.packs().checkedIndexOf(name.documentId()).isIntact();
     List<SignedBlock> blocks =
         purges
             .admit(

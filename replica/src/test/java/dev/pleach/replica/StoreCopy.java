@@ -32,6 +32,8 @@ final class StoreCopy {
           "time",
           "moved",
           "pack",
+          "pack-summary",
+          "pack-lookup",
           "shown",
           "checkpoint",
           "erased",

@@ -192,7 +192,7 @@ public final class ArchiveImporter implements AutoCloseable {
   }
 
   private boolean deferIfCorrupt(BlockRun run) {
-    if (local.rows().packs().indexOf(run.document()).isIntact()) {
+    if (local.rows().packs().checkedIndexOf(run.document()).isIntact()) {
       return false;
     }
     local

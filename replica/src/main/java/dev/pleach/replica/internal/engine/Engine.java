@@ -96,6 +96,7 @@ import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.state.SyncStateService;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PackStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.SmallDocumentConverter;
 import dev.pleach.replica.internal.view.ViewManager;
@@ -608,6 +609,9 @@ public final class Engine {
 
   /** Restores the persisted state of all components. Must be called before any other task runs. */
   public void resume() {
+    PackStore packs = local.rows().packs();
+    packs.setRebuildListener(
+        jobs.register(JobRunner.Policy.THROTTLED, packs::storeRebuiltSummary)::start);
     scopes.resume(ports.store());
     leaves.resume();
     stored.resume();

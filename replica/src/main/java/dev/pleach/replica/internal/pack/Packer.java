@@ -14,7 +14,6 @@ import dev.pleach.replica.internal.store.DocumentRows.BlockPosition;
 import dev.pleach.replica.internal.store.PackIndex;
 import dev.pleach.replica.internal.store.PackRules;
 import dev.pleach.replica.internal.store.PackStore;
-import dev.pleach.replica.internal.store.StoreFormat;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -258,29 +257,34 @@ final class Packer {
   }
 
   private void write(DocumentId document, MergedPack built) {
+    rows.packs().resolveInDoubtWrites();
     if (rows.entry(document).filter(entry -> entry.ordinal() >= built.run().end() - 1).isEmpty()) {
       return; // the document was removed in the meantime
     }
     List<IndexRow> changes = new ArrayList<>();
     built.preceding().forEach(row -> changes.addAll(PackStore.delete(document, row)));
-    changes.addAll(PackStore.put(document, built.pack()));
 
     for (SignedBlock signed : built.run().blocks()) {
       changes.add(DocumentRows.deleteSeq(document, signed.block().tip()));
     }
-    Batch packed = new Batch(List.of(), List.of(), changes, List.of(StoreFormat.record()));
+    Batch deletions = new Batch(List.of(), List.of(), changes, List.of());
+    var pack = new PackStore.NewPack(built.pack(), built.merged().blocks());
     try {
       store.commit(
-          Batch.of(List.of(packed, rows.unpacked().deleteRead(document, built.run().blocks()))));
+          Batch.of(
+              List.of(
+                  deletions,
+                  pack.toBatch(document),
+                  rows.unpacked().deleteRead(document, built.run().blocks()))));
     } catch (RuntimeException e) {
-      rows.packs().invalidate(document); // a database server may have committed before it failed
+      rows.packs().onWriteFailed(document, pack);
       throw e;
     }
     rows.packs()
         .onReplaced(
             document,
             built.preceding().stream().map(PackStore.Row::firstOrdinal).toList(),
-            List.of(new PackStore.NewPack(built.pack(), built.merged().blocks())));
+            List.of(pack));
     unpacked = unpacked.subList(built.run().blocks().size(), unpacked.size());
     enqueueStep(() -> readRun(document, new ArrayList<>(), 0));
     isBuilding = false;

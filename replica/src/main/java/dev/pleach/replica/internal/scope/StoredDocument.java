@@ -101,7 +101,11 @@ public final class StoredDocument implements DocumentView {
 
   @Override
   public List<Cid> at(AuthorId author, long seq) {
-    return rows.blocksAt(id, author, seq);
+    try {
+      return rows.blocksAt(id, author, seq);
+    } catch (CorruptDataException e) {
+      throw onCorruption.apply(e);
+    }
   }
 
   @Override

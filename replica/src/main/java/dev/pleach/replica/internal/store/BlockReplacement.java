@@ -176,10 +176,11 @@ public final class BlockReplacement {
   }
 
   public Batch toBatch(UnpackedBlocks stored) {
-    List<IndexRow> rows = new ArrayList<>(deletedRows);
-    addedPacks.forEach(pack -> rows.addAll(PackStore.put(document, pack.row())));
-    Batch packs = new Batch(List.of(), List.of(), rows, List.of(stored.enableStubs()));
-    return Batch.of(List.of(packs, stored.replace(document, unpacked)));
+    List<Batch> parts = new ArrayList<>();
+    parts.add(new Batch(List.of(), List.of(), deletedRows, List.of(stored.enableStubs())));
+    addedPacks.forEach(pack -> parts.add(pack.toBatch(document)));
+    parts.add(stored.replace(document, unpacked));
+    return Batch.of(parts);
   }
 
   /** Updates the caches of the packs after the batch has become durable. */

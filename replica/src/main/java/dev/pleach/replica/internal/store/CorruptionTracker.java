@@ -217,7 +217,7 @@ public final class CorruptionTracker {
             bad.add(position.tip().cid());
           }
         }
-        boolean hasUnreadablePack = !rows.packs().indexOf(document).isIntact();
+        boolean hasUnreadablePack = !rows.packs().checkedIndexOf(document).isIntact();
         if (hasUnreadablePack) {
           bad.addAll(findMissingBlocks(document));
         }
@@ -241,7 +241,7 @@ public final class CorruptionTracker {
   /** Returns the missing blocks that the heads and the readable blocks link to. */
   private Set<Cid> findMissingBlocks(DocumentId document) {
     Set<Cid> linked = new TreeSet<>(store.heads().heads(document).heads());
-    PackIndex packIndex = rows.packs().indexOf(document);
+    PackIndex packIndex = rows.packs().checkedIndexOf(document);
     packIndex.forEach(signed -> linked.addAll(signed.block().links()));
     for (DocumentRows.BlockPosition position : rows.unpackedBlocks(document)) {
       if (isReadable(document, position.tip().cid())) {
@@ -380,7 +380,7 @@ public final class CorruptionTracker {
   }
 
   private boolean isStored(DocumentId document, Cid cid) {
-    return rows.packs().indexOf(document).findReadable(cid).isPresent()
+    return rows.packs().checkedIndexOf(document).findReadable(cid).isPresent()
         || isReadable(document, cid);
   }
 

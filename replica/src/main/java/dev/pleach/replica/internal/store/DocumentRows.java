@@ -80,7 +80,8 @@ public final class DocumentRows {
 
   /** Returns a block of a document, whether the block is unpacked or packed. */
   public Optional<SignedBlock> block(DocumentId document, Cid cid) {
-    Optional<SignedBlock> found = unpacked.get(document, cid);
+    Optional<SignedBlock> found =
+        packs.findInLastUsed(document, cid).or(() -> unpacked.get(document, cid));
     return found.isPresent() ? found : packs.indexOf(document).get(cid);
   }
 

@@ -2,20 +2,19 @@ package dev.pleach.replica.internal.store;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.internal.store.DocumentRows.BlockPosition;
 import dev.pleach.replica.internal.store.PurgeRecord.Heights;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
 
 /**
  * Records which blocks of one document are in which of the document's packs. The index needs only a
@@ -26,72 +25,74 @@ public final class PackIndex {
   private static final int DOCUMENT_WEIGHT = 256;
   private static final int AUTHOR_WEIGHT = 128;
 
-  /** The lowest and the highest sequence number of an author's blocks in a pack. */
-  private record SeqRange(long lowest, long highest) {
-    SeqRange union(SeqRange other) {
-      return new SeqRange(Math.min(lowest, other.lowest), Math.max(highest, other.highest));
-    }
-  }
-
   /**
-   * The summary of one pack.
-   *
-   * @param firstOrdinal the ordinal of the pack's first block
-   * @param digestPrefixes the first 8 bytes of each block's digest, sorted
+   * Loads the data of a pack. Each method throws {@link CorruptDataException} if the pack is needed
+   * and unreadable.
    */
-  @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  private record PackSummary(
-      long firstOrdinal,
-      int parts,
-      Heights heights,
-      long[] digestPrefixes,
-      Map<AuthorId, SeqRange> authors) {}
+  interface Loader {
+    Pack pack(PackSummary summary);
+
+    PackLookup lookup(PackSummary summary);
+  }
 
   /**
    * The position and the extent of one pack.
    *
    * @param parts the number of rows that the pack occupies
+   * @param bytes the total {@linkplain PackRules#packedSize size} of the blocks
    */
-  public record Extent(long firstOrdinal, int blocks, int parts, Heights heights) {}
-
-  private final LongFunction<Pack> packLoader;
-  private final List<PackSummary> summaries = new ArrayList<>();
-  private boolean isIntact = true;
-
-  /**
-   * Creates an empty index.
-   *
-   * @param packLoader loads a pack by the ordinal of its first block
-   */
-  PackIndex(LongFunction<Pack> packLoader) {
-    this.packLoader = packLoader;
+  public record Extent(long firstOrdinal, int blocks, int parts, long bytes, Heights heights) {
+    /** Returns the ordinal that follows the last block. */
+    public long end() {
+      return firstOrdinal + blocks;
+    }
   }
 
-  void add(long firstOrdinal, int parts, Pack pack) {
-    Map<AuthorId, SeqRange> authors = new HashMap<>();
-    for (SignedBlock signed : pack.blocks()) {
-      Block block = signed.block();
-      authors.merge(block.author(), new SeqRange(block.seq(), block.seq()), SeqRange::union);
-    }
-    long[] digestPrefixes =
-        pack.blocks().stream()
-            .mapToLong(signed -> signed.block().cid().digest().prefix64())
-            .sorted()
-            .toArray();
-    long lowest = Long.MAX_VALUE;
-    long highest = 0;
-    for (SignedBlock signed : pack.blocks()) {
-      lowest = Math.min(lowest, signed.block().height());
-      highest = Math.max(highest, signed.block().height());
-    }
-    summaries.add(
-        new PackSummary(
-            firstOrdinal, parts, new Heights(lowest, highest), digestPrefixes, authors));
-    summaries.sort(Comparator.comparingLong(PackSummary::firstOrdinal));
+  private final Loader loader;
+  private final boolean isChecked;
+
+  /** The summaries, and the lookups that were needed so far, by first ordinal. */
+  private final TreeMap<Long, PackSummary> summaries = new TreeMap<>();
+
+  private final Map<Long, PackLookup> lookups = new HashMap<>();
+  private boolean isIntact = true;
+
+  /** Creates an empty index. */
+  PackIndex(Loader loader, boolean isChecked) {
+    this.loader = loader;
+    this.isChecked = isChecked;
+  }
+
+  /** Returns true if the index was built by decoding all packs. */
+  boolean isChecked() {
+    return isChecked;
+  }
+
+  void add(PackSummary summary) {
+    summaries.put(summary.firstOrdinal(), summary);
+  }
+
+  void add(PackStore.NewPack pack) {
+    add(pack.summary);
+    lookups.put(pack.summary.firstOrdinal(), pack.lookup);
   }
 
   void remove(long firstOrdinal) {
-    summaries.removeIf(summary -> summary.firstOrdinal == firstOrdinal);
+    summaries.remove(firstOrdinal);
+    lookups.remove(firstOrdinal);
+  }
+
+  Collection<PackSummary> summaries() {
+    return summaries.values();
+  }
+
+  PackLookup lookupOf(PackSummary summary) {
+    return lookups.computeIfAbsent(summary.firstOrdinal(), any -> loader.lookup(summary));
+  }
+
+  /** Returns the ordinal that follows the last packed block. */
+  long end() {
+    return summaries.isEmpty() ? 1 : summaries.lastEntry().getValue().extent().end();
   }
 
   /**
@@ -101,14 +102,12 @@ public final class PackIndex {
    */
   public List<Extent> extents() {
     requireIntact();
-    return summaries.stream()
-        .map(one -> new Extent(one.firstOrdinal, one.digestPrefixes.length, one.parts, one.heights))
-        .toList();
+    return summaries().stream().map(PackSummary::extent).toList();
   }
 
   /** Returns the blocks of a pack in the order of their arrival. */
   public List<SignedBlock> blocksOf(Extent extent) {
-    return packLoader.apply(extent.firstOrdinal()).blocks();
+    return loader.pack(Objects.requireNonNull(summaries.get(extent.firstOrdinal()))).blocks();
   }
 
   /** Records that one of the packs is unreadable. */
@@ -116,25 +115,28 @@ public final class PackIndex {
     isIntact = false;
   }
 
-  /** Returns false if a pack is unreadable. The index omits such a pack. */
+  /**
+   * Returns false if a pack is known to be unreadable. Only {@link PackStore#checkedIndexOf} reads
+   * all packs.
+   */
   public boolean isIntact() {
     return isIntact;
   }
 
-  /** Returns the estimated memory use in bytes. */
+  /** Returns the estimated memory use in bytes, once all lookups are loaded. */
   int weight() {
     long bytes = DOCUMENT_WEIGHT;
-    for (PackSummary summary : summaries) {
+    for (PackSummary summary : summaries()) {
       bytes +=
-          Long.BYTES * (long) summary.digestPrefixes.length
-              + AUTHOR_WEIGHT * (long) summary.authors.size();
+          Long.BYTES * (long) summary.extent().blocks()
+              + AUTHOR_WEIGHT * (long) summary.authors().size();
     }
     return (int) Math.min(Integer.MAX_VALUE, bytes);
   }
 
   /** Visits all blocks in the order of their arrival. */
   public void forEach(Consumer<SignedBlock> visitor) {
-    summaries.forEach(summary -> packLoader.apply(summary.firstOrdinal).blocks().forEach(visitor));
+    summaries().forEach(summary -> loader.pack(summary).blocks().forEach(visitor));
   }
 
   /** Receives blocks with their ordinals. */
@@ -150,11 +152,11 @@ public final class PackIndex {
    */
   void forEachFrom(long from, Visitor visitor) {
     requireIntact();
-    for (PackSummary summary : summaries) {
-      if (summary.firstOrdinal + summary.digestPrefixes.length > from) {
-        List<SignedBlock> blocks = packLoader.apply(summary.firstOrdinal).blocks();
-        for (int i = (int) Math.max(0, from - summary.firstOrdinal); i < blocks.size(); i++) {
-          if (!visitor.visit(blocks.get(i), summary.firstOrdinal + i)) {
+    for (PackSummary summary : summaries()) {
+      if (summary.firstOrdinal() + summary.extent().blocks() > from) {
+        List<SignedBlock> blocks = loader.pack(summary).blocks();
+        for (int i = (int) Math.max(0, from - summary.firstOrdinal()); i < blocks.size(); i++) {
+          if (!visitor.visit(blocks.get(i), summary.firstOrdinal() + i)) {
             return;
           }
         }
@@ -170,8 +172,8 @@ public final class PackIndex {
   List<BlockPosition> positions() {
     requireIntact();
     List<BlockPosition> positions = new ArrayList<>();
-    for (PackSummary summary : summaries) {
-      Pack pack = packLoader.apply(summary.firstOrdinal);
+    for (PackSummary summary : summaries()) {
+      Pack pack = loader.pack(summary);
       for (int i = 0; i < pack.blocks().size(); i++) {
         positions.add(pack.position(i));
       }
@@ -204,15 +206,20 @@ public final class PackIndex {
     return findReadable(cid).isPresent();
   }
 
-  /** Returns a block if it is in a readable pack. */
+  /** Returns a block if it is in a readable pack. Searches the newest packs first. */
   public Optional<SignedBlock> findReadable(Cid cid) {
-    long digestPrefix = cid.digest().prefix64();
-    for (PackSummary summary : summaries) {
-      if (Arrays.binarySearch(summary.digestPrefixes, digestPrefix) >= 0) {
-        Optional<SignedBlock> found = packLoader.apply(summary.firstOrdinal).get(cid);
-        if (found.isPresent()) {
-          return found;
+    for (PackSummary summary : summaries.descendingMap().values()) {
+      try {
+        PackLookup lookup = lookupOf(summary);
+        if (lookup.mayContain(cid)) {
+          Optional<SignedBlock> found =
+              lookup.findCopy(cid).or(() -> loader.pack(summary).get(cid));
+          if (found.isPresent()) {
+            return found;
+          }
         }
+      } catch (CorruptDataException e) {
+        markUnreadable();
       }
     }
     return Optional.empty();
@@ -227,10 +234,16 @@ public final class PackIndex {
   List<BlockPosition> positionsOf(AuthorId author, long from, long to) {
     requireIntact();
     List<BlockPosition> found = new ArrayList<>();
-    for (PackSummary summary : summaries) {
-      SeqRange range = summary.authors.get(author);
-      if (range != null && range.lowest < to && range.highest >= from) {
-        found.addAll(packLoader.apply(summary.firstOrdinal).positionsOf(author, from, to));
+    Integer authorKey = PackSummary.keyOf(author);
+    for (PackSummary summary : summaries()) {
+      PackSummary.SeqRange range = summary.authors().get(authorKey);
+      if (range != null && range.lowest() < to && range.highest() >= from) {
+        Optional<BlockPosition> last =
+            range.highest() == from
+                ? lookupOf(summary).lastPositionOf(author, summary.firstOrdinal())
+                : Optional.empty();
+        last.ifPresentOrElse(
+            found::add, () -> found.addAll(loader.pack(summary).positionsOf(author, from, to)));
       }
     }
     return found;

@@ -3,10 +3,12 @@ package dev.pleach.replica.internal.store;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.pleach.dag.Backports;
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.BlockColumns;
+import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
@@ -14,9 +16,16 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and caches the packs of documents, and builds the writes of packs. A pack stores many
@@ -44,7 +53,12 @@ public final class PackStore {
   /** The cache key of a pack. */
   private record PackKey(DocumentId document, long firstOrdinal) {}
 
+  /** A rebuilt summary that is not stored yet. */
+  private record Rebuilt(PackSummary summary, PackLookup lookup) {}
+
+  private final LogicalStore store;
   private final IndexStore index;
+  private final PackSummaryRows summaryRows;
   private final SmallDocumentReader small;
   private final Cache<PackKey, Pack> packs =
       CacheBuilder.newBuilder()
@@ -59,11 +73,24 @@ public final class PackStore {
           .weigher((DocumentId document, PackIndex packIndex) -> packIndex.weight())
           .build();
   private final PackIndex emptyIndex =
-      new PackIndex(firstOrdinal -> new Pack(firstOrdinal, List.of()));
+      new PackIndex(new Loader(DocumentId.of(new byte[ID_BYTES])), true);
+
+  /** The documents with an unreadable pack, whose summaries are ignored. */
+  private final Set<DocumentId> damaged = new HashSet<>();
+
+  private final Map<PackKey, Rebuilt> rebuilt = new LinkedHashMap<>();
+  private Optional<Runnable> rebuildListener = Optional.empty();
+
+  /** A summary row of each document's failed write, which may still reach the store. */
+  private final Map<DocumentId, IndexRow> inDoubt = new HashMap<>();
+
+  private @Nullable PackKey lastUsed;
   private boolean mayHavePacks;
 
   PackStore(LogicalStore store) {
+    this.store = store;
     this.index = store.indexes();
+    this.summaryRows = new PackSummaryRows(index);
     this.small = store.smallDocuments();
     index.scan(
         PACK,
@@ -88,63 +115,209 @@ public final class PackStore {
     public Row(long firstOrdinal, byte[] columns) {
       this(firstOrdinal, columns, 1 + (columns.length - 1) / IndexRow.VALUE_BYTES_MAX);
     }
+
+    int checksum() {
+      return RowWriter.checksum(new byte[0], columns, columns.length);
+    }
   }
 
   /**
    * Returns the index of a document's packed blocks. The index is empty for almost all documents.
    */
   public PackIndex indexOf(DocumentId document) {
+    return loadIndex(document, false);
+  }
+
+  /** Returns an index that is built by decoding all packs, and not from the stored summaries. */
+  public PackIndex checkedIndexOf(DocumentId document) {
+    return loadIndex(document, true);
+  }
+
+  /** Returns true if a summary has a valid checksum and does not describe its pack. */
+  public boolean hasWrongSummary(DocumentId document) {
+    return mayHavePacks && summaryRows.differFrom(document, checkedIndexOf(document));
+  }
+
+  private PackIndex loadIndex(DocumentId document, boolean mustCheck) {
     Optional<SmallDocument> header = small.find(document);
     if (header.isPresent()) { // The only pack of a small document stands for an unreadable body.
-      return small.body(header.get()).isEmpty() ? readIndex(document) : emptyIndex;
+      return small.body(header.get()).isEmpty() ? decodeIndex(document) : emptyIndex;
     }
     if (!mayHavePacks) {
       return emptyIndex;
     }
+    IndexRow failed = inDoubt.get(document);
+    if (failed != null && summaryRows.contains(failed)) {
+      inDoubt.remove(document);
+      invalidate(document);
+    }
     PackIndex cached = packIndexes.getIfPresent(document);
-    if (cached != null) {
+    if (cached != null && (cached.isChecked() || !mustCheck)) {
       return cached;
     }
-    PackIndex read = readIndex(document);
+    PackIndex read =
+        mustCheck || damaged.contains(document) ? decodeIndex(document) : readIndex(document);
     packIndexes.put(document, read);
     return read;
   }
 
+  /** Reads the summaries, and decodes the packs at the ordinals that no summary covers. */
   private PackIndex readIndex(DocumentId document) {
-    PackIndex found = new PackIndex(firstOrdinal -> loadPack(document, firstOrdinal));
-    forEachRow(
-        document,
-        0,
-        Long.MAX_VALUE,
-        row -> {
-          try {
-            Pack pack = new Pack(row.firstOrdinal(), BlockColumns.read(document, row.columns()));
-            packs.put(new PackKey(document, row.firstOrdinal()), pack);
-            found.add(row.firstOrdinal(), row.parts(), pack);
-          } catch (MalformedException e) {
-            found.markUnreadable();
-          }
-        });
+    List<PackSummary> summaries = summaryRows.summaries(document);
+    // New blocks link to the newest pack, so its bytes are validated without decoding them.
+    if (!summaries.isEmpty() && findRow(document, summaries.get(summaries.size() - 1)).isEmpty()) {
+      return decodeIndex(document);
+    }
+    PackIndex found = new PackIndex(new Loader(document), summaries.isEmpty());
+    long next = 1;
+    for (PackSummary summary : summaries) {
+      if (next < summary.firstOrdinal()) {
+        decodeInto(found, document, next, summary.firstOrdinal());
+      }
+      found.add(summary);
+      next = summary.extent().end();
+    }
+    decodeInto(found, document, next, Long.MAX_VALUE);
+    return found.isIntact() ? found : decodeIndex(document);
+  }
 
+  private PackIndex decodeIndex(DocumentId document) {
+    PackIndex found = new PackIndex(new Loader(document), true);
+    decodeInto(found, document, 0, Long.MAX_VALUE);
+    if (found.isIntact()) {
+      damaged.remove(document);
+    } else {
+      damaged.add(document);
+    }
     return found;
   }
 
-  private Pack loadPack(DocumentId document, long firstOrdinal) {
-    PackKey packKey = new PackKey(document, firstOrdinal);
-    Pack cached = packs.getIfPresent(packKey);
-    if (cached != null) {
-      return cached;
+  private void decodeInto(PackIndex target, DocumentId document, long from, long to) {
+    forEachRow(
+        document,
+        from,
+        to,
+        row -> {
+          try {
+            NewPack pack = new NewPack(row, BlockColumns.read(document, row.columns()));
+            cache(document, pack);
+            target.add(pack);
+            onRebuilt(document, pack.summary, pack.lookup);
+          } catch (MalformedException e) {
+            target.markUnreadable();
+          }
+        });
+  }
+
+  private void cache(DocumentId document, NewPack pack) {
+    long firstOrdinal = pack.row.firstOrdinal();
+    packs.put(new PackKey(document, firstOrdinal), new Pack(firstOrdinal, pack.blocks));
+  }
+
+  /** Returns the stored pack that a summary describes, or empty if the pack's bytes differ. */
+  private Optional<Row> findRow(DocumentId document, PackSummary summary) {
+    return rows(document, summary.firstOrdinal(), summary.firstOrdinal() + 1).stream()
+        .filter(row -> row.checksum() == summary.checksum())
+        .findFirst();
+  }
+
+  private final class Loader implements PackIndex.Loader {
+    private final DocumentId document;
+
+    Loader(DocumentId document) {
+      this.document = document;
     }
-    try {
-      List<Row> rows = rows(document, firstOrdinal, firstOrdinal + 1);
-      byte[] columns = rows.isEmpty() ? new byte[0] : rows.get(0).columns();
-      Pack read = new Pack(firstOrdinal, BlockColumns.read(document, columns));
-      packs.put(packKey, read);
-      return read;
-    } catch (MalformedException e) {
-      packIndexes.invalidate(document); // The pack was readable when it was indexed.
-      throw new CorruptDataException("a pack of document " + document + " is corrupt", e);
+
+    @Override
+    public Pack pack(PackSummary summary) {
+      PackKey packKey = new PackKey(document, summary.firstOrdinal());
+      lastUsed = packKey;
+      Pack cached = packs.getIfPresent(packKey);
+      if (cached != null) {
+        return cached;
+      }
+      try {
+        byte[] columns = findRow(document, summary).map(Row::columns).orElse(new byte[0]);
+        Pack read = new Pack(summary.firstOrdinal(), BlockColumns.read(document, columns));
+        packs.put(packKey, read);
+        return read;
+      } catch (MalformedException | CorruptDataException e) {
+        damaged.add(document);
+        packIndexes.invalidate(document);
+        throw new CorruptDataException(
+            "a pack of document " + document + " is corrupt; run verify", e);
+      }
     }
+
+    @Override
+    public PackLookup lookup(PackSummary summary) {
+      Optional<PackLookup> stored = summaryRows.lookup(document, summary.firstOrdinal());
+      if (stored.isPresent()) {
+        return stored.get();
+      }
+      PackLookup lookup = PackLookup.of(summary, pack(summary).blocks());
+      onRebuilt(document, summary, lookup);
+      return lookup;
+    }
+  }
+
+  /** Searches only the most recently used pack, which needs no query. */
+  Optional<SignedBlock> findInLastUsed(DocumentId document, Cid cid) {
+    Pack pack =
+        lastUsed != null && lastUsed.document().equals(document)
+            ? packs.getIfPresent(lastUsed)
+            : null;
+    return pack == null ? Optional.empty() : pack.get(cid);
+  }
+
+  /**
+   * Sets the listener that schedules {@link #storeRebuiltSummary}. Without a listener, no rebuilt
+   * summary is stored.
+   */
+  public void setRebuildListener(Runnable listener) {
+    rebuildListener = Optional.of(listener);
+  }
+
+  private void onRebuilt(DocumentId document, PackSummary summary, PackLookup lookup) {
+    if (rebuildListener.isPresent()) {
+      rebuilt.put(new PackKey(document, summary.firstOrdinal()), new Rebuilt(summary, lookup));
+      rebuildListener.get().run();
+    }
+  }
+
+  /**
+   * Stores one rebuilt summary, unless its pack has changed. Returns false if no summary is left.
+   */
+  public boolean storeRebuiltSummary() {
+    if (!rebuilt.isEmpty()) {
+      PackKey key = rebuilt.keySet().iterator().next();
+      Rebuilt next = Objects.requireNonNull(rebuilt.remove(key));
+      resolveInDoubtWrites();
+      Batch batch = PackSummaryRows.put(key.document(), next.summary(), next.lookup());
+      if (!batch.indexRows().stream().allMatch(summaryRows::contains)
+          && findRow(key.document(), next.summary()).isPresent()) {
+        var unused = store.commit(batch);
+      }
+    }
+    return !rebuilt.isEmpty();
+  }
+
+  /** Records that the write of a pack has failed. A database server may still store the pack. */
+  public void onWriteFailed(DocumentId document, NewPack pack) {
+    invalidate(document);
+    inDoubt.put(document, pack.summary.toRow(key(document, pack.row.firstOrdinal(), 0)));
+  }
+
+  /**
+   * Ensures that no failed commit changes the packs later. Call this method before the reads on
+   * which a write of packs depends.
+   *
+   * @throws StoreException if the store accepts no writes yet
+   */
+  public void resolveInDoubtWrites() {
+    store.resolveInDoubtCommit();
+    inDoubt.keySet().forEach(this::invalidate);
+    inDoubt.clear();
   }
 
   /** Returns the packs of a document in the order of their blocks. */
@@ -169,7 +342,7 @@ public final class PackStore {
         document.bytes(),
         key(document, from, 0),
         (key, value) -> {
-          long firstOrdinal = ByteBuffer.wrap(key).getLong(ID_BYTES);
+          long firstOrdinal = firstOrdinalOf(key);
           if (firstOrdinal < to) {
             parts.add(firstOrdinal, key.length > KEY_BYTES ? key[KEY_BYTES] & 0xff : 0, value);
           }
@@ -244,21 +417,36 @@ public final class PackStore {
     mayHavePacks = true;
     PackIndex cached = packIndexes.getIfPresent(document);
     removed.forEach(firstOrdinal -> packs.invalidate(new PackKey(document, firstOrdinal)));
-    added.forEach(pack -> packs.invalidate(new PackKey(document, pack.row().firstOrdinal())));
+    added.forEach(pack -> packs.invalidate(new PackKey(document, pack.row.firstOrdinal())));
     if (cached != null) {
       removed.forEach(cached::remove);
-      added.forEach(
-          pack ->
-              cached.add(
-                  pack.row().firstOrdinal(),
-                  pack.row().parts(),
-                  new Pack(pack.row().firstOrdinal(), pack.blocks())));
+      added.forEach(cached::add);
       packIndexes.put(document, cached); // Updates the weight.
     }
   }
 
-  /** A pack to be written, and its blocks. */
-  public record NewPack(Row row, List<SignedBlock> blocks) {}
+  /** A pack with its blocks and its summary. */
+  public static final class NewPack {
+    private final Row row;
+    private final List<SignedBlock> blocks;
+    final PackSummary summary;
+    final PackLookup lookup;
+
+    public NewPack(Row row, List<SignedBlock> blocks) {
+      this.row = row;
+      this.blocks = blocks;
+      this.summary = PackSummary.of(row, blocks);
+      this.lookup = PackLookup.of(summary, blocks);
+    }
+
+    /** Returns the batch that stores the pack and its summary. */
+    public Batch toBatch(DocumentId document) {
+      return Batch.of(
+          List.of(
+              new Batch(List.of(), List.of(), put(document, row), List.of(StoreFormat.record())),
+              PackSummaryRows.put(document, summary, lookup)));
+    }
+  }
 
   /** Returns the deletions of all packs of a document, without retaining the packs in memory. */
   List<IndexRow> deleteAll(DocumentId document) {
@@ -268,6 +456,9 @@ public final class PackStore {
         document.bytes(),
         document.bytes(),
         (key, value) -> rows.add(IndexRow.delete(PACK, key)));
+    if (small.find(document).isEmpty()) {
+      rows.addAll(summaryRows.deleteAll(document));
+    }
     return rows;
   }
 
@@ -288,7 +479,7 @@ public final class PackStore {
   }
 
   /** Returns the rows that store a pack. */
-  public static List<IndexRow> put(DocumentId document, Row row) {
+  static List<IndexRow> put(DocumentId document, Row row) {
     List<IndexRow> rows = new ArrayList<>();
     for (int part = 0; part < row.parts(); part++) {
       int from = part * IndexRow.VALUE_BYTES_MAX;
@@ -299,20 +490,24 @@ public final class PackStore {
     return rows;
   }
 
-  /** Returns the deletions of a pack's rows. */
+  /** Returns the deletions of a pack's rows and of its summary. */
   public static List<IndexRow> delete(DocumentId document, Row row) {
     return delete(document, row.firstOrdinal(), row.parts());
   }
 
   static List<IndexRow> delete(DocumentId document, long firstOrdinal, int parts) {
-    List<IndexRow> rows = new ArrayList<>();
+    List<IndexRow> rows = new ArrayList<>(PackSummaryRows.delete(document, firstOrdinal));
     for (int part = 0; part < parts; part++) {
       rows.add(IndexRow.delete(PACK, key(document, firstOrdinal, part)));
     }
     return rows;
   }
 
-  private static byte[] key(DocumentId document, long firstOrdinal, int part) {
+  static long firstOrdinalOf(byte[] key) {
+    return ByteBuffer.wrap(key).getLong(ID_BYTES);
+  }
+
+  static byte[] key(DocumentId document, long firstOrdinal, int part) {
     ByteBuffer key = ByteBuffer.allocate(KEY_BYTES + 1).put(document.bytes()).putLong(firstOrdinal);
     return Arrays.copyOf(key.put((byte) part).array(), part == 0 ? KEY_BYTES : KEY_BYTES + 1);
   }

@@ -42,6 +42,12 @@ public final class StoreSchema {
     /** The compressed histories of long documents. */
     public static final String PACKS = "pack";
 
+    /** Cache: the size, heights and authors of each pack. */
+    public static final String PACK_SUMMARIES = "pack-summary";
+
+    /** Cache: the digest prefixes of each pack, and the last blocks of its authors. */
+    public static final String PACK_LOOKUPS = "pack-lookup";
+
     /** Cache: the merged states of long documents. */
     public static final String SNAPSHOTS = "shown";
 
