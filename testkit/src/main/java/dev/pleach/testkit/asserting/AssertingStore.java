@@ -4,11 +4,16 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.history.BlockColumns;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.ForwardingStore;
 import dev.pleach.port.HeadMove;
+import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -39,9 +44,12 @@ public final class AssertingStore implements ForwardingStore {
   /** The table with the blocks of small documents (docs/spec/store-format.md). */
   private static final String SMALL_BODIES = "b";
 
+  /** The table with the packs, whose keys start with a document id and an ordinal. */
+  private static final String PACKS = "pack";
+
   private final Store store;
 
-  /** The dropped blocks, which heads and links may still refer to. */
+  /** The dropped and the packed blocks, which heads and links may still refer to. */
   private final Map<Cid, Block> dropped = new ConcurrentHashMap<>();
 
   /** The dropped blocks that were stored in index rows, so that only their CIDs are known. */
@@ -65,6 +73,7 @@ public final class AssertingStore implements ForwardingStore {
     Map<Cid, Block> nowDropped = validator.dropped();
     validator.run();
     dropped.putAll(nowDropped);
+    dropped.putAll(validator.packed);
     return open.commit(batch);
   }
 
@@ -87,6 +96,7 @@ public final class AssertingStore implements ForwardingStore {
   private final class BatchValidator {
     private final Batch batch;
     private final Map<Cid, Block> added = new HashMap<>();
+    private final Map<Cid, Block> packed = new HashMap<>();
     private final Set<Cid> linked = new HashSet<>();
 
     BatchValidator(Batch batch) {
@@ -95,6 +105,34 @@ public final class AssertingStore implements ForwardingStore {
         added.put(block.block().cid(), block.block());
         linked.addAll(block.block().links());
       }
+      if (!batch.headMoves().isEmpty()) {
+        readPacks();
+      }
+    }
+
+    /** Treats the blocks that are stored directly in packs as added blocks. */
+    private void readPacks() {
+      Map<ByteBuffer, ByteArrayOutputStream> packs = new HashMap<>();
+      for (IndexRow row : batch.indexRows()) {
+        if (row.index().equals(PACKS) && row.value().isPresent()) {
+          packs
+              .computeIfAbsent(
+                  ByteBuffer.wrap(Arrays.copyOf(row.key(), 40)), any -> new ByteArrayOutputStream())
+              .writeBytes(row.value().get());
+        }
+      }
+      packs.forEach(
+          (key, columns) -> {
+            byte[] id = new byte[32];
+            key.duplicate().get(id);
+            DocumentId document = DocumentId.of(id);
+            if (batch.headMoves().stream().anyMatch(move -> move.document().equals(document))) {
+              BlockColumns.read(document, columns.toByteArray())
+                  .forEach(signed -> packed.put(signed.block().cid(), signed.block()));
+            }
+          });
+      added.putAll(packed);
+      packed.values().forEach(block -> linked.addAll(block.links()));
     }
 
     void run() {

@@ -170,7 +170,7 @@ public final class Committer {
     List<WriteBatch> nonEmpty =
         writeBatches.stream().filter(writeBatch -> !writeBatch.isEmpty()).toList();
     if (!nonEmpty.isEmpty()) {
-      evictOnFailure(nonEmpty, () -> pipeline.commit(new BlockCommit(nonEmpty, from)));
+      evictOnFailure(nonEmpty, new BlockCommit(nonEmpty, from)::commit);
     }
   }
 
@@ -291,8 +291,18 @@ public final class Committer {
       this.from = from;
     }
 
+    void commit() {
+      try {
+        pipeline.commit(this);
+      } catch (RuntimeException e) {
+        writeBatches.forEach(WriteBatch::onWriteFailed);
+        throw e;
+      }
+    }
+
     @Override
     public Batch toBatch() {
+      writeBatches.forEach(writeBatch -> writeBatch.packLongRuns(local));
       replica.drainUnwritten().forEach(writeBatches.get(0)::put);
       author.unwrittenRecord().ifPresent(writeBatches.get(0)::put);
       CommitSequence sequence = CommitSequence.read(local.store().indexes()).next();
@@ -313,6 +323,7 @@ public final class Committer {
     /** Peers compare the scope summaries, so the summaries are updated before any notification. */
     @Override
     public void publish() {
+      writeBatches.forEach(WriteBatch::onWritten);
       author.onRecordWritten();
       writeBatches.forEach(writeBatch -> writeBatch.documentWrites().forEach(this::updateSummary));
       replica.onBatchRecorded();

@@ -23,6 +23,8 @@ import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.CorruptionTracker;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PackAppend;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.SignatureChainFinder;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
@@ -54,12 +56,14 @@ public final class WriteBatch {
     private final boolean isNew;
     private final List<SignedBlock> added = new ArrayList<>(1);
     private final List<Block> blocks = new ArrayList<>(1);
+    private final List<Cid> formerSignatureBlocks = new ArrayList<>();
     private final Set<AuthorId> authors = new HashSet<>(2);
     private final Set<Cid> addedTips = new HashSet<>(2);
     private final Set<Cid> continuedTips = new HashSet<>(2);
     private Optional<DocumentSnapshot> stateBefore = Optional.empty();
     private Optional<DocumentSnapshot> storedState = Optional.empty();
     private Optional<DocumentSnapshot> stateAfter = Optional.empty();
+    private Optional<PackAppend> packed = Optional.empty();
     private final long lastChange;
     private long blockCount;
     private long ordinal;
@@ -158,6 +162,8 @@ public final class WriteBatch {
     }
   }
 
+  private record Chain(DocumentId document, AuthorId author) {}
+
   private final Store store;
   private final DocumentRows rows;
   private final StoredSignatureBlocks signatureBlocks;
@@ -169,6 +175,7 @@ public final class WriteBatch {
 
   private final Map<DocumentId, DocumentWrite> documentWrites = new LinkedHashMap<>();
   private final Map<DocumentId, Optional<DocumentRows.Entry>> entries = new HashMap<>();
+  private final Map<Chain, Long> seqBounds = new HashMap<>();
   private final Set<BlockKey> addedSignatureBlocks = new HashSet<>();
   private final Set<Conviction> forks = new LinkedHashSet<>();
   private SignatureChainFinder bufferedSignatures =
@@ -217,6 +224,26 @@ public final class WriteBatch {
     return blocks.containsKey(key)
         || (entry(document).isPresent()
             && stored.contains(document, cid, failed -> failedLookups.add(key)));
+  }
+
+  /**
+   * Returns the same as {@link #contains(DocumentId, Cid)}, usually without a lookup for a new
+   * block.
+   */
+  public boolean contains(DocumentId document, Block block) {
+    return mayBeStored(document, block)
+        ? contains(document, block.cid())
+        : blocks.containsKey(new BlockKey(document, block.cid()));
+  }
+
+  /** Returns false if a block was certainly not part of a document before this write batch. */
+  public boolean mayBeStored(DocumentId document, Block block) {
+    return entry(document).isPresent()
+        && (block.isStub()
+            || block.seq()
+                <= seqBounds.computeIfAbsent(
+                    new Chain(document, block.author()),
+                    chain -> rows.seqBound(chain.document(), chain.author())));
   }
 
   /** Returns the stored record of a document, as it was before this write batch. */
@@ -287,12 +314,11 @@ public final class WriteBatch {
     write.addedTips.add(block.cid());
     write.blockCount++;
     write.ordinal++;
-    indexRows.add(DocumentRows.putSeq(block, write.ordinal));
-    block.back().ifPresent(back -> deleteTip(block, back));
-    indexRows.add(DocumentRows.putTip(block.document(), block.tip(), write.ordinal));
+    block.back().filter(write.continuedTips::contains).ifPresent(back -> deleteTip(block, back));
     indexRows.addAll(PurgeIndex.rowsFor(name, block));
-    if (signatureBlocks.contains(block.document(), block.cid())) {
-      indexRows.addAll(rows.deleteSignatureBlock(block));
+    if (signatureBlocks.mayContain(block.document(), block.cid())
+        && indexRows.addAll(rows.deleteSignatureBlock(block))) {
+      write.formerSignatureBlocks.add(block.cid());
     }
   }
 
@@ -309,6 +335,7 @@ public final class WriteBatch {
     if (isFork(write, block) && !rows.isForked(block.document(), block.author())) {
       Conviction fork = new Conviction(block.document(), block.author());
       if (forks.add(fork)) {
+        rows.onForkAdded();
         indexRows.add(DocumentRows.putForked(fork));
       }
     }
@@ -415,6 +442,7 @@ public final class WriteBatch {
         boolean isAuthenticated =
             signed.signature().isPresent()
                 || authenticated.contains(block.cid())
+                || !bufferedSignatures.findChain(block).isEmpty() // Needs no query.
                 || !otherSignatures.findChain(block).isEmpty();
         if (isAuthenticated) {
           block.back().ifPresent(authenticated::add);
@@ -452,10 +480,10 @@ public final class WriteBatch {
   private void addSignatureBlock(SignedBlock signatureBlock) {
     Block block = signatureBlock.block();
     if (!signatureBlocks.contains(block.document(), block.cid())
-        && !contains(block.document(), block.cid())) {
+        && !contains(block.document(), block)) {
       blocks.put(BlockKey.of(block), signatureBlock);
       addedSignatureBlocks.add(BlockKey.of(block));
-      signatureBlocks.enableLookups();
+      signatureBlocks.beforeWrite(BlockKey.of(block));
       indexRows.addAll(DocumentRows.putSignatureBlock(block));
     }
   }
@@ -484,6 +512,29 @@ public final class WriteBatch {
     indexRows.add(row);
   }
 
+  /**
+   * Encodes long runs of added blocks as packs. The caller must call {@link #onWritten} or {@link
+   * #onWriteFailed} after the commit.
+   */
+  void packLongRuns(LocalStore local) {
+    documentWrites.forEach(
+        (id, write) -> write.packed = PackAppend.of(local, id, write.added, write.ordinal));
+  }
+
+  /** Updates the caches of the store after the batch has become durable. */
+  void onWritten() {
+    documentWrites.forEach(
+        (id, write) -> {
+          write.packed.ifPresent(PackAppend::onWritten);
+          write.formerSignatureBlocks.forEach(
+              cid -> signatureBlocks.onAddedToDocument(new BlockKey(id, cid)));
+        });
+  }
+
+  void onWriteFailed() {
+    documentWrites.values().forEach(write -> write.packed.ifPresent(PackAppend::onFailed));
+  }
+
   public Batch toBatch() {
     return toBatch(List.of(this), CommitSequence.read(store.indexes()).next());
   }
@@ -499,11 +550,14 @@ public final class WriteBatch {
   }
 
   private Batch toBatch(CommitSequence sequence) {
+    List<Batch> parts = new ArrayList<>();
     List<HeadMove> moves = new ArrayList<>();
     List<IndexRow> all = new ArrayList<>(indexRows);
     documentWrites.forEach(
         (id, write) -> {
           moves.add(new HeadMove(id, write.headsBefore(), write.heads()));
+          addPositionRows(write, all);
+          write.packed.ifPresent(append -> parts.add(append.toBatch(write.formerSignatureBlocks)));
           DocumentRows.Entry entry =
               new DocumentRows.Entry(write.name, write.blockCount, write.ordinal, write.lastChange);
           all.addAll(ChangeLog.recordChange(id, entry, sequence.current()));
@@ -511,7 +565,32 @@ public final class WriteBatch {
             all.add(DocumentRows.putScopeDocument(write.name.scope(), id));
           }
         });
-    return Batch.of(
-        List.of(rows.unpacked().put(blocks.values()), new Batch(List.of(), moves, all, states)));
+    parts.add(rows.unpacked().put(parts.isEmpty() ? blocks.values() : unpackedBlocks()));
+    parts.add(new Batch(List.of(), moves, all, states));
+    return Batch.of(parts);
+  }
+
+  private List<SignedBlock> unpackedBlocks() {
+    return blocks.values().stream()
+        .filter(
+            signed ->
+                addedSignatureBlocks.contains(BlockKey.of(signed.block()))
+                    || Objects.requireNonNull(documentWrites.get(signed.block().document()))
+                        .packed
+                        .isEmpty())
+        .toList();
+  }
+
+  private static void addPositionRows(DocumentWrite write, List<IndexRow> target) {
+    long ordinal = write.ordinal - write.blocks.size();
+    for (Block block : write.blocks) {
+      ordinal++;
+      if (write.packed.isEmpty()) {
+        target.add(DocumentRows.putSeq(block, ordinal));
+      }
+      if (write.addedTips.contains(block.cid())) {
+        target.add(DocumentRows.putTip(block.document(), block.tip(), ordinal));
+      }
+    }
   }
 }

@@ -42,7 +42,7 @@ public final class BlockAuthenticator {
 
   private final List<SignedBlock> blocks;
   private final Predicate<Block> isAuthenticatedElsewhere;
-  private final Function<Cid, Optional<SignedBlock>> findVerified;
+  private final Function<Block, Optional<SignedBlock>> findVerified;
   private final Predicate<SignedBlock> hasValidSignature;
   private final Set<Cid> authentic = new HashSet<>();
   private final Map<Link, Run> runs = new HashMap<>();
@@ -50,7 +50,7 @@ public final class BlockAuthenticator {
   private BlockAuthenticator(
       List<SignedBlock> blocks,
       Predicate<Block> isAuthenticatedElsewhere,
-      Function<Cid, Optional<SignedBlock>> findVerified,
+      Function<Block, Optional<SignedBlock>> findVerified,
       Predicate<SignedBlock> hasValidSignature) {
     this.blocks = blocks;
     this.hasValidSignature = hasValidSignature;
@@ -69,20 +69,20 @@ public final class BlockAuthenticator {
   public static Set<Cid> authenticate(
       List<SignedBlock> blocks, Predicate<Block> isAuthenticatedElsewhere) {
     return authenticate(
-        blocks, isAuthenticatedElsewhere, cid -> Optional.empty(), SignedBlock::isVerified);
+        blocks, isAuthenticatedElsewhere, block -> Optional.empty(), SignedBlock::isVerified);
   }
 
   /**
    * Returns the CIDs of the authentic blocks, without verifying the signatures of blocks that were
    * authenticated earlier.
    *
-   * @param findVerified returns the authentic local block with a given CID
+   * @param findVerified returns the authentic local copy of a block
    * @param hasValidSignature returns the result of {@link SignedBlock#isVerified}
    */
   static Set<Cid> authenticate(
       List<SignedBlock> blocks,
       Predicate<Block> isAuthenticatedElsewhere,
-      Function<Cid, Optional<SignedBlock>> findVerified,
+      Function<Block, Optional<SignedBlock>> findVerified,
       Predicate<SignedBlock> hasValidSignature) {
     BlockAuthenticator authenticator =
         new BlockAuthenticator(blocks, isAuthenticatedElsewhere, findVerified, hasValidSignature);
@@ -101,7 +101,7 @@ public final class BlockAuthenticator {
     boolean shouldVerify = run.isEmpty() || run.get().isLong();
     Optional<SignedBlock> checked =
         shouldVerify && signed.signature().isPresent()
-            ? findVerified.apply(block.cid())
+            ? findVerified.apply(block)
             : Optional.empty();
     boolean isVerified = checked.isPresent() || (shouldVerify && hasValidSignature.test(signed));
     if (isVerified || run.isPresent() || isAuthenticatedElsewhere.test(block)) {

@@ -155,7 +155,8 @@ public final class BlockReceiver implements PeerLink.BlockSink {
     Map<DocumentId, ValidatedDelivery> ready = new LinkedHashMap<>();
     SignatureBatches signatures =
         new SignatureBatches(deliveries, local.thresholds().signatureBatchMin());
-    for (Delivery delivery : deliveries) {
+    JoinedDeliveries joined = new JoinedDeliveries(deliveries, delivery -> canJoin(delivery, from));
+    for (Delivery delivery : joined.deliveries()) {
       if (ready.containsKey(delivery.document()) || needsPendingRecord(delivery, ready.values())) {
         results.addAll(
             store(
@@ -167,7 +168,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
           results.add(DeliveryResult.stored(delivery.number(), 0)); // erased, so nothing is missing
           continue;
         }
-        validate(delivery, from, signatures)
+        validate(delivery, from, signatures, joined)
             .ifPresentOrElse(
                 validated -> ready.put(delivery.document(), validated),
                 () -> results.add(DeliveryResult.refused(delivery.number())));
@@ -177,7 +178,29 @@ public final class BlockReceiver implements PeerLink.BlockSink {
     }
     results.addAll(store(ready.values(), from));
     results.sort(Comparator.comparingLong(DeliveryResult::number)); // the order of the deliveries
-    return results;
+    return results.stream().flatMap(result -> joined.splitResult(result).stream()).toList();
+  }
+
+  /**
+   * Returns true for a delivery of many well-formed originals that can all be validated now. The
+   * validation of a member entry depends on the preceding deliveries.
+   */
+  private boolean canJoin(Delivery delivery, PeerId from) {
+    Optional<ScopeAccess> access = accessOf.apply(delivery.scope());
+    return access.isPresent()
+        && 2 * delivery.records().size() >= local.thresholds().packBlocksMin()
+        && delivery.records().stream()
+            .allMatch(
+                record ->
+                    record
+                        .block()
+                        .value()
+                        .filter(
+                            block ->
+                                !block.isStub()
+                                    && block.payloadType() != Block.TYPE_MEMBERS
+                                    && access.get().canValidate(block, from.key()))
+                        .isPresent());
   }
 
   /**
@@ -260,7 +283,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
    * be validated yet.
    */
   private Optional<ValidatedDelivery> validate(
-      Delivery delivery, PeerId from, SignatureBatches signatures) {
+      Delivery delivery, PeerId from, SignatureBatches signatures, JoinedDeliveries joined) {
     Optional<ScopeAccess> scopeAccess = accessOf.apply(delivery.scope());
     WriteBatch validated = committer.newWriteBatch();
     Optional<DocumentName> name =
@@ -293,18 +316,28 @@ public final class BlockReceiver implements PeerLink.BlockSink {
         validated.entry(document).isPresent() ? restorer.restore(name.get(), received) : 0;
     if (restored > 0) {
       // The restoration has changed the document's stored record, so the validation starts again.
-      return validate(delivery, from, signatures).map(again -> again.plusRepaired(restored));
+      return validate(delivery, from, signatures, joined)
+          .map(again -> again.plusRepaired(restored));
     }
-    Set<Cid> authentic =
-        BlockAuthenticator.authenticate(
-            received,
-            bufferedSignatures::isAuthenticated,
-            cid -> findVerified(validated, document, cid),
-            signatures::isValid);
+    Set<Cid> authentic = new HashSet<>();
+    for (List<SignedBlock> part :
+        joined.splitBlocks(delivery, received)) { // Each part retains its last signatures.
+      authentic.addAll(
+          BlockAuthenticator.authenticate(
+              part,
+              bufferedSignatures::isAuthenticated,
+              block -> findVerified(validated, document, block),
+              signatures::isValid));
+    }
     List<SignedBlock> passed =
         delivery.origin() == Delivery.Origin.PUSH
             ? received
-            : unsignedBlocks.offer(from, document, received, authentic);
+            : unsignedBlocks.offer(
+                from,
+                document,
+                received,
+                authentic,
+                block -> validated.mayBeStored(document, block));
     List<Cid> repaired = local.corruption().repair(document, passed, authentic);
     List<SignedBlock> candidates = new ArrayList<>(passed);
     repaired.forEach(
@@ -352,12 +385,13 @@ public final class BlockReceiver implements PeerLink.BlockSink {
   }
 
   /**
-   * Returns the stored or buffered block with a CID. Such a block has already been authenticated.
+   * Returns the stored or buffered copy of a block. Such a block has already been authenticated.
    */
-  private Optional<SignedBlock> findVerified(WriteBatch batch, DocumentId document, Cid cid) {
+  private Optional<SignedBlock> findVerified(WriteBatch batch, DocumentId document, Block block) {
+    Cid cid = block.cid();
     Optional<SignedBlock> waiting = orphans.find(document, cid);
     return waiting.isPresent()
-            || batch.entry(document).isEmpty()
+            || !batch.mayBeStored(document, block)
             || !local.blocks().contains(document, cid)
         ? waiting
         : readIfIntact(document, cid);

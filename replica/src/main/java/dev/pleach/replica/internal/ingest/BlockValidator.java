@@ -118,7 +118,7 @@ public final class BlockValidator {
 
     void validateBlock(SignedBlock signed, boolean authentic) {
       Cid cid = signed.block().cid();
-      boolean isKnown = batch.contains(document, cid) || orphans.contains(document, cid);
+      boolean isKnown = batch.contains(document, signed.block()) || orphans.contains(document, cid);
       if (isKnown || batch.isUnreadable(signed.block())) {
         report.duplicates++;
         return;

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.ingest;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.ReplicaOptions;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /**
  * Buffers the blocks of running exchanges that no signature covers yet, and the blocks that depend
@@ -71,13 +73,27 @@ public final class UnsignedBlockBuffer {
    */
   public List<SignedBlock> offer(
       PeerId peer, DocumentId document, List<SignedBlock> blocks, Set<Cid> authentic) {
+    return offer(peer, document, blocks, authentic, block -> true);
+  }
+
+  /** Adds blocks, and looks up only those blocks in the store that {@code mayBeStored} accepts. */
+  List<SignedBlock> offer(
+      PeerId peer,
+      DocumentId document,
+      List<SignedBlock> blocks,
+      Set<Cid> authentic,
+      Predicate<Block> mayBeStored) {
     PeerBuffer peerBuffer = byPeer.computeIfAbsent(peer, key -> new PeerBuffer());
     UnsignedDocumentBuffer waiting =
-        peerBuffer.documents.computeIfAbsent(
-            document, key -> new UnsignedDocumentBuffer(cid -> isStored.test(document, cid)));
+        peerBuffer.documents.computeIfAbsent(document, key -> new UnsignedDocumentBuffer());
     long capacity = freeCapacityFor(peerBuffer, document, blocks);
     long before = waiting.bytes();
-    List<SignedBlock> released = waiting.offer(blocks, authentic, capacity);
+    List<SignedBlock> released =
+        waiting.offer(
+            blocks,
+            authentic,
+            capacity,
+            block -> mayBeStored.test(block) && isStored.test(document, block.cid()));
     adjustBytes(peerBuffer, waiting.bytes() - before);
     if (waiting.isEmpty()) {
       peerBuffer.documents.remove(document);

@@ -31,16 +31,11 @@ public final class UnsignedDocumentBuffer {
    */
   static final long MAX_RELEASED_CHAIN_BYTES = SignatureChainFinder.BYTES_MAX;
 
-  private final Predicate<Cid> isStored;
   private final Map<Cid, SignedBlock> waiting = new LinkedHashMap<>();
   private final Set<Cid> authenticated = new HashSet<>();
   private final Map<Cid, Set<Cid>> dependents = new TreeMap<>();
   private final Map<Cid, Set<Cid>> successors = new HashMap<>();
   private long bytes;
-
-  UnsignedDocumentBuffer(Predicate<Cid> isStored) {
-    this.isStored = isStored;
-  }
 
   long bytes() {
     return bytes;
@@ -55,7 +50,8 @@ public final class UnsignedDocumentBuffer {
    *
    * @param capacity the number of bytes that may be added to the buffer
    */
-  List<SignedBlock> offer(List<SignedBlock> blocks, Set<Cid> authentic, long capacity) {
+  List<SignedBlock> offer(
+      List<SignedBlock> blocks, Set<Cid> authentic, long capacity, Predicate<Block> isStored) {
     List<SignedBlock> released = new ArrayList<>();
     long bytesMax = bytes + capacity;
     for (SignedBlock signed : blocks) {
@@ -68,7 +64,7 @@ public final class UnsignedDocumentBuffer {
             .ifPresent(back -> authenticateChain(signed.block(), back, released, authentic));
       }
       boolean hasWaited = waiting.containsKey(cid);
-      boolean waits = mustWait(signed, isAuthenticated, released, authentic);
+      boolean waits = mustWait(signed, isStored, isAuthenticated, released, authentic);
       if (hasWaited && !waiting.containsKey(cid)) {
         continue; // checking its links has already released the block
       }
@@ -88,27 +84,33 @@ public final class UnsignedDocumentBuffer {
   }
 
   private boolean mustWait(
-      SignedBlock signed, boolean isAuthenticated, List<SignedBlock> released, Set<Cid> authentic) {
+      SignedBlock signed,
+      Predicate<Block> isStored,
+      boolean isAuthenticated,
+      List<SignedBlock> released,
+      Set<Cid> authentic) {
     boolean isUnsigned = !isAuthenticated && signed.signature().isEmpty();
     if (!isAuthenticated && !isUnsigned) {
       return false; // an invalid signature is rejected immediately
     }
     boolean hasWaitingLink = false;
     for (Cid link : signed.block().links()) {
-      hasWaitingLink |= isWaiting(link, released, authentic);
+      hasWaitingLink |= isWaiting(link, isStored, released, authentic);
     }
-    return (isUnsigned || hasWaitingLink) && !isStored.test(signed.block().cid());
+    return (isUnsigned || hasWaitingLink) && !isStored.test(signed.block());
   }
 
   /**
    * Returns true if a linked block is buffered. Releases the block if it has been stored from
    * another source in the meantime.
    */
-  private boolean isWaiting(Cid link, List<SignedBlock> released, Set<Cid> authentic) {
-    if (!waiting.containsKey(link)) {
+  private boolean isWaiting(
+      Cid link, Predicate<Block> isStored, List<SignedBlock> released, Set<Cid> authentic) {
+    SignedBlock linked = waiting.get(link);
+    if (linked == null) {
       return false;
     }
-    if (!isStored.test(link)) {
+    if (!isStored.test(linked.block())) {
       return true;
     }
     drop(link);

@@ -6,6 +6,7 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.BlockColumns;
 import dev.pleach.port.Batch;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
@@ -16,6 +17,7 @@ import dev.pleach.replica.internal.store.PackRules;
 import dev.pleach.replica.internal.store.PackStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -74,8 +76,7 @@ final class Packer {
       for (SignedBlock signed : blocks) {
         bytes += PackRules.packedSize(signed);
       }
-      return Math.max(
-          (double) blocks.size() / PackRules.BLOCKS_MAX, (double) bytes / PackRules.BYTES_MAX);
+      return PackRules.fullness(blocks.size(), bytes);
     }
   }
 
@@ -93,7 +94,7 @@ final class Packer {
   boolean packNext(DocumentId document) {
     if (!document.equals(current)) {
       steps.clear();
-      steps.add(() -> listUnpacked(document));
+      steps.add(() -> mergeSmallPacks(document, 0));
     }
     current = null;
     isBuilding = false;
@@ -131,6 +132,29 @@ final class Packer {
   boolean mayBeEnough(Block block) {
     return block.height() >= blocksMin
         || (block.height() > 1 && block.length() >= LARGE_BLOCK_BYTES);
+  }
+
+  /**
+   * Merges the next group of small packs from an ordinal on, or continues with the unpacked blocks.
+   */
+  private void mergeSmallPacks(DocumentId document, long from) {
+    PackIndex index = rows.packs().indexOf(document);
+    List<PackIndex.Extent> group =
+        index.isIntact() ? PackRules.nextGroupToMerge(index.extents(), from) : List.of();
+    if (group.isEmpty()) {
+      listUnpacked(document);
+      return;
+    }
+    long first = group.get(0).firstOrdinal();
+    long end = group.get(group.size() - 1).end();
+    List<PackStore.Row> replaced = rows.packs().rows(document, first, end);
+    List<SignedBlock> blocks = new ArrayList<>();
+    replaced.forEach(row -> blocks.addAll(readIfIntact(document, row)));
+    if (blocks.size() != end - first) {
+      rows.packs().invalidate(document);
+      throw new CorruptDataException("a pack cannot be read; run verify");
+    }
+    encode(document, new Run(end, List.of()), new Run(first, blocks), replaced);
   }
 
   private void listUnpacked(DocumentId document) {
@@ -190,7 +214,10 @@ final class Packer {
 
   private void buildPack(DocumentId document, Run run) {
     List<PackStore.Row> preceding = new ArrayList<>();
-    Run joined = mergeWithPreceding(document, run, preceding);
+    encode(document, run, mergeWithPreceding(document, run, preceding), preceding);
+  }
+
+  private void encode(DocumentId document, Run run, Run joined, List<PackStore.Row> preceding) {
     Run merged = new Run(joined.first(), PackRules.removeRedundantSignatures(joined.blocks()));
     enqueueStep(
         () -> {
@@ -258,8 +285,8 @@ final class Packer {
 
   private void write(DocumentId document, MergedPack built) {
     rows.packs().resolveInDoubtWrites();
-    if (rows.entry(document).filter(entry -> entry.ordinal() >= built.run().end() - 1).isEmpty()) {
-      return; // the document was removed in the meantime
+    if (!isCurrent(document, built)) {
+      return;
     }
     List<IndexRow> changes = new ArrayList<>();
     built.preceding().forEach(row -> changes.addAll(PackStore.delete(document, row)));
@@ -285,8 +312,28 @@ final class Packer {
             document,
             built.preceding().stream().map(PackStore.Row::firstOrdinal).toList(),
             List.of(pack));
-    unpacked = unpacked.subList(built.run().blocks().size(), unpacked.size());
-    enqueueStep(() -> readRun(document, new ArrayList<>(), 0));
+    if (built.run().blocks().isEmpty()) {
+      enqueueStep(() -> mergeSmallPacks(document, built.merged().end()));
+    } else {
+      unpacked = unpacked.subList(built.run().blocks().size(), unpacked.size());
+      enqueueStep(() -> readRun(document, new ArrayList<>(), 0));
+    }
     isBuilding = false;
+  }
+
+  /**
+   * Returns false if the blocks were removed, or a commit has packed them, since they were read.
+   */
+  private boolean isCurrent(DocumentId document, MergedPack built) {
+    Run run = built.run();
+    List<PackStore.Row> stored = rows.packs().rows(document, built.merged().first(), run.end());
+    return rows.entry(document).filter(entry -> entry.ordinal() >= run.end() - 1).isPresent()
+        && (run.blocks().isEmpty() || rows.isUnpacked(document, run.blocks().get(0).block().tip()))
+        && stored.size() == built.preceding().size()
+        && stored.stream()
+            .allMatch(
+                row ->
+                    built.preceding().stream()
+                        .anyMatch(read -> Arrays.equals(read.columns(), row.columns())));
   }
 }

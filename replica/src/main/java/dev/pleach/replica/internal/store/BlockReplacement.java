@@ -3,7 +3,6 @@ package dev.pleach.replica.internal.store;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.history.BlockColumns;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
@@ -141,12 +140,7 @@ public final class BlockReplacement {
 
   private void closeRun() {
     if (!run.isEmpty()) {
-      List<SignedBlock> blocks = PackRules.removeRedundantSignatures(run);
-      byte[] columns = BlockColumns.write(blocks);
-      // The checksum of the columns covers every block, so reading them verifies the encoding.
-      addedPacks.add(
-          new PackStore.NewPack(
-              new PackStore.Row(runStart, columns), BlockColumns.read(document, columns)));
+      addedPacks.add(PackStore.NewPack.encode(document, runStart, run));
     }
     run.clear();
     runBytes = 0;

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the {@linkplain LogicalStore logical} rows that describe documents and their blocks, and
@@ -65,6 +66,9 @@ public final class DocumentRows {
   private final IndexStore expanded;
   private final PackStore packs;
   private final UnpackedBlocks unpacked;
+
+  /** Whether any author may have forked a chain in this store, or null before the first use. */
+  private @Nullable Boolean mayHaveForks;
 
   public DocumentRows(LogicalStore store) {
     this.index = store.indexes();
@@ -319,6 +323,18 @@ public final class DocumentRows {
     return IndexRow.put(FORKS, key, EMPTY);
   }
 
+  /** Must be called before a row of {@link #putForked} is written. */
+  public void onForkAdded() {
+    mayHaveForks = true;
+  }
+
+  private boolean mayHaveForks() {
+    if (mayHaveForks == null) {
+      mayHaveForks = hasRow(FORKS, EMPTY);
+    }
+    return mayHaveForks;
+  }
+
   public boolean isForked(DocumentId document, AuthorId author) {
     return index.get(FORKS, concat(document.bytes(), author.bytes())).isPresent();
   }
@@ -376,8 +392,12 @@ public final class DocumentRows {
 
   /** Returns the blocks of {@link #blocksAt} with their ordinals. */
   public List<BlockPosition> positionsAt(DocumentId document, AuthorId author, long seq) {
+    List<BlockPosition> packed = packs.indexOf(document).positionsOf(author, seq, seq + 1);
+    if (!packed.isEmpty() && !mayHaveForks()) {
+      return packed;
+    }
     List<BlockPosition> found = scanPositions(SEQ, seqKey(document, author, seq));
-    found.addAll(packs.indexOf(document).positionsOf(author, seq, seq + 1));
+    found.addAll(packed);
     return found;
   }
 
@@ -500,5 +520,23 @@ public final class DocumentRows {
       seq = tip.author().equals(author) ? Math.max(seq, tip.seq()) : seq;
     }
     return seq;
+  }
+
+  /**
+   * Returns a sequence number above which an author's original block cannot have the CID of a block
+   * in the document. Reads at most two rows.
+   */
+  public long seqBound(DocumentId document, AuthorId author) {
+    if (unpacked.mayHaveStubs()) {
+      return Long.MAX_VALUE; // A stub can claim any CID.
+    }
+    List<Tip> tips = new ArrayList<>(2);
+    byte[] prefix = concat(document.bytes(), author.bytes());
+    index.scan(TIP, prefix, prefix, (key, value) -> tips.add(readBlockKey(key)) && tips.size() < 2);
+    return switch (tips.size()) {
+      case 0 -> 0;
+      case 1 -> tips.get(0).seq();
+      default -> Long.MAX_VALUE;
+    };
   }
 }

@@ -2,16 +2,15 @@ package dev.pleach.replica.internal.store;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.Digest;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.block.Tip;
 import dev.pleach.replica.internal.store.DocumentRows.BlockPosition;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * The decoded blocks of one pack, with lookups by CID and by author and sequence number. Must be
@@ -21,16 +20,13 @@ final class Pack {
   /** A rough estimate of the memory that a block uses in addition to its encoded bytes. */
   private static final int BLOCK_WEIGHT = 400;
 
-  /** The lowest possible CID. */
-  private static final Cid LOWEST_CID = Cid.ofBlock(Digest.of(new byte[32]));
-
   private final long firstOrdinal;
   private final List<SignedBlock> blocks;
 
   /** The indexes by CID and by sequence number. Each index is built at its first use. */
   private final Map<Cid, SignedBlock> byCid = new HashMap<>();
 
-  private final TreeMap<Tip, BlockPosition> bySeq = new TreeMap<>();
+  private final Map<AuthorId, List<BlockPosition>> bySeq = new HashMap<>();
 
   /**
    * Creates a pack.
@@ -74,11 +70,25 @@ final class Pack {
     if (bySeq.isEmpty()) {
       for (int i = 0; i < blocks.size(); i++) {
         BlockPosition position = position(i);
-        bySeq.put(position.tip(), position);
+        bySeq.computeIfAbsent(position.tip().author(), any -> new ArrayList<>()).add(position);
+      }
+      bySeq.values().forEach(chain -> chain.sort(Comparator.comparing(BlockPosition::tip)));
+    }
+    List<BlockPosition> chain = bySeq.getOrDefault(author, List.of());
+    return chain.subList(countBelow(chain, from), countBelow(chain, to));
+  }
+
+  private static int countBelow(List<BlockPosition> chain, long seq) {
+    int low = 0;
+    int high = chain.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (chain.get(middle).tip().seq() < seq) {
+        low = middle + 1;
+      } else {
+        high = middle;
       }
     }
-    return bySeq
-        .subMap(new Tip(author, from, LOWEST_CID), true, new Tip(author, to, LOWEST_CID), false)
-        .values();
+    return low;
   }
 }

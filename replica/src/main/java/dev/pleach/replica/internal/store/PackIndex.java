@@ -48,6 +48,9 @@ public final class PackIndex {
     }
   }
 
+  /** The sequence numbers of one author in one pack. */
+  private record AuthorRange(long lowest, long highest, PackSummary summary) {}
+
   private final Loader loader;
   private final boolean isChecked;
 
@@ -55,6 +58,10 @@ public final class PackIndex {
   private final TreeMap<Long, PackSummary> summaries = new TreeMap<>();
 
   private final Map<Long, PackLookup> lookups = new HashMap<>();
+
+  /** The packs by author key. The map is built at the first use after a change. */
+  private final Map<Integer, List<AuthorRange>> ranges = new HashMap<>();
+
   private boolean isIntact = true;
 
   /** Creates an empty index. */
@@ -70,6 +77,7 @@ public final class PackIndex {
 
   void add(PackSummary summary) {
     summaries.put(summary.firstOrdinal(), summary);
+    ranges.clear();
   }
 
   void add(PackStore.NewPack pack) {
@@ -80,6 +88,7 @@ public final class PackIndex {
   void remove(long firstOrdinal) {
     summaries.remove(firstOrdinal);
     lookups.remove(firstOrdinal);
+    ranges.clear();
   }
 
   Collection<PackSummary> summaries() {
@@ -234,10 +243,10 @@ public final class PackIndex {
   List<BlockPosition> positionsOf(AuthorId author, long from, long to) {
     requireIntact();
     List<BlockPosition> found = new ArrayList<>();
-    Integer authorKey = PackSummary.keyOf(author);
-    for (PackSummary summary : summaries()) {
-      PackSummary.SeqRange range = summary.authors().get(authorKey);
-      if (range != null && range.lowest() < to && range.highest() >= from) {
+
+    for (AuthorRange range : rangesOf(author)) {
+      if (range.lowest() < to && range.highest() >= from) {
+        PackSummary summary = range.summary();
         Optional<BlockPosition> last =
             range.highest() == from
                 ? lookupOf(summary).lastPositionOf(author, summary.firstOrdinal())
@@ -247,5 +256,20 @@ public final class PackIndex {
       }
     }
     return found;
+  }
+
+  private List<AuthorRange> rangesOf(AuthorId author) {
+    if (ranges.isEmpty()) {
+      for (PackSummary summary : summaries()) {
+        summary
+            .authors()
+            .forEach(
+                (key, seqs) ->
+                    ranges
+                        .computeIfAbsent(key, any -> new ArrayList<>())
+                        .add(new AuthorRange(seqs.lowest(), seqs.highest(), summary)));
+      }
+    }
+    return ranges.getOrDefault(PackSummary.keyOf(author), List.of());
   }
 }

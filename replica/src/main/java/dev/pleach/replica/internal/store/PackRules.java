@@ -36,6 +36,41 @@ public final class PackRules {
     return Math.max(0, signed.block().length() - FIELDS_BYTES);
   }
 
+  /** Returns the fraction of a pack that blocks fill, by count or by size, whichever is greater. */
+  public static double fullness(long blocks, long bytes) {
+    return Math.max((double) blocks / BLOCKS_MAX, (double) bytes / BYTES_MAX);
+  }
+
+  /**
+   * Returns the first consecutive packs from an ordinal on that fit into one pack, or an empty
+   * list. The merge must at least double the first pack, so that a block is rewritten only a few
+   * times.
+   */
+  public static List<PackIndex.Extent> nextGroupToMerge(List<PackIndex.Extent> packs, long from) {
+    for (int start = 0; start < packs.size(); start++) {
+      PackIndex.Extent first = packs.get(start);
+      if (first.firstOrdinal() < from) {
+        continue;
+      }
+      long blocks = 0;
+      long bytes = 0;
+      int end = start;
+      for (; end < packs.size(); end++) {
+        PackIndex.Extent next = packs.get(end);
+        if (next.firstOrdinal() != first.firstOrdinal() + blocks
+            || fullness(blocks + next.blocks(), bytes + next.bytes()) > 1) {
+          break;
+        }
+        blocks += next.blocks();
+        bytes += next.bytes();
+      }
+      if (fullness(blocks, bytes) >= 2 * fullness(first.blocks(), first.bytes())) {
+        return packs.subList(start, end);
+      }
+    }
+    return List.of();
+  }
+
   /** The number and size of the blocks between a retained signature and the next one below it. */
   private record Covered(int blocks, int bytes) {
     Covered plus(SignedBlock signed) {

@@ -85,6 +85,7 @@ public final class PackStore {
   private final Map<DocumentId, IndexRow> inDoubt = new HashMap<>();
 
   private @Nullable PackKey lastUsed;
+  private Optional<PackKey> lastAppended = Optional.empty();
   private boolean mayHavePacks;
 
   PackStore(LogicalStore store) {
@@ -425,6 +426,15 @@ public final class PackStore {
     }
   }
 
+  /** Adds packs of new blocks to the cached data. The next blocks will link to the last pack. */
+  void onAppended(DocumentId document, List<NewPack> added) {
+    onReplaced(document, List.of(), added);
+    lastAppended.ifPresent(packs::invalidate); // A long fetch must not fill the cache.
+    NewPack last = added.get(added.size() - 1);
+    cache(document, last);
+    lastAppended = Optional.of(new PackKey(document, last.row.firstOrdinal()));
+  }
+
   /** A pack with its blocks and its summary. */
   public static final class NewPack {
     private final Row row;
@@ -437,6 +447,13 @@ public final class PackStore {
       this.blocks = blocks;
       this.summary = PackSummary.of(row, blocks);
       this.lookup = PackLookup.of(summary, blocks);
+    }
+
+    /** Encodes blocks, and throws {@link MalformedException} if they cannot be decoded again. */
+    static NewPack encode(DocumentId document, long firstOrdinal, List<SignedBlock> blocks) {
+      byte[] columns = BlockColumns.write(PackRules.removeRedundantSignatures(blocks));
+      // The checksum of the columns covers every block, so reading them verifies the encoding.
+      return new NewPack(new Row(firstOrdinal, columns), BlockColumns.read(document, columns));
     }
 
     /** Returns the batch that stores the pack and its summary. */

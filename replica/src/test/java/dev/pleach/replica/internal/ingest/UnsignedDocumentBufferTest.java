@@ -26,7 +26,7 @@ class UnsignedDocumentBufferTest {
   private static final int PAYLOAD = 262_144;
   private static final long CAPACITY = 64 << 20;
 
-  private final UnsignedDocumentBuffer buffer = new UnsignedDocumentBuffer(cid -> false);
+  private final UnsignedDocumentBuffer buffer = new UnsignedDocumentBuffer();
 
   /** Creates a chain of one author in which only the last block is signed. */
   private static List<SignedBlock> chain(int blocks, Block... parents) {
@@ -51,9 +51,11 @@ class UnsignedDocumentBufferTest {
   private List<SignedBlock> offerAll(List<SignedBlock> chain) {
     SignedBlock last = chain.get(chain.size() - 1);
     for (SignedBlock signed : chain.subList(0, chain.size() - 1)) {
-      assertThat(buffer.offer(List.of(signed), new HashSet<>(), CAPACITY)).isEmpty();
+      assertThat(buffer.offer(List.of(signed), new HashSet<>(), CAPACITY, block -> false))
+          .isEmpty();
     }
-    return buffer.offer(List.of(last), new HashSet<>(Set.of(last.block().cid())), CAPACITY);
+    return buffer.offer(
+        List.of(last), new HashSet<>(Set.of(last.block().cid())), CAPACITY, block -> false);
   }
 
   @Test
@@ -77,7 +79,10 @@ class UnsignedDocumentBufferTest {
   void offer_chainOverLimitRepeatedly_leaksNoLinks() throws IllegalAccessException {
     Block neverAuthenticated = new Histories(Histories.NAME).next(2).block();
     buffer.offer(
-        List.of(new SignedBlock(neverAuthenticated, Optional.empty())), new HashSet<>(), CAPACITY);
+        List.of(new SignedBlock(neverAuthenticated, Optional.empty())),
+        new HashSet<>(),
+        CAPACITY,
+        block -> false);
     List<SignedBlock> chain =
         chain(
             (int) (UnsignedDocumentBuffer.MAX_RELEASED_CHAIN_BYTES / PAYLOAD) + 1,

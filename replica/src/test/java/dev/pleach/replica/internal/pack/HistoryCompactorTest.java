@@ -19,6 +19,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoredBlock;
 import dev.pleach.port.Transport;
+import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.ManualScheduler;
 import dev.pleach.replica.Replica;
@@ -43,6 +44,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -264,6 +266,21 @@ class HistoryCompactorTest {
     int all = alice.history().size();
     int packs = packs(alice).size();
     assertThat(packs).as("packs of %d blocks", all).isBetween(1, 5);
+    alice.assertIntact();
+  }
+
+  @Test
+  void largeBatches_areStoredAsPacksAndMergedWhenIdle() {
+    DocumentEdit edit =
+        new DocumentEdit(Histories.NAME, (editor, now) -> editor.addToCounter(Path.of("n"), 1));
+    for (int i = 0; i < 3; i++) {
+      scheduler.await(alice.replica.editMany(Collections.nCopies(70, edit)));
+    }
+    assertThat(alice.records()).isZero();
+    assertThat(packs(alice)).hasSize(3);
+    scheduler.advance(LONG_IDLE);
+    assertThat(packs(alice)).hasSize(1);
+    assertThat(alice.history()).hasSize(210);
     alice.assertIntact();
   }
 

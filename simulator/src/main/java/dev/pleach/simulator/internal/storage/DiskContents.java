@@ -76,15 +76,18 @@ public final class DiskContents {
     return heads.getOrDefault(move.document(), Frontier.EMPTY).equals(move.expected());
   }
 
-  /** Writes a batch, and returns the batch with the blocks and heads of small documents listed. */
+  /**
+   * Writes a batch, and returns the batch with the blocks and heads of small documents, and the new
+   * blocks of packs, listed.
+   */
   public Batch write(Batch batch) {
     IndexStore rows = new DiskIndexes(() -> this);
     Set<Cid> formerlySmall = new HashSet<>();
     StoredMarks.smallDocuments(batch, rows)
         .values()
         .forEach(body -> body.forEach(signed -> formerlySmall.add(signed.block().cid())));
-    writeTables(batch);
     List<SignedBlock> added = new ArrayList<>(batch.blocks());
+    added.addAll(writeTables(batch));
     Set<Cid> dropped = new LinkedHashSet<>(batch.dropped());
     Map<DocumentId, Frontier> nextHeads = new LinkedHashMap<>();
     batch.headMoves().forEach(move -> nextHeads.put(move.document(), move.next()));
@@ -115,16 +118,29 @@ public final class DiskContents {
     return moves;
   }
 
-  private void writeTables(Batch batch) {
+  /** Returns the new blocks that the batch has stored directly in packs. */
+  private List<SignedBlock> writeTables(Batch batch) {
+    Set<Cid> earlier = new HashSet<>(batch.dropped());
+    batch
+        .indexRows()
+        .forEach(
+            row -> StoredMarks.stubCid(row).filter(allBlocks::containsKey).ifPresent(earlier::add));
     batch.blocks().forEach(this::write);
     batch.headMoves().forEach(this::write);
     batch.dropped().forEach(blocks::remove);
     batch.dropped().forEach(allBlocks::remove); // the index rows contain the packs
-    packedBlocks(batch).forEach(signed -> allBlocks.remove(signed.block().cid()));
+    packedBlocks(batch)
+        .forEach(
+            signed -> {
+              earlier.add(signed.block().cid());
+              allBlocks.remove(signed.block().cid());
+            });
     batch.indexRows().forEach(this::write);
     batch.indexRows().forEach(this::trackStub);
-    packedBlocks(batch).forEach(signed -> allBlocks.put(signed.block().cid(), signed));
+    List<SignedBlock> packed = packedBlocks(batch).toList();
+    packed.forEach(signed -> allBlocks.put(signed.block().cid(), signed));
     batch.states().forEach(this::write);
+    return packed.stream().filter(signed -> earlier.add(signed.block().cid())).toList();
   }
 
   private void write(SignedBlock block) {
