@@ -40,6 +40,7 @@ final class BatchWriter {
   private static final int SPARE_PAGES = 8;
 
   private final Path file;
+  private final Path log;
   private final SpaceReserve reserve;
   private final SessionPool sessions;
   private final RowCodec codec;
@@ -55,6 +56,7 @@ final class BatchWriter {
   BatchWriter(Path file, SessionPool sessions, RowCodec codec) {
     this.codec = codec;
     this.file = file;
+    this.log = WalFile.pathOf(file);
     this.reserve = new SpaceReserve(file);
     this.sessions = sessions;
   }
@@ -178,7 +180,7 @@ final class BatchWriter {
    */
   private void requireSameLog() throws SQLException {
     try {
-      Object key = Files.readAttributes(WalFile.pathOf(file), BasicFileAttributes.class).fileKey();
+      Object key = Files.readAttributes(log, BasicFileAttributes.class).fileKey();
       if (logKey != null && !logKey.equals(key)) {
         throw new IOException("the log was replaced by another file");
       }

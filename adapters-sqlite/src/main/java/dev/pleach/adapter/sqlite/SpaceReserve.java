@@ -2,10 +2,12 @@ package dev.pleach.adapter.sqlite;
 
 import dev.pleach.dag.block.Block;
 import dev.pleach.port.Batch;
+import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
@@ -34,12 +36,14 @@ final class SpaceReserve {
   /** The table with the blocks of small documents (docs/spec/store-format.md). */
   private static final String SMALL_BODIES = "b";
 
-  private final Path store;
-  private final Path file;
+  private final File store;
+  private final File log;
+  private final File file;
 
   SpaceReserve(Path store) {
-    this.store = store;
-    this.file = FileOperations.withSuffix(store, "-reserve");
+    this.store = store.toFile();
+    this.log = WalFile.pathOf(store).toFile();
+    this.file = FileOperations.withSuffix(store, "-reserve").toFile();
   }
 
   /** Returns true if a batch erases, purges or deletes, or has only a few small rows. */
@@ -69,7 +73,7 @@ final class SpaceReserve {
   }
 
   private long bytesForDeleting() {
-    long size = store.toFile().length();
+    long size = store.length();
     long forDeleting =
         Math.max(
             Long.highestOneBit(size / STORE_SIZE_DIVISOR),
@@ -79,7 +83,7 @@ final class SpaceReserve {
 
   /** A checkpoint may extend the store by the size of the log. */
   private long bytesForCheckpoint() {
-    return Math.min(BYTES_MAX, WalFile.pathOf(store).toFile().length()) / BYTES_MIN * BYTES_MIN;
+    return Math.min(BYTES_MAX, log.length()) / BYTES_MIN * BYTES_MIN;
   }
 
   /**
@@ -87,19 +91,19 @@ final class SpaceReserve {
    * failure with another cause must not prevent writes.
    */
   boolean fill() {
-    long missing = bytesForDeleting() + bytesForCheckpoint() - file.toFile().length();
+    long missing = bytesForDeleting() + bytesForCheckpoint() - file.length();
     try {
       return missing <= 0 || append(missing);
     } catch (IOException e) {
       LOG.debug("{} cannot be extended: {}", file, e.toString());
-      return store.toFile().getUsableSpace() >= missing;
+      return store.getUsableSpace() >= missing;
     }
   }
 
   /** Releases the part of the reserve that is meant for a checkpoint. */
   void releaseForCheckpoint() {
-    if (file.toFile().length() > bytesForDeleting()) {
-      try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+    if (file.length() > bytesForDeleting()) {
+      try (RandomAccessFile bytes = new RandomAccessFile(file, "rw")) {
         bytes.setLength(bytesForDeleting());
       } catch (IOException e) {
         LOG.debug("{} cannot be shortened: {}", file, e.toString());
@@ -114,13 +118,13 @@ final class SpaceReserve {
    * @return false if a write is refused; under a quota, the disk still reports usable space
    */
   private boolean append(long length) throws IOException {
-    if (Files.notExists(file)) {
-      Files.createFile(file, FileOperations.ownerOnly("rw-------"));
+    if (Files.notExists(file.toPath())) {
+      Files.createFile(file.toPath(), FileOperations.ownerOnly("rw-------"));
     }
     byte[] bytes = new byte[BYTES_MIN];
-    try (OutputStream out = new FileOutputStream(file.toFile(), true)) {
+    try (OutputStream out = new FileOutputStream(file, true)) {
       for (long left = length; left > 0; left -= bytes.length) {
-        ThreadLocalRandom.current().nextBytes(bytes);
+        randomize(bytes);
         try {
           out.write(bytes, 0, (int) Math.min(left, bytes.length));
         } catch (IOException e) {
@@ -132,10 +136,18 @@ final class SpaceReserve {
     return true;
   }
 
+  /** Writes eight bytes at a time, which is several times faster than {@code nextBytes}. */
+  private static void randomize(byte[] bytes) {
+    ThreadLocalRandom random = ThreadLocalRandom.current();
+    for (ByteBuffer buffer = ByteBuffer.wrap(bytes); buffer.hasRemaining(); ) {
+      buffer.putLong(random.nextLong());
+    }
+  }
+
   /** Gives the reserved space back to the disk. */
   void release() {
     try {
-      Files.deleteIfExists(file);
+      Files.deleteIfExists(file.toPath());
     } catch (IOException e) {
       LOG.warn("{} cannot be deleted: {}", file, e.toString());
     }
