@@ -89,7 +89,8 @@ final class ChangeFeed implements ReplicaEvents.Listener {
 
   @Override
   public void changed(ChangeEvent change) {
-    if (change.cause() != ChangeCause.DISCARDED
+    if (waiting.containsKey(change.scope())
+        && change.cause() != ChangeCause.DISCARDED
         && change.documents().stream().noneMatch(hidden::contains)) {
       completeWaiting(change.scope());
     }

@@ -119,12 +119,16 @@ final class OutsideParts implements ReplicaEvents.Listener {
     if (change.cause() != ChangeCause.COMMITTED) {
       return;
     }
+    List<PeerId> listing = partial.peersListing(change.scope(), change.document());
     List<PeerId> subscribers =
-        partial.peersListing(change.scope(), change.document()).stream()
-            .filter(
-                peer ->
-                    !change.from().equals(Optional.of(peer)) && links.answersAboutDocuments(peer))
-            .toList();
+        listing.isEmpty()
+            ? listing
+            : listing.stream()
+                .filter(
+                    peer ->
+                        !change.from().equals(Optional.of(peer))
+                            && links.answersAboutDocuments(peer))
+                .toList();
     if (!subscribers.isEmpty()) {
       BlockOpener opener = histories.opener(change.scope());
       for (SignedBlock signed : change.added()) {

@@ -5,7 +5,6 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
-import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
@@ -163,7 +162,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
   @Override
   public void changed(ChangeEvent change) {
     switch (change.cause()) {
-      case COMMITTED -> onCommitted(change.scope(), change.added());
+      case COMMITTED -> onCommitted(change);
       // The blocks that a repair has received again may have lost their ordinals.
       case REPAIRED, REEVALUATED -> onReevaluated(change.scope(), change.document());
       default -> {}
@@ -175,9 +174,9 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
     }
   }
 
-  private void onCommitted(ScopeId scope, List<SignedBlock> added) {
-    if (added.stream().anyMatch(one -> one.block().payloadType() == Block.TYPE_ERASURE)) {
-      enqueueList(scope);
+  private void onCommitted(ChangeEvent change) {
+    if (change.addsBlockOfType(Block.TYPE_ERASURE)) {
+      enqueueList(change.scope());
     }
   }
 

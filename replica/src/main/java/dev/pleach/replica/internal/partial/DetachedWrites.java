@@ -158,7 +158,9 @@ public final class DetachedWrites implements ReplicaEvents.Listener {
 
   @Override
   public void changed(ChangeEvent change) {
-    change.documents().stream().filter(unmerged::contains).forEach(this::mergeSoon);
+    if (!unmerged.isEmpty()) {
+      change.documents().stream().filter(unmerged::contains).forEach(this::mergeSoon);
+    }
   }
 
   private void mergeSoon(DocumentId document) {

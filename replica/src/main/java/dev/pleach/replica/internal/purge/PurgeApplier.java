@@ -223,8 +223,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
     if (change.cause() == ChangeCause.DISCARDED) {
       cursors.clear();
     }
-    boolean hasRecord =
-        change.added().stream().anyMatch(one -> one.block().payloadType() == Block.TYPE_PURGE);
+    boolean hasRecord = change.addsBlockOfType(Block.TYPE_PURGE);
     if (hasRecord || change.cause() == ChangeCause.REPAIRED) {
       DocumentId target =
           local

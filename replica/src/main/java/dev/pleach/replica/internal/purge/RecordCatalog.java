@@ -130,8 +130,7 @@ final class RecordCatalog implements ReplicaEvents.Listener {
   @Override
   public void changed(ChangeEvent change) {
     boolean mayHaveLostRecord = change.isRemoval() && counts.containsKey(change.scope());
-    if (mayHaveLostRecord
-        || change.added().stream().anyMatch(one -> one.block().payloadType() == Block.TYPE_PURGE)) {
+    if (mayHaveLostRecord || change.addsBlockOfType(Block.TYPE_PURGE)) {
       stale.add(Optional.of(change.scope()));
     }
   }

@@ -33,6 +33,16 @@ public record ChangeEvent(
     return documents.get(0);
   }
 
+  /** Returns true if one of the new blocks has a payload type. */
+  public boolean addsBlockOfType(long payloadType) {
+    for (SignedBlock signed : added) {
+      if (signed.block().payloadType() == payloadType) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns true if the documents were erased or discarded. */
   public boolean isRemoval() {
     return cause == ChangeCause.ERASED || cause == ChangeCause.DISCARDED;

@@ -80,6 +80,10 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
   private final ChangeLog changeLog;
   private final Function<DocumentId, Optional<DocumentSnapshot>> reader;
   private final TreeMap<String, OpenView> views = new TreeMap<>();
+
+  /** Caches the open views of each scope. Every change of {@link #views} must clear the cache. */
+  private final Map<ScopeId, List<OpenView>> viewsByScope = new HashMap<>();
+
   private final Map<String, CompletableFuture<Void>> dropping = new HashMap<>();
 
   /** The views that are being dropped and have corrupt rows, which cannot be deleted. */
@@ -135,6 +139,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
             before.map(ViewRecord::rebuilds).orElse(0),
             rows -> scheduler.run(() -> rebuildIfUsing(name, rows)));
     views.put(name, open);
+    viewsByScope.clear();
     removeOnFailure(open);
     if (before.isEmpty()) {
       start(open, () -> fill(open));
@@ -168,6 +173,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
                 (done, failure) -> {
                   if (failure != null) {
                     views.remove(open.name, open);
+                    viewsByScope.clear();
                   }
                 });
   }
@@ -208,6 +214,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
   }
 
   public void close(ScopeId scope, String view) {
+    viewsByScope.clear();
     Optional.ofNullable(views.remove(ViewRecord.name(scope, view)))
         .ifPresent(
             open ->
@@ -223,6 +230,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
   public CompletableFuture<Void> drop(ScopeId scope, String view) {
     String name = ViewRecord.name(scope, view);
     OpenView open = views.remove(name);
+    viewsByScope.clear();
     if (open != null) {
       open.caughtUp()
           .completeExceptionally(new IllegalStateException("view '" + view + "' was dropped"));
@@ -474,8 +482,12 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
 
   /** Returns the open views of a scope. Their names have a common prefix. */
   private List<OpenView> openViewsOf(ScopeId scope) {
-    String first = ViewRecord.namePrefix(scope);
-    return List.copyOf(views.subMap(first, first + Character.MAX_VALUE).values());
+    return viewsByScope.computeIfAbsent(
+        scope,
+        any -> {
+          String first = ViewRecord.namePrefix(scope);
+          return List.copyOf(views.subMap(first, first + Character.MAX_VALUE).values());
+        });
   }
 
   @Override
