@@ -18,10 +18,12 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.replica.Erasures;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maps between the {@code _id} of a document and its document id on the wire, which is a keyed hash
@@ -43,6 +45,14 @@ public final class DocumentIdMapper {
   private final ScopeSecret secret;
   private final ScopeId scope;
   private final Erasures erasures;
+
+  /**
+   * The most recent result. An update needs the same name for its lookup, its edit and its views.
+   */
+  private volatile @Nullable CachedName lastName;
+
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared with equals.
+  private record CachedName(byte[] encodedId, DocumentName name) {}
 
   public DocumentIdMapper(ScopeSecret secret, ScopeId scope, Erasures erasures) {
     this.erasures = erasures;
@@ -69,7 +79,16 @@ public final class DocumentIdMapper {
    * engine resolves it to the current name.
    */
   public DocumentName originalName(Value id) {
-    return new DocumentName(scope, ContainerType.MAP.number(), secret.idHash(DagCbor.encode(id)));
+    byte[] encodedId = DagCbor.encode(id);
+    CachedName cached = lastName;
+    if (cached == null || !Arrays.equals(cached.encodedId(), encodedId)) {
+      cached =
+          new CachedName(
+              encodedId,
+              new DocumentName(scope, ContainerType.MAP.number(), secret.idHash(encodedId)));
+      lastName = cached;
+    }
+    return cached.name();
   }
 
   /** Finds the {@code _id} in the merged state, including its conflicts. */
