@@ -12,6 +12,7 @@ import dev.pleach.replica.internal.store.LocalStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Runs local edits on cached documents, and creates their blocks. Must be used only on the engine
@@ -99,7 +100,21 @@ final class BlockCreator {
 
     /** Adds the signed blocks to a write batch, with the retained states of their documents. */
     void addTo(WriteBatch writeBatch) {
-      blocks.addTo(writeBatch);
+      addTo(writeBatch, name -> {});
+    }
+
+    /**
+     * Adds the blocks, and passes each document to a validator just before the document's first
+     * block.
+     */
+    void addTo(WriteBatch writeBatch, Consumer<DocumentName> validator) {
+      blocks.forEachSigned(
+          (name, signed) -> {
+            if (blocks.blocksOf(name).get(0).cid().equals(signed.block().cid())) {
+              validator.accept(name);
+            }
+            writeBatch.add(name, signed);
+          });
       blocks.forEachLastBlock(
           last ->
               documents

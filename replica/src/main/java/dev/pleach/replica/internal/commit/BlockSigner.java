@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -86,11 +87,11 @@ final class BlockSigner {
     return true;
   }
 
-  /** Adds the blocks to a write batch, after {@link #signUntil} has returned true. */
-  void addTo(WriteBatch writeBatch) {
+  /** Visits the signed blocks in order, after {@link #signUntil} has returned true. */
+  void forEachSigned(BiConsumer<DocumentName, SignedBlock> visitor) {
     Iterator<DocumentName> remaining = names.iterator();
     for (List<SignedBlock> group : signed) {
-      group.forEach(block -> writeBatch.add(remaining.next(), block));
+      group.forEach(block -> visitor.accept(remaining.next(), block));
     }
   }
 }

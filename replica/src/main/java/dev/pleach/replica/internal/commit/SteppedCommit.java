@@ -12,6 +12,7 @@ import dev.pleach.replica.internal.store.LocalStore;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -153,24 +154,25 @@ final class SteppedCommit<R> {
 
   private void write(WriteBatch writeBatch, boolean hasPaused) {
     if (hasPaused) {
-      bases.forEach((name, base) -> validate(name, base, writeBatch));
+      // A separate pass for the validation would read each document from the store again.
+      run.addTo(writeBatch, name -> validate(name, writeBatch));
+      bases.keySet().forEach(name -> context.documents().restoreDraft(name.documentId()));
+    } else {
+      run.addTo(writeBatch);
     }
-    run.addTo(writeBatch);
     commit(writeBatch);
   }
 
-  /** Checks that the new blocks of a document still fit the store, and caches its draft again. */
-  private void validate(DocumentName name, Base base, WriteBatch writeBatch) {
+  /** Checks that the new blocks of a document still fit the store. */
+  private void validate(DocumentName name, WriteBatch writeBatch) {
     DocumentId id = name.documentId();
-    List<Block> created = run.blocks().blocksOf(name);
+    Base base = Objects.requireNonNull(bases.get(name));
     boolean isUnchanged = writeBatch.entry(id).equals(base.entry());
-    if (!created.isEmpty()
-        && (!context.local().tombstones().current(base.requestedName()).equals(name)
-            || context.committer().hasInvisibleBlocks(id)
-            || !(isUnchanged || continuesStoredBlocks(created, writeBatch)))) {
+    if (!context.local().tombstones().current(base.requestedName()).equals(name)
+        || context.committer().hasInvisibleBlocks(id)
+        || !(isUnchanged || continuesStoredBlocks(run.blocks().blocksOf(name), writeBatch))) {
       throw new SteppedEdits.ConflictException();
     }
-    context.documents().restoreDraft(id);
   }
 
   /** Returns true if blocks continue the author's chain, and all their ancestors are stored. */
