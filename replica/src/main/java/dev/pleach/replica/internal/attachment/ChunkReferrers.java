@@ -82,6 +82,7 @@ final class ChunkReferrers {
 
   private final Function<DocumentId, Optional<DocumentSnapshot>> states;
   private final ChunkSet.Finder finder;
+  private final ReferrerFilter filter;
   private final Map<DocumentId, PendingScan> pending = new LinkedHashMap<>();
 
   /**
@@ -112,6 +113,7 @@ final class ChunkReferrers {
 
     this.states = states;
     this.finder = finder;
+    this.filter = new ReferrerFilter(refCounts);
     Optional<byte[]> record = local.store().states().get(ChunkTable.REFERENCE_SCAN_RECORD);
     scannedUpTo = record.map(value -> ByteBuffer.wrap(value).getLong()).orElse(-1L);
     scanCursor =
@@ -163,7 +165,7 @@ final class ChunkReferrers {
    * store.
    */
   void onChanged(DocumentId document) {
-    if (hasRows) {
+    if (hasRows && filter.mayContain(document)) {
       PendingScan unused = pendingScanOf(document);
     }
   }
@@ -218,6 +220,7 @@ final class ChunkReferrers {
     if (!isBehind()) {
       return;
     }
+    filter.loadNextPage();
     if (pending.size() < DOCUMENTS_PER_STEP) {
       scanCursor.filter(any -> hasChunks).ifPresent(this::enqueueChangedPage);
     }
@@ -311,6 +314,7 @@ final class ChunkReferrers {
       return;
     }
     hasRows = true;
+    filter.add(document);
     scan.mentioned.values().forEach(chunkSets::adoptIfStored);
     Optional<Set<Digest>> current =
         name.map(one -> currentReferences(one).orElse(everReferenced))
