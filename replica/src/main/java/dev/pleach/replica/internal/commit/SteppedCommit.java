@@ -71,7 +71,7 @@ final class SteppedCommit<R> {
    */
   Optional<List<R>> step() {
     boolean continues = false;
-    context.local().store().setCacheEnlarged(true);
+    context.local().store().resizeCacheFor(request.size());
     try {
       Optional<List<R>> results = createOrCommit();
       continues = results.isEmpty();
@@ -80,7 +80,7 @@ final class SteppedCommit<R> {
       abandon(e);
       throw e;
     } finally {
-      context.local().store().setCacheEnlarged(continues);
+      context.local().store().resizeCacheFor(continues ? request.size() : 0);
       context.documents().reserve(continues ? BYTES_PER_DOCUMENT * bases.size() : 0);
     }
   }

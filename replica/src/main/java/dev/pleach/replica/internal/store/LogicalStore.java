@@ -116,11 +116,11 @@ public final class LogicalStore implements ForwardingStore {
   }
 
   /**
-   * Lets the cache grow to a share of the heap, or shrinks the cache again. A large commit reads
-   * each of its documents several times.
+   * Lets the cache grow for a commit of a number of documents, or shrinks the cache again for 0. A
+   * large commit reads each of its documents several times.
    */
-  public void setCacheEnlarged(boolean isEnlarged) {
-    small.cache().setEnlarged(isEnlarged);
+  public void resizeCacheFor(int documents) {
+    small.cache().resizeFor(documents);
   }
 
   Thresholds thresholds() {

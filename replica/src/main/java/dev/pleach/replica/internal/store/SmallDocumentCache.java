@@ -17,8 +17,11 @@ final class SmallDocumentCache {
   /** The cache is large enough for the documents of an ordinary bulk commit. */
   private static final long BYTES_MAX = 2 << 20;
 
-  private static final long ENLARGED_BYTES_MAX =
-      Math.max(BYTES_MAX, Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 32));
+  /** The memory that the cache may use for each document of a large commit. */
+  private static final long CACHED_BYTES_PER_DOCUMENT = 2_560;
+
+  /** An upper estimate of the other memory that a large commit needs for each document. */
+  private static final long COMMIT_BYTES_PER_DOCUMENT = 12_288;
 
   /** The estimated memory of an entry, of a header, and of a block besides its length. */
   private static final int ENTRY_WEIGHT = 160;
@@ -74,9 +77,24 @@ final class SmallDocumentCache {
     entries.values().forEach(entry -> entry.blocks().forEach(visitor));
   }
 
-  void setEnlarged(boolean isEnlarged) {
-    bytesMax = isEnlarged ? ENLARGED_BYTES_MAX : BYTES_MAX;
+  /** Sets the size limit for a commit of a number of documents, or the normal limit for 0. */
+  void resizeFor(int documents) {
+    bytesMax = bytesMaxFor(documents, Runtime.getRuntime().maxMemory());
     trim();
+  }
+
+  /**
+   * Returns the size limit. A commit reads its documents several times in the same order, so a
+   * cache that is slightly too small has no hits. The cache therefore grows with the commit, up to
+   * a quarter of the heap that the commit does not need.
+   */
+  static long bytesMaxFor(int documents, long heapBytes) {
+    if (documents == 0) {
+      return BYTES_MAX;
+    }
+    long minimum = Math.max(BYTES_MAX, Math.min(256 << 20, heapBytes / 32));
+    long spare = heapBytes - documents * COMMIT_BYTES_PER_DOCUMENT;
+    return Math.max(minimum, Math.min(documents * CACHED_BYTES_PER_DOCUMENT, spare / 4));
   }
 
   private void trim() {
