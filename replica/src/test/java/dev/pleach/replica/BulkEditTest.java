@@ -99,4 +99,59 @@ class BulkEditTest {
             assertThat(count(device.await(device.replica().read(id)).orElseThrow()))
                 .isEqualTo(count));
   }
+
+  private static List<DocumentEdit> increments() {
+    return IntStream.range(0, 100).mapToObj(BulkEditTest::incrementEdit).toList();
+  }
+
+  private static void byCount(DocumentId document, DocumentSnapshot state, ViewFunction.Rows rows) {
+    rows.put(new byte[] {(byte) count(state)}, new byte[0]);
+  }
+
+  @Example
+  void editInSteps_uncachedDocuments_derivesEachOnceBeforeTheFinalCommit() {
+    List<DocumentId> derived = new ArrayList<>();
+    ViewFunction counts =
+        (document, state, rows) -> {
+          derived.add(document);
+          byCount(document, state, rows);
+        };
+    View view = device.await(device.replica().openView(StandaloneReplica.ID, "counts", 1, counts));
+    device.await(device.replica().editInSteps(increments()));
+    derived.clear();
+    List<DocumentEdit> edits = new ArrayList<>(increments());
+    edits.add(
+        new DocumentEdit(
+            Histories.name("last"), (editor, now) -> assertThat(derived).hasSize(100)));
+
+    device.await(device.replica().editInSteps(edits));
+
+    assertThat(derived).hasSize(100);
+    assertThat(view.get(new byte[] {1})).isEmpty();
+    assertThat(view.get(new byte[] {2})).hasSize(100);
+  }
+
+  @Example
+  void editInSteps_viewOpensDuringTheRequest_viewContainsAllDocuments() {
+    device.await(
+        device.replica().openView(StandaloneReplica.ID, "first", 1, BulkEditTest::byCount));
+    List<CompletionStage<View>> opened = new ArrayList<>();
+    List<DocumentEdit> edits = new ArrayList<>(increments());
+    edits.add(
+        1,
+        new DocumentEdit(
+            Histories.name("early"),
+            (editor, now) ->
+                opened.add(
+                    device
+                        .replica()
+                        .openView(StandaloneReplica.ID, "second", 1, BulkEditTest::byCount))));
+    edits.add(
+        new DocumentEdit(
+            Histories.name("last"), (editor, now) -> assertThat(opened.get(0)).isCompleted()));
+
+    device.await(device.replica().editInSteps(edits));
+
+    assertThat(device.await(opened.get(0)).get(new byte[] {1})).hasSize(100);
+  }
 }

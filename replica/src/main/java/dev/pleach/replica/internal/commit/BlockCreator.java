@@ -73,6 +73,14 @@ final class BlockCreator {
 
     /** Applies the next edit, and returns the current name of its document. */
     DocumentName applyNext(WriteBatch writeBatch) {
+      return applyNext(writeBatch, document -> {});
+    }
+
+    /**
+     * Applies the next edit, and passes the edited document to a listener if the document will not
+     * stay cached.
+     */
+    DocumentName applyNext(WriteBatch writeBatch, Consumer<CachedDocument> beforeEviction) {
       LocalEdit<R> edit = edits.get(results.size());
       scopes.require(edit.name().scope());
       ScopeAccess access = scopes.access(edit.name().scope());
@@ -92,6 +100,7 @@ final class BlockCreator {
       created.forEach(block -> blocks.add(name, notifyAccess(name, block)));
       results.add(edit.result().apply(document, created));
       if (isTransient && !created.isEmpty()) {
+        beforeEviction.accept(document);
         documents.saveDraftStates(document, created.get(created.size() - 1).cid());
       }
       documents.trimBytes(); // A request may exceed the cache size.

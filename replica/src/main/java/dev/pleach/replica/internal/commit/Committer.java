@@ -121,6 +121,10 @@ public final class Committer {
     }
   }
 
+  DerivedRows derivedRows() {
+    return derived;
+  }
+
   boolean hasInvisibleBlocks(DocumentId document) {
     return gate.hidesBlocksOf(document);
   }

@@ -8,14 +8,17 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
+import dev.pleach.port.StateRecord;
 import dev.pleach.replica.internal.commit.IndexMaintainer.PendingDocument;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -58,6 +61,8 @@ public final class DerivedRows {
     List<Batch> batches = new ArrayList<>();
     List<PendingDocument> pending = new ArrayList<>();
     Map<ScopeId, Boolean> indexed = new HashMap<>();
+    List<IndexRow> prepared = new ArrayList<>();
+    Set<ScopeId> preparedScopes = new LinkedHashSet<>();
     for (WriteBatch writeBatch : writeBatches) {
       writeBatch
           .documentWrites()
@@ -65,7 +70,13 @@ public final class DerivedRows {
               (id, write) -> {
                 if (indexed.computeIfAbsent(write.name().scope(), indexes::isIndexed)
                     && isVisible.test(id)) {
-                  pending(write, isRemote).ifPresent(pending::add);
+                  Optional<List<IndexRow>> rows = write.takePreparedRows();
+                  if (rows.isPresent()) {
+                    prepared.addAll(rows.get());
+                    preparedScopes.add(write.name().scope());
+                  } else {
+                    pending(write, isRemote).ifPresent(pending::add);
+                  }
                 }
                 if (pending.size() == histories.thresholds().derivedDocumentsMax()) {
                   batches.add(indexes.update(pending));
@@ -77,7 +88,27 @@ public final class DerivedRows {
     if (!pending.isEmpty()) {
       batches.add(indexes.update(pending));
     }
+    if (!preparedScopes.isEmpty()) {
+      List<StateRecord> positions = new ArrayList<>();
+      preparedScopes.forEach(scope -> positions.addAll(indexes.positionRecords(scope)));
+      batches.add(new Batch(List.of(), List.of(), prepared, positions));
+    }
     return batches;
+  }
+
+  /** Computes the rows of a document that has merged unwritten blocks, for a later commit. */
+  Optional<IndexMaintainer.PreparedRows> prepare(
+      CachedDocument document, boolean isNew, List<Block> unwritten) {
+    DocumentName name = document.name();
+    return indexes.isIndexed(name.scope())
+        ? indexes.prepare(
+            new PendingDocument(
+                name.scope(),
+                document.id(),
+                isNew,
+                document.snapshot(),
+                () -> histories.read(name, unwritten)))
+        : Optional.empty();
   }
 
   /**

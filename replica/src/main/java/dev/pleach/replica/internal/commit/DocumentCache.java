@@ -52,6 +52,7 @@ public final class DocumentCache {
   private long bytes;
   private long detachedBytes;
   private long reservedBytes;
+  private long clearCount;
 
   /** The documents with blocks of a suspended request, which no other task may see. */
   private final Map<DocumentId, CachedDocument> drafts = new HashMap<>();
@@ -299,7 +300,13 @@ public final class DocumentCache {
     }
   }
 
+  /** Returns the number of calls of {@link #evictAll}. Each call invalidates all merged states. */
+  long clearCount() {
+    return clearCount;
+  }
+
   public void evictAll() {
+    clearCount++;
     cache.values().forEach(this::onEvicted);
     cache.clear();
     drafts.clear();

@@ -7,8 +7,10 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
+import dev.pleach.port.StateRecord;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Computes the rows that are derived from documents, for the batch that changes the documents. */
@@ -18,6 +20,28 @@ public interface IndexMaintainer {
 
   /** Returns the writes that update the rows of these documents. */
   Batch update(List<PendingDocument> documents);
+
+  /**
+   * Computes the rows of a document before its commit. Returns empty if the commit must compute the
+   * rows.
+   */
+  default Optional<PreparedRows> prepare(PendingDocument document) {
+    return Optional.empty();
+  }
+
+  /**
+   * The rows of one document, computed before its commit. The caller must discard the rows if the
+   * document changes.
+   */
+  interface PreparedRows {
+    /** Returns the writes, or empty if a view was opened, closed or rebuilt in the meantime. */
+    Optional<List<IndexRow>> ifValid();
+  }
+
+  /** Returns the records that a batch with prepared rows of a scope must contain. */
+  default List<StateRecord> positionRecords(ScopeId scope) {
+    return List.of();
+  }
 
   /** Returns the deletions of the rows of these documents. */
   List<IndexRow> delete(Collection<DocumentName> documents);

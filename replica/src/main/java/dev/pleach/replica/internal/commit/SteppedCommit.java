@@ -9,6 +9,7 @@ import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,12 +44,19 @@ final class SteppedCommit<R> {
   /** The name under which a document was requested, and its stored record at its first edit. */
   private record Base(DocumentName requestedName, Optional<DocumentRows.Entry> entry) {}
 
+  /**
+   * The view rows of a document after a number of new blocks, with {@link DocumentCache#clearCount}
+   * at that time.
+   */
+  private record ViewRows(IndexMaintainer.PreparedRows rows, int blockCount, long clearCount) {}
+
   /** The estimated memory for the blocks and rows of one document until the commit is published. */
   private static final long BYTES_PER_DOCUMENT = 4_096;
 
   private final Context context;
   private final SteppedEdits<R> request;
   private final Map<DocumentName, Base> bases = new LinkedHashMap<>();
+  private final Map<DocumentId, ViewRows> viewRows = new HashMap<>();
   private List<LocalEdit<R>> edits = List.of();
   private BlockCreator.Run<R> run;
   private boolean isPrepared;
@@ -129,7 +137,8 @@ final class SteppedCommit<R> {
     try {
       for (int i = 0; i < context.local().thresholds().editsPerStep() && run.hasNext(); i++) {
         DocumentName requested = edits.get(run.results().size()).name();
-        DocumentName name = run.applyNext(writeBatch);
+        DocumentName name =
+            run.applyNext(writeBatch, edited -> prepareViewRows(edited, writeBatch));
         bases.computeIfAbsent(
             name, any -> new Base(requested, writeBatch.entry(name.documentId())));
         if (context.executor().isTimeUp()) {
@@ -140,6 +149,35 @@ final class SteppedCommit<R> {
       run.discard(e);
       commit(writeBatch); // The batch may contain member log entries.
       throw e;
+    }
+  }
+
+  /**
+   * Computes view rows while a document is in memory, so that the final task need not merge the
+   * document again.
+   */
+  private void prepareViewRows(CachedDocument document, WriteBatch writeBatch) {
+    List<Block> created = run.blocks().blocksOf(document.name());
+    long clearCount = context.documents().clearCount();
+    context
+        .committer()
+        .derivedRows()
+        .prepare(document, writeBatch.entry(document.id()).isEmpty(), created)
+        .ifPresent(
+            rows -> viewRows.put(document.id(), new ViewRows(rows, created.size(), clearCount)));
+  }
+
+  /**
+   * Passes the prepared view rows of a document to the commit, unless the document's state may have
+   * changed.
+   */
+  private void addViewRows(DocumentId id, WriteBatch.DocumentWrite write, WriteBatch writeBatch) {
+    ViewRows prepared = viewRows.remove(id);
+    if (prepared != null
+        && prepared.blockCount() == write.added().size()
+        && prepared.clearCount() == context.documents().clearCount()
+        && writeBatch.entry(id).equals(Objects.requireNonNull(bases.get(write.name())).entry())) {
+      write.preparedRows(prepared.rows());
     }
   }
 
@@ -160,6 +198,7 @@ final class SteppedCommit<R> {
     } else {
       run.addTo(writeBatch);
     }
+    writeBatch.documentWrites().forEach((id, write) -> addViewRows(id, write, writeBatch));
     commit(writeBatch);
   }
 

@@ -64,6 +64,7 @@ public final class WriteBatch {
     private Optional<DocumentSnapshot> storedState = Optional.empty();
     private Optional<DocumentSnapshot> stateAfter = Optional.empty();
     private Optional<PackAppend> packed = Optional.empty();
+    private Optional<IndexMaintainer.PreparedRows> preparedRows = Optional.empty();
     private final long lastChange;
     private long blockCount;
     private long ordinal;
@@ -82,6 +83,18 @@ public final class WriteBatch {
 
     DocumentName name() {
       return name;
+    }
+
+    /** Records the view rows of the document. No block may be added afterwards. */
+    void preparedRows(IndexMaintainer.PreparedRows rows) {
+      preparedRows = Optional.of(rows);
+    }
+
+    /** Removes the recorded view rows, and returns the rows if they are still valid. */
+    Optional<List<IndexRow>> takePreparedRows() {
+      Optional<List<IndexRow>> rows = preparedRows.flatMap(IndexMaintainer.PreparedRows::ifValid);
+      preparedRows = Optional.empty();
+      return rows;
     }
 
     /** Records the state that subscribers last received. */

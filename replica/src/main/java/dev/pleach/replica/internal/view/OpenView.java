@@ -93,6 +93,10 @@ public final class OpenView {
     return caughtUp.isDone() && !caughtUp.isCompletedExceptionally();
   }
 
+  ViewTable table() {
+    return table;
+  }
+
   boolean usesTable(ViewTable rows) {
     return table == rows;
   }

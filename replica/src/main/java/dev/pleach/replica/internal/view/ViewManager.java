@@ -492,8 +492,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
 
   @Override
   public Batch update(List<PendingDocument> documents) {
-    Position position =
-        ChangeLog.positionAfter(CommitSequence.read(store.indexes()).next().current());
+    Position position = nextPosition();
     List<IndexRow> rows = new ArrayList<>();
     List<StateRecord> records = new ArrayList<>();
     Map<ScopeId, List<PendingDocument>> byScope =
@@ -511,6 +510,48 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
                       }
                     }));
     return new Batch(List.of(), List.of(), rows, records);
+  }
+
+  private Position nextPosition() {
+    return ChangeLog.positionAfter(CommitSequence.read(store.indexes()).next().current());
+  }
+
+  @Override
+  public Optional<PreparedRows> prepare(PendingDocument document) {
+    ScopeId scope = document.scope();
+    List<ViewTable> tables = currentTables(scope);
+    List<IndexRow> derived = new ArrayList<>();
+    for (OpenView open : openViewsOf(scope)) {
+      // A refresh changes the stored rows of documents without changing the documents.
+      if (open.isCurrent() && (open.needsRefresh || !deriveRows(open, document, derived))) {
+        return Optional.empty();
+      }
+    }
+    List<IndexRow> rows = List.copyOf(derived);
+    return Optional.of(
+        () -> currentTables(scope).equals(tables) ? Optional.of(rows) : Optional.empty());
+  }
+
+  /**
+   * Returns the tables of the readable views. Opening or rebuilding a view creates a new instance.
+   */
+  private List<ViewTable> currentTables(ScopeId scope) {
+    List<ViewTable> tables = new ArrayList<>();
+    for (OpenView open : openViewsOf(scope)) {
+      if (open.isCurrent()) {
+        tables.add(open.table());
+      }
+    }
+    return List.copyOf(tables);
+  }
+
+  @Override
+  public List<StateRecord> positionRecords(ScopeId scope) {
+    Position position = nextPosition();
+    return openViewsOf(scope).stream()
+        .filter(open -> open.isCurrent() && !open.needsRefresh)
+        .map(open -> open.recordAt(position))
+        .toList();
   }
 
   /**
