@@ -330,14 +330,6 @@ final class MapContainer extends Container {
         : Optional.empty();
   }
 
-  /** Returns the slot of a key that ops have addressed only by its token. */
-  Optional<Slot> unnamedSlot(String key) {
-    return causality
-        .purges()
-        .nameTokens()
-        .map(tokens -> unnamedSlots.get(PurgedKeys.placeholderOf(tokens.tokenOf(Value.of(key)))));
-  }
-
   @Override
   void transferOwn(StateCodec codec) {
     changeCount = CHANGES_MAX + 1;
