@@ -69,6 +69,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>The folder of format 6 is the converted folder of format 5. Each database also has a
  * collection "people" of small documents with an index. Two devices have edited "both"
  * concurrently, and the view keys of "tagged" are too long for its header.
+ *
+ * <p>The folder of format 7 adds a collection "diaries" to each database. Its document "long" has a
+ * checkpoint and pack summaries.
  */
 class OldFormatsTest {
   @TempDir private Path folder;
@@ -81,6 +84,7 @@ class OldFormatsTest {
     unpack("/golden/format-4.zip");
     unpack("/golden/format-5.zip");
     unpack("/golden/format-6.zip");
+    unpack("/golden/format-7.zip");
     unpack("/golden/generations.zip");
   }
 
@@ -260,6 +264,28 @@ class OldFormatsTest {
       }
     }
     assertVerifies("format-6");
+  }
+
+  @Test
+  void format7_checkpointedDocuments_areCompleteAndEditable() {
+    assertVerifies("format-7");
+    DataDirectory directory = DataDirectory.of(folder.resolve("format-7"));
+    try (Store store = directory.openStore();
+        Pleach pleach = open(store, directory.keys(), InMemNetwork.create())) {
+      assertThat(pleach.databases()).hasSize(2);
+      for (Database database : pleach.databases()) {
+        int edits = database.isPrivate() ? 300 : 1_100;
+        Collection diaries = database.collection("diaries");
+        diaries.updateOne(
+            Filter.eq("_id", "long"),
+            Update.combine(Update.inc("count", 1), Update.editText("text", 0, 0, "!")));
+        assertThat(diaries.findById("long"))
+            .contains(
+                Document.of("_id", "long", "count", edits + 1, "text", "!" + ".".repeat(edits)));
+        assertThat(diaries.history("long")).hasSize(edits + 2);
+      }
+    }
+    assertVerifies("format-7");
   }
 
   /** The stores are open together, because each conversion starts after a delay. */
