@@ -6,6 +6,7 @@ import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.filter.FilterParser;
 import dev.pleach.docdb.internal.filter.OperandValidator;
 import dev.pleach.docdb.internal.filter.WordSearch;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.text.TextPattern;
 import dev.pleach.docdb.internal.value.Comparison;
@@ -281,6 +282,7 @@ public final class Filter implements FilterLike {
 
   /** Returns true if the document matches this filter. */
   public boolean matches(Document document) {
+    QueryCancellation.check();
     return condition.matches(document.toValue());
   }
 

@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.expression;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.JsonText;
@@ -61,6 +62,7 @@ public final class Evaluation {
   }
 
   void spend(long count) {
+    QueryCancellation.check();
     steps += count;
     if (steps > context.stepsMax()) {
       throw error(

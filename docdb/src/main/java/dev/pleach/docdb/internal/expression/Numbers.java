@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.expression;
 
 import dev.pleach.crdt.Decimals;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -56,6 +57,9 @@ public final class Numbers {
   }
 
   static BigDecimal toDecimal(Value number) {
+    QueryCancellation
+        .check(); // One operation on decimals with distant exponents takes milliseconds.
+
     return Decimals.toOperand(number).orElseThrow();
   }
 

@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.expression;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -33,6 +34,7 @@ final class SumState implements AccumulatorState {
   }
 
   private void add(Value.Kind kind, BigDecimal number, int countDelta) {
+    QueryCancellation.check();
     count += countDelta;
     if (kind == Value.Kind.FLOAT) {
       floats += countDelta;

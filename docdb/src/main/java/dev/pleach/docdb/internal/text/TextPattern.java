@@ -62,7 +62,7 @@ public final class TextPattern {
   public static Searcher searcher(String path, String pattern, String options) {
     Pattern compiled = compile(path, pattern, options);
     return (text, visitor) -> {
-      var matcher = compiled.matcher(text);
+      var matcher = compiled.matcher(CancellableText.of(text));
       boolean wantsMore = true;
       int from = 0;
       while (wantsMore && matcher.find(from)) {
@@ -109,7 +109,9 @@ public final class TextPattern {
   }
 
   private static Predicate<Value> toPredicate(Pattern pattern) {
-    return value -> value instanceof Value.Text text && pattern.matcher(text.value()).find();
+    return value ->
+        value instanceof Value.Text text
+            && pattern.matcher(CancellableText.of(text.value())).find();
   }
 
   private static void requireStatesWithinLimit(String path, String pattern) {

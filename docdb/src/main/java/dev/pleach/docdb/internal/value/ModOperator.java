@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.value;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.List;
@@ -36,6 +37,7 @@ public final class ModOperator {
   }
 
   private static Optional<BigInteger> integerPart(Value value) {
+    QueryCancellation.check();
     return TypedValue.number(value).map(BigDecimal::toBigInteger);
   }
 

@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.value;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -21,6 +22,7 @@ import java.util.Set;
  */
 public record PathValues(List<Value> values, boolean isMissing) {
   public static PathValues of(FieldPath path, Value root) {
+    QueryCancellation.check();
     if (path.parts().size() == 1 && root instanceof Value.MapValue) { // Most paths have one part.
       Optional<Value> field = FieldPath.child(root, path.parts().get(0));
       return new PathValues(field.isPresent() ? List.of(field.get()) : List.of(), field.isEmpty());

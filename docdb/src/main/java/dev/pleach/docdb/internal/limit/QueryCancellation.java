@@ -1,0 +1,60 @@
+package dev.pleach.docdb.internal.limit;
+
+import dev.pleach.docdb.QueryTimeoutException;
+import dev.pleach.port.Ticker;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stops long computations cooperatively. A caller installs a check for the current thread, and
+ * scans, filters and expressions run the check between units of work. Compiled filters are shared
+ * between calls, so the check belongs to the thread and not to the filter. Thread-safe.
+ */
+public final class QueryCancellation {
+  private static final ThreadLocal<@Nullable Runnable> CHECK = new ThreadLocal<>();
+
+  private QueryCancellation() {}
+
+  /** Throws if the work of the current thread must stop. Does nothing outside {@link #run}. */
+  public static void check() {
+    Runnable check = CHECK.get();
+    if (check != null) {
+      check.run();
+    }
+  }
+
+  /** Runs work with a check that throws to stop the work. Checks of enclosing calls also apply. */
+  public static <T> T run(Runnable check, Supplier<T> work) {
+    Runnable outer = CHECK.get();
+    CHECK.set(
+        outer == null
+            ? check
+            : () -> {
+              outer.run();
+              check.run();
+            });
+    try {
+      return work.get();
+    } finally {
+      CHECK.set(outer);
+    }
+  }
+
+  /**
+   * Runs work with a time limit.
+   *
+   * @throws QueryTimeoutException at the first check after the time limit
+   */
+  public static <T> T within(Ticker ticker, Duration limit, Supplier<T> work) {
+    long start = ticker.nanos();
+    long nanos = limit.toNanos();
+    return run(
+        () -> {
+          if (ticker.nanos() - start > nanos) {
+            throw new QueryTimeoutException(limit);
+          }
+        },
+        work);
+  }
+}

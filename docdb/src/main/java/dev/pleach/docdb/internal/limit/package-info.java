@@ -1,0 +1,2 @@
+/** Limits the time and the memory of queries. */
+package dev.pleach.docdb.internal.limit;
