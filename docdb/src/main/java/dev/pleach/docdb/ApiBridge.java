@@ -19,6 +19,7 @@ import dev.pleach.docdb.internal.update.UpdateStep;
 import dev.pleach.docdb.internal.update.UpdateTarget;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.QueryOrder;
 import dev.pleach.port.Broadcaster;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
@@ -111,6 +112,22 @@ public final class ApiBridge {
 
   public static List<FieldPath> fieldPaths(Index index) {
     return index.fieldPaths();
+  }
+
+  public static QueryOrder order(Index index) {
+    return new QueryOrder(index.collation().strings(), false);
+  }
+
+  public static Collation restoreCollation(Value.MapValue stored) {
+    return Collation.restore(Document.ofMerged(stored));
+  }
+
+  public static boolean isIndexed(Collection collection, FieldPath path) {
+    return collection.local().indexes().covers(path);
+  }
+
+  public static QueryPlan explain(Find find, boolean isSorted) {
+    return find.explain(isSorted);
   }
 
   public static boolean hasUncommittedWrites(Collection collection) {

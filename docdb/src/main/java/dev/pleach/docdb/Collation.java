@@ -170,6 +170,26 @@ public final class Collation {
     }
   }
 
+  /** Returns this collation as MongoDB's collation document, with the locale as a language tag. */
+  public Document toDocument() {
+    return strings == null
+        ? Document.of("locale", "simple")
+        : Document.of(
+            "locale",
+            CollationOrder.tagOf(locale),
+            "strength",
+            strength == Strength.IDENTICAL ? 5 : strength.ordinal() + 1,
+            "numericOrdering",
+            isNumeric);
+  }
+
+  /** Reads the result of {@link #toDocument}, even if this runtime does not know the language. */
+  static Collation restore(Document stored) {
+    return of(CollationOrder.localeOf(stored.text("locale").orElseThrow()))
+        .withOption("strength", stored)
+        .withOption("numericOrdering", stored);
+  }
+
   /** Returns a thread-safe total preorder of strings, or empty for {@link #SIMPLE}. */
   Optional<Comparator<String>> strings() {
     return Optional.ofNullable(strings);

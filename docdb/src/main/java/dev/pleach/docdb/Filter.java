@@ -8,7 +8,6 @@ import dev.pleach.docdb.internal.filter.OperandValidator;
 import dev.pleach.docdb.internal.filter.WordSearch;
 import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
-import dev.pleach.docdb.internal.text.TextPattern;
 import dev.pleach.docdb.internal.value.Comparison;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
@@ -211,7 +210,7 @@ public final class Filter implements FilterLike {
    *     comments in the pattern)
    */
   public static Filter regex(String path, String pattern, String options) {
-    return at(path, Condition.anyOf(TextPattern.of(path, pattern, options)))
+    return at(path, Condition.regex(path, pattern, options))
         .withSource(
             () ->
                 entry(
@@ -243,8 +242,9 @@ public final class Filter implements FilterLike {
 
   /**
    * Returns a filter that matches if an expression is true, which can compare the fields of a
-   * document with each other. The expression uses no index. A query throws {@link
-   * InvalidQueryException} if the expression fails on a document that the query examines.
+   * document with each other. Only comparisons of a path with a constant use an index. A query
+   * throws {@link InvalidQueryException} if the expression fails on a document that the query
+   * examines.
    */
   public static Filter expr(BooleanExpression condition) {
     return parse(Document.ofMerged(Fields.of("$expr", condition.toValue())));

@@ -11,6 +11,7 @@ import dev.pleach.docdb.internal.filter.Projection;
 import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.value.Counts;
 import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.watch.ResultWindow;
 import java.util.List;
 import java.util.Optional;
@@ -136,7 +137,8 @@ public final class Find {
 
   /**
    * Returns a copy of this query that compares strings by a collation in the filter, the sort and
-   * the projection. With a collation, a condition on a string and a sort cannot use an index.
+   * the projection. With a collation, a condition on a string and a sort need an index {@linkplain
+   * Index#withCollation with that collation}.
    */
   public Find collation(Collation rules) {
     return new Find(collection, access, filter, sort, skip, limit, projection, rules);
@@ -190,7 +192,14 @@ public final class Find {
 
   /** Returns the distinct values at a path. */
   List<Value> distinct(FieldPath path) {
-    return readConsistently(() -> Distinct.of(path, stream()));
+    return readConsistently(
+        () ->
+            Distinct.of(
+                access.isTransactional()
+                    ? stream()
+                        .flatMap(
+                            document -> PathValues.of(path, document.toValue()).elements().stream())
+                    : planned().values(path)));
   }
 
   /** Runs a query in isolation from transactions. A read of one document is always consistent. */
@@ -283,17 +292,24 @@ public final class Find {
   }
 
   /**
-   * Returns the query plan, which states the index that the query uses and whether the query has to
-   * sort.
+   * Runs the query on the committed documents, and reports the indexes, the need to sort, and the
+   * numbers of keys and documents that were examined.
    */
   public QueryPlan explain() {
+    return explain(true);
+  }
+
+  QueryPlan explain(boolean isSorted) {
+    return planned().explain(isSorted);
+  }
+
+  PlannedQuery planned() {
     Bound query = bind();
     return PlannedQuery.create(
-            collection.scope(),
-            collection.indexes(),
-            query.filter(),
-            query.sort(),
-            Counts.saturatedAdd(skip, limit))
-        .plan();
+        collection.scope(),
+        collection.indexes(),
+        query.filter(),
+        query.sort(),
+        Counts.saturatedAdd(skip, limit));
   }
 }

@@ -7,9 +7,9 @@ import java.util.List;
 
 /**
  * The definition of a secondary index, which orders the documents of a collection by one or more
- * paths so that queries need not scan every document. An index supports equality, {@code $in} and
- * range conditions on its leading paths, and sorting by the following paths in either direction.
- * Pass an index to {@link Collection#createIndex} to build it.
+ * paths so that queries need not scan every document. An index supports conditions on its leading
+ * paths, and sorting by the following paths in any combination of directions. Pass an index to
+ * {@link Collection#createIndex} to build it.
  *
  * <p>Indexes are local to a node. Each peer chooses its own indexes, and no index data is sent.
  * There are no unique indexes, because peers that write concurrently could not enforce uniqueness.
@@ -25,7 +25,10 @@ public final class Index {
   private final List<FieldPath> paths;
   private final boolean isText;
 
-  private Index(List<FieldPath> paths, boolean isText) {
+  private final Collation collation;
+
+  private Index(List<FieldPath> paths, boolean isText, Collation collation) {
+    this.collation = collation;
     this.isText = isText;
     this.paths = List.copyOf(paths);
     if (paths.size() > PATHS_MAX) {
@@ -41,7 +44,15 @@ public final class Index {
 
   /** Returns an index on one path. */
   public static Index ascending(String path) {
-    return new Index(List.of(FieldPath.parse(path)), false);
+    return new Index(List.of(FieldPath.parse(path)), false, Collation.SIMPLE);
+  }
+
+  /**
+   * Returns the same index as {@link #ascending}, because every path can be read in both
+   * directions.
+   */
+  public static Index descending(String path) {
+    return ascending(path);
   }
 
   /**
@@ -63,7 +74,32 @@ public final class Index {
   public Index then(String path) {
     List<FieldPath> longer = new ArrayList<>(paths);
     longer.add(FieldPath.parse(path));
-    return new Index(longer, isText);
+    return new Index(longer, isText, collation);
+  }
+
+  /** Returns the same index as {@link #then}, because every path can be read in both directions. */
+  public Index thenDescending(String path) {
+    return then(path);
+  }
+
+  /**
+   * Returns a copy of this index that orders strings by a collation. Sorts and conditions on
+   * strings use the index only if they have an equal collation, from {@link Find#collation} or
+   * {@link Sort#in}.
+   *
+   * @throws InvalidQueryException if this is a text index
+   */
+  public Index withCollation(Collation rules) {
+    if (isText && rules.strings().isPresent()) {
+      throw new InvalidQueryException(
+          "a text index ignores case and accents; remove the collation " + rules);
+    }
+    return new Index(paths, isText, rules);
+  }
+
+  /** Returns the collation, which is {@link Collation#SIMPLE} by default. */
+  public Collation collation() {
+    return collation;
   }
 
   /**
@@ -80,7 +116,7 @@ public final class Index {
     if (paths.isEmpty()) {
       throw new InvalidQueryException("an index needs a path, such as 'city'");
     }
-    return new Index(paths.stream().map(FieldPath::parse).toList(), isText);
+    return new Index(paths.stream().map(FieldPath::parse).toList(), isText, Collation.SIMPLE);
   }
 
   /** Returns the indexed paths, in order. */
@@ -99,7 +135,10 @@ public final class Index {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof Index that && paths.equals(that.paths) && isText == that.isText;
+    return other instanceof Index that
+        && paths.equals(that.paths)
+        && isText == that.isText
+        && collation.equals(that.collation);
   }
 
   @Override
@@ -113,6 +152,8 @@ public final class Index {
    */
   @Override
   public String toString() {
-    return (isText ? "the words of " : "") + String.join(", ", paths());
+    return (isText ? "the words of " : "")
+        + String.join(", ", paths())
+        + (collation.strings().isPresent() ? " in " + collation : "");
   }
 }

@@ -81,9 +81,9 @@ public final class Sort {
    * language, using {@link java.text.Collator}. For example, German sorts Äpfel, Birnen, Zucker,
    * whereas Swedish sorts Äpfel last. By default, strings are compared by code point.
    *
-   * <p>A language-specific order cannot use an index, and does not affect filters, unlike {@link
-   * Find#collation}. The rules come from the Java runtime, which falls back to its general rules
-   * for an unknown language.
+   * <p>A language-specific order needs an index {@linkplain Index#withCollation with that
+   * collation}, and does not affect filters, unlike {@link Find#collation}. The rules come from the
+   * Java runtime, which falls back to its general rules for an unknown language.
    */
   public Sort in(Locale language) {
     return new Sort(order.withCollation(Collation.of(language).strings()));

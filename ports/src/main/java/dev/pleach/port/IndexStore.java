@@ -2,6 +2,7 @@ package dev.pleach.port;
 
 import dev.pleach.dag.Backports;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -67,5 +68,24 @@ public interface IndexStore {
             key.length >= length
                 && Backports.rangeEquals(key, 0, length, prefix, 0, length)
                 && visitor.test(key, value));
+  }
+
+  /**
+   * Returns the number of rows with keys from {@code from} up to, but not including, {@code below},
+   * in one snapshot.
+   *
+   * <p>The default implementation scans the rows.
+   */
+  default long count(String index, byte[] from, byte[] below) {
+    if (Backports.compareUnsigned(from, below) >= 0) {
+      return 0;
+    }
+    long[] count = {0};
+    scan(
+        index,
+        Arrays.copyOf(from, Backports.mismatch(from, below)),
+        from,
+        (key, value) -> Backports.compareUnsigned(key, below) < 0 && ++count[0] > 0);
+    return count[0];
   }
 }

@@ -75,4 +75,27 @@ public final class View {
   public void scan(byte[] prefix, byte[] from, Predicate<ViewRow> visitor) {
     view.read(table -> table.scan(prefix, from, visitor));
   }
+
+  /**
+   * Visits the rows with keys from {@code from} up to, but not including, {@code below}.
+   *
+   * @param visitor returns false to stop the scan
+   */
+  public void scanRange(
+      byte[] from, byte[] below, boolean isDescending, Predicate<ViewRow> visitor) {
+    view.read(table -> table.scanRange(from, below, isDescending, visitor));
+  }
+
+  /** Returns the number of rows that {@link #scanRange} would visit. */
+  public long count(byte[] from, byte[] below) {
+    return view.read(table -> table.count(from, below));
+  }
+
+  /**
+   * Returns the number of rows. The first call reads all keys, and later calls usually take
+   * constant time.
+   */
+  public long size() {
+    return view.size();
+  }
 }

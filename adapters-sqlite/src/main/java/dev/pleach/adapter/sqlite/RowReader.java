@@ -5,6 +5,7 @@ import dev.pleach.port.support.StoreTables;
 import java.sql.ResultSet;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
@@ -62,6 +63,17 @@ final class RowReader implements StoreTables.Records<Table> {
         Backports.compareUnsigned(before, end) < 0 ? before : end,
         description,
         visitor);
+  }
+
+  @Override
+  public OptionalLong count(Table table, byte[] from, byte[] below, Supplier<String> description) {
+    return sessions.use(
+        readFailureMessage(description),
+        session -> {
+          try (ResultSet row = session.query(table.count, from, below)) {
+            return OptionalLong.of(row.next() ? row.getLong(1) : 0);
+          }
+        });
   }
 
   private void visit(

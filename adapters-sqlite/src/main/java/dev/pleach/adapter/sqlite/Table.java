@@ -37,6 +37,7 @@ enum Table {
   final String create;
   final String scan;
   final String scanDown;
+  final String count;
   private final String get;
   private final String put;
   private final String putGroup;
@@ -56,6 +57,7 @@ enum Table {
     get = "SELECT " + VALUE + " FROM " + name + " WHERE key = ?";
     scan = "SELECT key, " + VALUE + " FROM " + name + " WHERE key >= ? AND key < ? ORDER BY key";
     scanDown = scan + " DESC";
+    count = "SELECT count(*) FROM " + name + " WHERE key >= ? AND key < ?";
     // With OR FAIL, SQLite needs no statement journal. After a failure, the entire transaction is
     // rolled back anyway.
     String insert = "INSERT OR FAIL INTO " + name + " VALUES ";

@@ -5,6 +5,8 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Measures the processor time of the measured part of an iteration. On a shared machine, processor
@@ -12,8 +14,8 @@ import java.util.Map;
  *
  * <p>JMH attributes every fixture to an iteration; the fixtures of a trial go to the first and the
  * last iteration. Expensive fixtures therefore exclude themselves with {@link #pause} and {@link
- * #resume}. Code that ends threads must pause first, because the time of an ended thread since the
- * last resume is lost.
+ * #resume}. Code that ends threads must pause first, because the last second of an ended thread is
+ * lost.
  */
 public final class CpuClock {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -22,10 +24,33 @@ public final class CpuClock {
 
   private static Reading sum = Reading.ZERO;
   private static Map<Long, Long> threadsAtResume = Map.of();
+
+  /** The last known time of each thread since the last resume, including the ended threads. */
+  private static final Map<Long, Long> LATEST = new HashMap<>();
+
   private static long processAtResume;
   private static boolean isRunning;
 
+  static {
+    // A pooled thread ends after some idle seconds, so a sample in each second sees all of its
+    // time.
+    var unused =
+        Executors.newSingleThreadScheduledExecutor(
+                task -> {
+                  Thread thread = new Thread(task, "cpu-clock");
+                  thread.setDaemon(true);
+                  return thread;
+                })
+            .scheduleAtFixedRate(CpuClock::sample, 1, 1, TimeUnit.SECONDS);
+  }
+
   private CpuClock() {}
+
+  private static synchronized void sample() {
+    if (isRunning) {
+      LATEST.putAll(nanosByThread());
+    }
+  }
 
   /**
    * An amount of processor time.
@@ -53,6 +78,7 @@ public final class CpuClock {
   /** Resumes the clock. Does nothing if the clock is running. */
   public static synchronized void resume() {
     if (!isRunning) {
+      LATEST.clear();
       threadsAtResume = nanosByThread();
       processAtResume = processNow();
       isRunning = true;
@@ -92,7 +118,8 @@ public final class CpuClock {
   }
 
   private static long threadNanosSince(Map<Long, Long> before) {
-    return nanosByThread().entrySet().stream()
+    sample();
+    return LATEST.entrySet().stream()
         .mapToLong(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0L))
         .sum();
   }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
@@ -51,6 +52,14 @@ public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
   public interface Records<T> {
     /** Returns the value of a record, or an empty optional if the record does not exist. */
     Optional<byte[]> get(T table, byte[] key, Supplier<String> description);
+
+    /**
+     * Counts the records from one key up to another, or returns empty if a scan must count the
+     * records.
+     */
+    default OptionalLong count(T table, byte[] from, byte[] below, Supplier<String> description) {
+      return OptionalLong.empty();
+    }
 
     /**
      * Visits the records of a consistent snapshot whose keys begin with {@code prefix} and are not
@@ -183,6 +192,17 @@ public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
         indexKey(index, before),
         () -> "a row of index " + index,
         rows(index, visitor));
+  }
+
+  @Override
+  public long count(String index, byte[] from, byte[] below) {
+    OptionalLong count =
+        records.count(
+            indexes,
+            indexKey(index, from),
+            indexKey(index, below),
+            () -> "a row of index " + index);
+    return count.isPresent() ? count.getAsLong() : IndexStore.super.count(index, from, below);
   }
 
   private static BiPredicate<byte[], byte[]> rows(

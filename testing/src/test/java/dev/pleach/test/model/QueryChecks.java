@@ -25,7 +25,13 @@ final class QueryChecks {
       List.of(Index.ascending("rank"), Index.ascending("log"), Index.ascending("rank").then("sum"));
 
   private static final List<Filter> FILTERS =
-      List.of(Filter.gte("rank", 3), Filter.eq("rank", 0), Filter.gt("log", "<write 2"));
+      List.of(
+          Filter.gte("rank", 3),
+          Filter.eq("rank", 0),
+          Filter.gt("log", "<write 2"),
+          Filter.all(),
+          Filter.ne("rank", 0),
+          Filter.or(Filter.eq("rank", 1), Filter.regex("log", "^<write 1")));
 
   private QueryChecks() {}
 
@@ -85,9 +91,18 @@ final class QueryChecks {
       List<Document> found = collection.find(filter).toList();
       List<Document> expected = all.stream().filter(filter::matches).toList();
       run.check(
-          found.size() == expected.size() && new HashSet<>(found).containsAll(expected),
+          found.size() == expected.size()
+              && collection.countDocuments(filter) == expected.size()
+              && new HashSet<>(found).containsAll(expected),
           Invariant.INDEX_EQUALS_SCAN,
-          () -> peer + " finds " + found + " instead of " + expected);
+          () ->
+              peer
+                  + " finds "
+                  + found
+                  + " and counts "
+                  + collection.countDocuments(filter)
+                  + " instead of "
+                  + expected);
     }
   }
 

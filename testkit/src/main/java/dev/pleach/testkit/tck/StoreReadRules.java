@@ -269,6 +269,18 @@ abstract class StoreReadRules extends ContractSuite {
         "reverse scan of prefix 'b' before 'bb'", List.of("ba", "b"), seen);
   }
 
+  @Test
+  @DisplayName("S9: A count includes its first key, and excludes its end")
+  void required_s9_count_coversAHalfOpenRange() {
+    commitSuccessfully(
+        Samples.rows(
+            row("a"), row("b"), row("ba"), row("c"), IndexRow.put("row", ascii("b"), ascii("x"))));
+    ContractAssertions.assertEqual(
+        "count from 'b' to 'c'", 2L, store.indexes().count("rows", ascii("b"), ascii("c")));
+    ContractAssertions.assertEqual(
+        "count from 'c' to 'b'", 0L, store.indexes().count("rows", ascii("c"), ascii("b")));
+  }
+
   private void assertScanDown(String before, int rowsMax, String... keys) {
     List<String> seen = new ArrayList<>();
     store

@@ -39,8 +39,7 @@ final class JoinedCollection {
     // Avoid one query per key in a transaction that has written: each query scans all of the
     // transaction's uncommitted writes.
     this.isIndexed =
-        !ApiBridge.hasUncommittedWrites(collection)
-            && collection.find(Filter.eq(path.toString(), 0)).explain().isNarrow();
+        !ApiBridge.hasUncommittedWrites(collection) && ApiBridge.isIndexed(collection, path);
   }
 
   /** Returns the documents that match at least one key, in {@code _id} order. */
@@ -63,7 +62,7 @@ final class JoinedCollection {
     if (isById && key.kind() == Value.Kind.NULL) {
       return List.of();
     }
-    // An index cannot distinguish between maps, or between long strings with the same prefix.
+    // An index cannot distinguish between long values with the same prefix.
     return isIndexed && !OrderedKey.isTruncated(OrderedKey.of(key))
         ? collection.find(Filter.in(path.toString(), key)).toList()
         : table().getOrDefault(key, List.of());

@@ -99,8 +99,7 @@ public record Pipeline(List<StageExecutor> stages) {
   }
 
   public QueryPlan explain(Collection collection) {
-    QueryPlan found = plan(collection).find().explain();
-    return acceptsAnyOrder() ? new QueryPlan(found.index(), found.isNarrow(), true) : found;
+    return ApiBridge.explain(plan(collection).find(), !acceptsAnyOrder());
   }
 
   /**

@@ -7,24 +7,24 @@ import dev.pleach.docdb.internal.expression.ExpressionParser;
 import dev.pleach.docdb.internal.expression.LogicOperators;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.Row;
+import dev.pleach.docdb.internal.text.TextPattern;
 import dev.pleach.docdb.internal.value.Comparison;
 import dev.pleach.docdb.internal.value.FieldPath;
-import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.QueryOrder;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** A compiled filter that tests whether a document matches. Immutable. */
 public interface Condition {
-  Condition ALWAYS = root -> true;
+  Condition ALWAYS = and(List.of());
 
   boolean matches(Value root);
 
@@ -99,13 +99,9 @@ public interface Condition {
     }
   }
 
-  /**
-   * Returns the index key ranges that contain the matching documents, by path. For each path, the
-   * outer list has one entry per condition, and all of these conditions must be true. Each entry
-   * lists alternative ranges, one of which contains the value or an element of the value.
-   */
-  default Map<FieldPath, List<List<KeyRange>>> ranges() {
-    return Map.of();
+  /** Returns what indexes can evaluate of this condition, or of its negation. */
+  default Constraint constraint(boolean isNegated) {
+    return Constraint.UNKNOWN;
   }
 
   /** Combines several conditions into one. */
@@ -127,12 +123,9 @@ public interface Condition {
       return List.of();
     }
 
-    /**
-     * Returns the index key ranges for this one path, in the form that {@link Condition#ranges}
-     * describes.
-     */
-    default List<List<KeyRange>> ranges() {
-      return List.of();
+    /** Returns what indexes can evaluate of this condition at a path, or of its negation. */
+    default Constraint constraint(FieldPath path, boolean isNegated) {
+      return Constraint.UNKNOWN;
     }
   }
 
@@ -156,8 +149,8 @@ public interface Condition {
       }
 
       @Override
-      public Map<FieldPath, List<List<KeyRange>>> ranges() {
-        return field.ranges().isEmpty() ? Map.of() : Map.of(path, field.ranges());
+      public Constraint constraint(boolean isNegated) {
+        return field.constraint(path, isNegated);
       }
     };
   }
@@ -174,6 +167,13 @@ public interface Condition {
       public boolean needsContext() {
         return !context.isBound();
       }
+
+      @Override
+      public Constraint constraint(boolean isNegated) {
+        return isNegated
+            ? Constraint.UNKNOWN
+            : DerivedConstraints.ofExpression(source, context.equality());
+      }
     };
   }
 
@@ -181,7 +181,12 @@ public interface Condition {
     return new Condition() {
       @Override
       public boolean matches(Value root) {
-        return conditions.stream().allMatch(condition -> condition.matches(root));
+        for (Condition condition : conditions) {
+          if (!condition.matches(root)) {
+            return false;
+          }
+        }
+        return true;
       }
 
       @Override
@@ -214,16 +219,9 @@ public interface Condition {
       }
 
       @Override
-      public Map<FieldPath, List<List<KeyRange>>> ranges() {
-        Map<FieldPath, List<List<KeyRange>>> all = new LinkedHashMap<>();
-        for (Condition condition : conditions) {
-          condition
-              .ranges()
-              .forEach(
-                  (path, pathRanges) ->
-                      all.computeIfAbsent(path, any -> new ArrayList<>()).addAll(pathRanges));
-        }
-        return all;
+      public Constraint constraint(boolean isNegated) {
+        List<Constraint> parts = conditions.stream().map(one -> one.constraint(isNegated)).toList();
+        return isNegated ? Constraint.or(parts) : Constraint.and(parts);
       }
     };
   }
@@ -233,6 +231,12 @@ public interface Condition {
       @Override
       public boolean matches(Value root) {
         return conditions.stream().anyMatch(condition -> condition.matches(root));
+      }
+
+      @Override
+      public Constraint constraint(boolean isNegated) {
+        List<Constraint> parts = conditions.stream().map(one -> one.constraint(isNegated)).toList();
+        return isNegated ? Constraint.and(parts) : Constraint.or(parts);
       }
 
       @Override
@@ -252,6 +256,11 @@ public interface Condition {
       @Override
       public boolean matches(Value root) {
         return !condition.matches(root);
+      }
+
+      @Override
+      public Constraint constraint(boolean isNegated) {
+        return condition.constraint(!isNegated);
       }
 
       @Override
@@ -279,8 +288,10 @@ public interface Condition {
       }
 
       @Override
-      public List<List<KeyRange>> ranges() {
-        return fields.stream().flatMap(field -> field.ranges().stream()).toList();
+      public Constraint constraint(FieldPath path, boolean isNegated) {
+        List<Constraint> parts =
+            fields.stream().map(one -> one.constraint(path, isNegated)).toList();
+        return isNegated ? Constraint.or(parts) : Constraint.and(parts);
       }
     };
   }
@@ -299,14 +310,50 @@ public interface Condition {
       }
 
       @Override
-      public List<List<KeyRange>> ranges() {
-        return field.ranges();
+      public Constraint constraint(FieldPath path, boolean isNegated) {
+        return field.constraint(path, isNegated);
       }
     };
   }
 
   static FieldCondition not(FieldCondition field) {
-    return found -> !field.matches(found);
+    return withConstraint(
+        found -> !field.matches(found), (path, isNegated) -> field.constraint(path, !isNegated));
+  }
+
+  /** Adds an implementation of {@link FieldCondition#constraint} to a condition. */
+  static FieldCondition withConstraint(
+      FieldCondition field, BiFunction<FieldPath, Boolean, Constraint> constraint) {
+    return new FieldCondition() {
+      @Override
+      public boolean matches(PathValues found) {
+        return field.matches(found);
+      }
+
+      @Override
+      public Constraint constraint(FieldPath path, boolean isNegated) {
+        return constraint.apply(path, isNegated);
+      }
+    };
+  }
+
+  /** Adds bounds to a condition. The bounds depend on the order of the index. */
+  static FieldCondition withBounds(FieldCondition field, Function<QueryOrder, KeyBounds> bounds) {
+    return withConstraint(
+        field,
+        (path, isNegated) ->
+            Constraint.of(
+                new PathConstraint(path, (keys, shape) -> bounds.apply(keys)), isNegated));
+  }
+
+  static FieldCondition any(List<FieldCondition> fields) {
+    return elementCondition(not(all(fields.stream().map(Condition::not).toList())));
+  }
+
+  static FieldCondition regex(String path, String pattern, String options) {
+    return anyOf(
+        TextPattern.of(path, pattern, options),
+        keys -> KeyBounds.ofPattern(pattern, options, keys));
   }
 
   static FieldCondition compare(Comparison comparison, Value operand, QueryOrder order) {
@@ -330,8 +377,11 @@ public interface Condition {
       }
 
       @Override
-      public List<List<KeyRange>> ranges() {
-        return isIndexable ? List.of(List.of(KeyRange.of(comparison, operand))) : List.of();
+      public Constraint constraint(FieldPath path, boolean isNegated) {
+        return Constraint.of(
+            new PathConstraint(
+                path, (keys, shape) -> KeyBounds.of(comparison, operand, order, keys)),
+            isNegated);
       }
     };
   }
@@ -342,21 +392,13 @@ public interface Condition {
     sorted.addAll(operands);
     boolean hasNull = sorted.contains(Value.NULL);
     return elementCondition(
-        new FieldCondition() {
-          @Override
-          public boolean matches(PathValues found) {
-            return (hasNull && found.isMissing()) || anyValue(found, sorted::contains);
-          }
-
-          @Override
-          public List<List<KeyRange>> ranges() {
-            if (!sorted.stream().allMatch(order::agreesWithIndexFor)) {
-              return List.of();
-            }
-            return List.of(
-                sorted.stream().map(value -> KeyRange.of(Comparison.EQ, value)).toList());
-          }
-        });
+        withBounds(
+            found -> (hasNull && found.isMissing()) || anyValue(found, sorted::contains),
+            keys ->
+                KeyBounds.union(
+                    sorted.stream()
+                        .map(value -> KeyBounds.of(Comparison.EQ, value, order, keys))
+                        .toList())));
   }
 
   /**
@@ -364,7 +406,17 @@ public interface Condition {
    * so that the cost for long lists is not the product of their lengths.
    */
   static FieldCondition containsAll(List<Value> operands, QueryOrder order) {
-    return found -> elements(found, order).containsAll(operands);
+    List<FieldCondition> first =
+        operands.stream().limit(4).map(one -> compare(Comparison.EQ, one, order)).toList();
+    return withConstraint(
+        found -> elements(found, order).containsAll(operands),
+        (path, isNegated) ->
+            isNegated
+                ? Constraint.UNKNOWN
+                : new Constraint(
+                    all(first).constraint(path, false).required(),
+                    List.of(),
+                    first.size() == operands.size()));
   }
 
   /**
@@ -397,15 +449,17 @@ public interface Condition {
   }
 
   static FieldCondition exists(boolean expected) {
-    return found -> found.values().isEmpty() != expected;
+    FieldCondition exists =
+        withBounds(found -> !found.values().isEmpty(), keys -> KeyBounds.EXISTS);
+    return expected ? exists : not(exists);
   }
 
   /**
    * Returns a condition that matches if a value at the end of the path passes the test. A list also
    * matches if one of its elements passes the test.
    */
-  static FieldCondition anyOf(Predicate<Value> test) {
-    return elementCondition(found -> anyValue(found, test));
+  static FieldCondition anyOf(Predicate<Value> test, Function<QueryOrder, KeyBounds> bounds) {
+    return elementCondition(withBounds(found -> anyValue(found, test), bounds));
   }
 
   /**

@@ -4,12 +4,15 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.expression.Operand;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.text.TextPattern;
 import dev.pleach.docdb.internal.value.Comparison;
 import dev.pleach.docdb.internal.value.DocumentOrder;
+import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.ModOperator;
+import dev.pleach.docdb.internal.value.PathKeys;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.QueryOrder;
 import dev.pleach.docdb.internal.value.TypeNames;
@@ -18,8 +21,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Parses a filter from its document form. */
@@ -37,7 +43,7 @@ public final class FilterParser {
    */
   private static final String COMMENT = "$comment";
 
-  private static final Map<String, Comparison> COMPARISONS =
+  static final Map<String, Comparison> COMPARISONS =
       Map.of(
           "$eq", Comparison.EQ,
           "$gt", Comparison.GT,
@@ -156,8 +162,7 @@ public final class FilterParser {
   private Condition.FieldCondition field(String path, Value operand, int depth) {
     requireDepth(depth);
     if (!isOperatorMap(path, operand)) {
-      return TextPattern.literal(path, operand)
-          .map(Condition::anyOf)
+      return patternLiteral(path, operand)
           .orElseGet(
               () ->
                   Condition.compare(Comparison.EQ, OperandValidator.require(path, operand), order));
@@ -190,7 +195,28 @@ public final class FilterParser {
   }
 
   private static Condition.FieldCondition regex(String path, Value pattern, String options) {
-    return Condition.anyOf(TextPattern.of(path, text("$regex", pattern), options));
+    return Condition.regex(path, text("$regex", pattern), options);
+  }
+
+  /** Parses a regular expression in Extended JSON, which also matches an equal value. */
+  private static Optional<Condition.FieldCondition> patternLiteral(String path, Value operand) {
+    return TextPattern.literal(path, operand)
+        .map(
+            test -> {
+              Operand parts =
+                  new Operand(
+                      path,
+                      Objects.requireNonNull(
+                          ((Value.MapValue) operand).entries().get("$regularExpression")));
+              return Condition.anyOf(
+                  test,
+                  keys ->
+                      KeyBounds.union(
+                          List.of(
+                              KeyBounds.ofPattern(
+                                  parts.get("pattern").text(), parts.get("options").text(), keys),
+                              KeyBounds.within(KeyBounds.bracketOf(operand)))));
+            });
   }
 
   private static boolean isOperatorMap(String path, Value operand) {
@@ -224,8 +250,13 @@ public final class FilterParser {
       case "$in" -> in(path, list(key, operand));
       case "$nin" -> Condition.not(in(path, list(key, operand)));
       case "$exists" -> Condition.exists(parseBoolean(key, operand));
-      case "$type" -> Condition.anyOf(TypeNames.parse(operand));
-      case "$mod" -> Condition.anyOf(ModOperator.parse(list(key, operand)));
+      case "$type" ->
+          Condition.anyOf(
+              TypeNames.parse(operand), keys -> KeyBounds.within(TypeNames.keysOf(operand)));
+      case "$mod" ->
+          Condition.anyOf(
+              ModOperator.parse(list(key, operand)),
+              keys -> KeyBounds.within(KeyBounds.bracketOf(Value.of(0L))));
       case "$regex" -> regex(path, operand, "");
       case "$size" -> size(operand);
       case "$all" -> allOf(list(key, operand));
@@ -249,15 +280,10 @@ public final class FilterParser {
    */
   private Condition.FieldCondition in(String path, List<Value> operands) {
     Condition.requireCount(operands);
-    List<Predicate<Value>> patterns =
-        operands.stream().flatMap(one -> TextPattern.literal(path, one).stream()).toList();
-    Condition.FieldCondition values = Condition.in(operands, order);
-    return patterns.isEmpty()
-        ? values
-        : Condition.elementCondition(
-            found ->
-                values.matches(found)
-                    || patterns.stream().anyMatch(one -> Condition.anyOf(one).matches(found)));
+    List<Condition.FieldCondition> alternatives = new ArrayList<>();
+    alternatives.add(Condition.in(operands, order));
+    operands.forEach(one -> patternLiteral(path, one).ifPresent(alternatives::add));
+    return alternatives.size() == 1 ? alternatives.get(0) : Condition.any(alternatives);
   }
 
   private Condition.FieldCondition negated(String path, Value operand, int depth) {
@@ -273,7 +299,9 @@ public final class FilterParser {
           "$size takes a non-negative integer, got " + JsonText.abbreviated(operand));
     }
     long expected = size.int64();
-    return Condition.list(values -> values.size() == expected);
+    return Condition.withBounds(
+        Condition.list(values -> values.size() == expected),
+        keys -> expected == 0 ? KeyBounds.exactly(PathKeys.EMPTY_LIST) : KeyBounds.UNKNOWN);
   }
 
   /**
@@ -296,9 +324,16 @@ public final class FilterParser {
   }
 
   private Condition.FieldCondition elemMatch(String path, Value.MapValue operand, int depth) {
-    Predicate<Value> test = elementTest(path, operand, depth);
-    return Condition.elementCondition(Condition.list(values -> values.stream().anyMatch(test)));
+    ElementFilter element = elementFilter(path, operand, depth);
+    return Condition.elementCondition(
+        Condition.withConstraint(
+            Condition.list(values -> values.stream().anyMatch(element.test())),
+            (list, isNegated) ->
+                isNegated ? Constraint.UNKNOWN : element.constraint().apply(list)));
   }
+
+  /** A test of one element, and the constraint on the path of a list with such an element. */
+  private record ElementFilter(Predicate<Value> test, Function<FieldPath, Constraint> constraint) {}
 
   /**
    * Parses a condition on the elements of a list. The operand is a map of operators, a filter for
@@ -306,20 +341,24 @@ public final class FilterParser {
    */
   public static Predicate<Value> elementTest(Value operand, QueryContext context) {
     if (operand instanceof Value.MapValue map && !TypedValue.isTyped(map)) {
-      return new FilterParser(context, true).elementTest("element", map, 1);
+      return new FilterParser(context, true).elementFilter("element", map, 1).test();
     }
     OperandValidator.requireElement(operand);
     return value -> DocumentOrder.equal(value, operand);
   }
 
-  private Predicate<Value> elementTest(String path, Value.MapValue operand, int depth) {
+  private ElementFilter elementFilter(String path, Value.MapValue operand, int depth) {
     boolean isLogical = operand.entries().keySet().stream().anyMatch(FilterParser::isLogical);
     if (!isLogical && isOperatorMap(path, operand)) {
       Condition.FieldCondition field = field(path, operand, depth);
-      return value -> field.matches(new PathValues(List.of(value), false));
+      return new ElementFilter(
+          value -> field.matches(new PathValues(List.of(value), false)),
+          list -> DerivedConstraints.ofElement(list, field.constraint(list, false)));
     }
     Filter filter = new FilterParser(context, true).parse(operand, depth);
-    return value -> PathValues.isObject(value) && ApiBridge.condition(filter).matches(value);
+    return new ElementFilter(
+        value -> PathValues.isObject(value) && ApiBridge.condition(filter).matches(value),
+        list -> DerivedConstraints.ofObject(list, ApiBridge.condition(filter).constraint(false)));
   }
 
   private static boolean isLogical(String key) {

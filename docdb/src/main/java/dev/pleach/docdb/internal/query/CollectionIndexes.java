@@ -4,18 +4,19 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Collation;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Index;
 import dev.pleach.docdb.IndexStatus;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.internal.expression.QueryContext;
+import dev.pleach.docdb.internal.expression.SortOrder;
+import dev.pleach.docdb.internal.filter.Constraint;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.CollectionView;
 import dev.pleach.docdb.internal.store.MetadataRecords;
-import dev.pleach.docdb.internal.store.RowCursor;
-import dev.pleach.docdb.internal.store.RowValue;
 import dev.pleach.docdb.internal.value.FieldPath;
-import dev.pleach.docdb.internal.value.KeyRange;
+import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.Replica;
 import java.util.ArrayList;
@@ -26,6 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +45,7 @@ public final class CollectionIndexes {
   private final CollectionScope scope;
   private final Replica replica;
   private final WallClock clock;
+  private final IndexAdvisor advisor = new IndexAdvisor();
   private final AtomicLong dropCount = new AtomicLong();
   private final Map<String, OpenIndex> byName = new ConcurrentSkipListMap<>();
 
@@ -123,15 +127,7 @@ public final class CollectionIndexes {
           }
           IndexRows rows = new IndexRows(scope.materializer(), index);
           CompletableFuture<CollectionView> view =
-              scope
-                  .openView(
-                      viewName(index), index.isText() ? TextIndex.VERSION : IndexRows.VERSION, rows)
-                  .thenApply(
-                      opened -> {
-                        rows.detectListRows(opened);
-                        return opened;
-                      })
-                  .toCompletableFuture();
+              scope.openView(viewName(index), rows.version(), rows).toCompletableFuture();
           var unused =
               view.whenComplete(
                   (done, failure) -> {
@@ -144,8 +140,9 @@ public final class CollectionIndexes {
   }
 
   private static String viewName(Index index) {
-    Value paths = Value.of(index.paths().stream().map(Value::of).toList());
-    return (index.isText() ? "words/" : "index/") + Digest.sha256(DagCbor.encode(paths)).hex();
+
+    return (index.isText() ? "words/" : "index/")
+        + Digest.sha256(DagCbor.encode(MetadataRecords.definitionOf(index))).hex();
   }
 
   /** Creates an index durably, and completes when the index is ready. */
@@ -274,19 +271,39 @@ public final class CollectionIndexes {
         .flatMap(entry -> entry.ready().map(view -> new TextIndex(entry.index(), view)));
   }
 
-  /** Returns an access path for each index that is ready, except for the text index. */
-  List<AccessPath> accessPaths(Map<FieldPath, List<List<KeyRange>>> ranges) {
-    List<AccessPath> accessPaths = new ArrayList<>();
+  /** Visits the segments of the useful indexes that are ready, except for the text index. */
+  void forEachReady(Predicate<Index> isUseful, BiConsumer<Index, List<IndexSegment>> visitor) {
     for (OpenIndex entry : byName.values()) {
-      entry
-          .ready()
-          .filter(view -> !entry.index().isText())
-          .map(view -> new RowCursor.Rows(view, 1, row -> RowValue.read(row.value(), scope::get)))
-          .ifPresent(
-              rows ->
-                  accessPaths.add(
-                      AccessPath.overIndex(entry.index(), rows, ranges, entry.rows().hasLists())));
+      if (!entry.index().isText() && isUseful.test(entry.index())) {
+        entry.ready().ifPresent(view -> visitor.accept(entry.index(), entry.rows().segments(view)));
+      }
     }
-    return accessPaths;
+  }
+
+  /**
+   * Returns true if an index without a collation can find the documents by their value at a path.
+   */
+  public boolean covers(FieldPath path) {
+    return path.equals(IndexSegment.ID)
+        || byName.values().stream()
+            .filter(entry -> entry.ready().isPresent())
+            .map(OpenIndex::index)
+            .anyMatch(
+                index ->
+                    !index.isText()
+                        && index.collation().equals(Collation.SIMPLE)
+                        && ApiBridge.fieldPaths(index).get(0).equals(path));
+  }
+
+  void onLargeScan(Constraint filter, SortOrder sort) {
+    for (Index index :
+        advisor.onLargeScan(
+            filter, sort, byName.values().stream().map(OpenIndex::index).toList())) {
+      LOG.warn(
+          "queries of the collection {} repeatedly examine {} or more documents for few results; create an index on {}",
+          JsonText.abbreviated(Value.of(scope.name())),
+          IndexAdvisor.DOCUMENTS_MIN,
+          index.paths().stream().map(path -> JsonText.abbreviated(Value.of(path))).toList());
+    }
   }
 }

@@ -8,181 +8,247 @@ import dev.pleach.docdb.Index;
 import dev.pleach.docdb.QueryPlan;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.internal.expression.SortOrder;
+import dev.pleach.docdb.internal.filter.Condition;
+import dev.pleach.docdb.internal.filter.Constraint;
 import dev.pleach.docdb.internal.filter.WordSearch;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.RowCursor;
 import dev.pleach.docdb.internal.value.FieldPath;
-import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
-import dev.pleach.docdb.internal.value.SortBuffer;
-import java.util.ArrayList;
-import java.util.Comparator;
+import dev.pleach.docdb.internal.value.PathValues;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Chooses an {@link AccessPath} for a query, and runs the query. The most selective access path is
- * preferred. If only a few documents are requested in a sort order, an access path that provides
- * this order is used instead. Thread-safe.
+ * Plans and runs one query. The plan depends on the requested kind of result, so an instance
+ * provides one result. Not thread-safe.
  */
 public final class PlannedQuery {
-  /**
-   * An index that selects fewer rows than this is the best access path, regardless of the order of
-   * the rows.
-   */
-  private static final int SELECTIVE_ROWS_MAX = 1_000;
+  /** Another index with fewer keys than this is preferred to a text index. */
+  private static final int SELECTIVE_KEYS_MAX = 1_024;
 
-  private final Filter filter;
-  private final Sort sort;
+  private final CollectionIndexes indexes;
+  private final Condition condition;
+  private final Constraint constraint;
   private final long limit;
-  private final AccessPath accessPath;
-  private final boolean isInOrder;
-  private final Optional<TextCandidates> textCandidates;
+  private final QueryRun query;
+  private boolean isLargeScanReported;
 
-  /**
-   * The candidates that a text index has found, in the order of their {@code _id}. If present, the
-   * candidates replace the access path.
-   */
-  private record TextCandidates(Index index, List<Value> ids, CollectionScope scope) {
-    Stream<Document> documents() {
-      return ids.stream().map(scope::get).filter(Optional::isPresent).map(Optional::get);
-    }
-  }
+  /** The documents that a text index has found, in the order of their {@code _id}. */
+  private record TextCandidates(Index index, Source<Document> documents) {}
 
   private PlannedQuery(
-      Filter filter,
-      Sort sort,
-      long limit,
-      AccessPath accessPath,
-      Optional<TextCandidates> textCandidates) {
-    this.textCandidates = textCandidates;
-    this.filter = filter;
-    this.sort = sort;
+      CollectionScope scope, CollectionIndexes indexes, Filter filter, Sort sort, long limit) {
+    this.indexes = indexes;
+    this.condition = ApiBridge.condition(filter);
+    this.constraint = condition.constraint(false);
     this.limit = limit;
-    this.accessPath = accessPath;
-    this.isInOrder =
-        textCandidates.isPresent()
-            ? ApiBridge.order(sort).isById()
-            : accessPath.providesOrder(sort);
+    this.query =
+        new QueryRun(
+            scope, filter, ApiBridge.order(sort), new QueryStatistics(), this::onLargeScan);
   }
 
   /**
-   * Chooses the access path for a query.
+   * Creates a query.
    *
    * @param limit the maximum number of documents that the caller needs, in sort order
    */
   public static PlannedQuery create(
       CollectionScope scope, CollectionIndexes indexes, Filter filter, Sort sort, long limit) {
-    Map<FieldPath, List<List<KeyRange>>> ranges = ApiBridge.condition(filter).ranges();
-    List<AccessPath> accessPaths = new ArrayList<>(indexes.accessPaths(ranges));
-    accessPaths.add(AccessPath.overDocuments(scope.rows(), ranges));
-    Optional<AccessPath> mostSelective =
-        accessPaths.stream()
-            .filter(AccessPath::isSelective)
-            .max(Comparator.comparing(AccessPath::fixedPathCount));
-    AccessPath best =
-        mostSelective
-            .filter(
-                accessPath ->
-                    limit == Long.MAX_VALUE
-                        || accessPath.providesOrder(sort)
-                        || accessPath.rowCount(SELECTIVE_ROWS_MAX) < SELECTIVE_ROWS_MAX)
-            .or(
-                () ->
-                    accessPaths.stream()
-                        .filter(accessPath -> accessPath.providesOrder(sort))
-                        .max(Comparator.comparing(AccessPath::fixedPathCount)))
-            .or(() -> mostSelective)
-            .orElse(accessPaths.get(accessPaths.size() - 1));
-    return new PlannedQuery(
-        filter, sort, limit, best, findTextCandidates(scope, indexes, filter, best));
-  }
-
-  /**
-   * Returns the candidates from the text index. The text index is not used if the access path
-   * selects few rows and every word has many rows.
-   */
-  private static Optional<TextCandidates> findTextCandidates(
-      CollectionScope scope, CollectionIndexes indexes, Filter filter, AccessPath accessPath) {
-    List<WordSearch> searches = ApiBridge.condition(filter).wordSearches();
-    if (searches.isEmpty()) {
-      return Optional.empty();
-    }
-    List<WordSearch.Term> terms =
-        searches.stream().flatMap(search -> search.required().stream()).toList();
-    long rowsMax =
-        accessPath.isSelective() && accessPath.rowCount(SELECTIVE_ROWS_MAX) < SELECTIVE_ROWS_MAX
-            ? SELECTIVE_ROWS_MAX
-            : Long.MAX_VALUE;
-    return indexes
-        .textIndex(searches.get(0).paths())
-        .flatMap(
-            textIndex ->
-                textIndex
-                    .candidates(terms, rowsMax)
-                    .map(ids -> new TextCandidates(textIndex.index(), ids, scope)));
+    return new PlannedQuery(scope, indexes, filter, sort, limit);
   }
 
   /** Returns all documents of a collection in the order of their {@code _id}. */
   public static RowCursor scanAll(CollectionScope scope) {
-    return RowCursor.ascending(
-        scope.rows(), List.of(OrderedKey.ANY), ApiBridge.order(Sort.BY_ID).comparator());
+    return RowCursor.ascending(scope.rows(), List.of(OrderedKey.ANY), SortOrder.BY_ID.comparator());
   }
 
-  public QueryPlan plan() {
-    return new QueryPlan(
-        textCandidates.map(TextCandidates::index).or(accessPath::index),
-        textCandidates.isPresent() || accessPath.isSelective(),
-        isInOrder);
+  /** Returns the number of matching documents. */
+  public static long count(CollectionScope scope, CollectionIndexes indexes, Filter filter) {
+    return create(scope, indexes, filter, Sort.BY_ID, Long.MAX_VALUE).count();
   }
 
-  /** Returns the matching documents in sort order. */
-  public Stream<Document> run() {
-    if (isInOrder) {
-      return textCandidates.isPresent()
-          ? inAnyOrder()
-          : stream(accessPath.inOrder(sort, limit)).filter(filter::matches);
+  public long count() {
+    if (constraint.isComplete()
+        && constraint.required().isEmpty()
+        && constraint.choices().isEmpty()) {
+      return query.scope().documentCount();
     }
-    SortOrder order = ApiBridge.order(sort);
-    SortBuffer<SortOrder.KeyedRow> buffer = order.buffer(limit);
-    inAnyOrder()
-        .forEach(
-            document -> buffer.add(order.withKeys(order.metadata().apply(document.toValue()))));
-    return buffer.sorted().stream().map(found -> found.row().toDocument());
+    return textCandidates()
+        .map(text -> matching(text).count())
+        .orElseGet(() -> select(false, false).count());
+  }
+
+  /**
+   * Returns the matching documents in sort order: all of them, or at least as many as the limit.
+   */
+  public Stream<Document> run() {
+    return stream(
+        textCandidates()
+            .map(this::sorted)
+            .orElseGet(() -> select(true, false).inOrder())
+            .iterator());
   }
 
   /** Returns the matching documents in the order in which they are found. */
   public Stream<Document> inAnyOrder() {
-    return stream(candidates()).filter(filter::matches);
+    return stream(matchingInAnyOrder().iterator());
   }
 
-  /** Returns the documents that the query has to examine, including those that do not match. */
-  public Iterator<Document> candidates() {
-    return textCandidates
-        .map(found -> found.documents().iterator())
-        .orElseGet(accessPath::inAnyOrder);
+  private Source<Document> matchingInAnyOrder() {
+    return textCandidates().map(this::matching).orElseGet(() -> select(false, false).inAnyOrder());
   }
 
   /**
-   * Returns the number of matching documents. The filter that matches all documents is counted
-   * without reading the documents.
+   * Returns the documents that the query has to examine, including those that do not match.
+   * Choosing the plan and each step of the iterator read few keys.
    */
-  public static long count(CollectionScope scope, CollectionIndexes indexes, Filter filter) {
-    if (filter == Filter.all()) {
-      return AccessPath.overDocuments(scope.rows(), Map.of()).rowCount(Long.MAX_VALUE);
-    }
-    return create(scope, indexes, filter, Sort.BY_ID, Long.MAX_VALUE).inAnyOrder().count();
+  public Iterator<Document> candidates() {
+    return textCandidates()
+        .map(TextCandidates::documents)
+        .orElseGet(() -> select(false, true).candidates())
+        .iterator();
   }
 
-  public static Stream<Document> stream(Iterator<Document> documents) {
-    int characteristics = Spliterator.ORDERED | Spliterator.NONNULL;
+  /**
+   * Returns the values and list elements that the matching documents have at a path, possibly with
+   * repetitions.
+   */
+  public Stream<Value> values(FieldPath path) {
+    Source<Value> values =
+        enumerator(false, false)
+            .singleIndexPlans(constraint.withoutChoices(), List.of(path))
+            .stream()
+            .filter(plan -> DistinctScan.supports(plan, path))
+            .findFirst()
+            .map(plan -> DistinctScan.values(plan, path, query))
+            .orElseGet(
+                () ->
+                    Source.concat(
+                        matchingInAnyOrder()
+                            .map(
+                                document ->
+                                    Source.of(
+                                        PathValues.of(path, document.toValue()).elements()))));
+    return stream(values.iterator());
+  }
+
+  /** Runs the query up to its limit, and describes the run. */
+  public QueryPlan explain(boolean isSorted) {
+    Optional<TextCandidates> text = textCandidates();
+    if (text.isPresent()) {
+      var unused = (isSorted ? sorted(text.get()) : matching(text.get())).limit(limit).count();
+      return new QueryPlan(
+          Optional.of(text.get().index),
+          true,
+          !isSorted || query.sort().isById(),
+          List.of(text.get().index),
+          query.statistics().keys,
+          documentsExamined());
+    }
+    PlanExecutor executor = select(isSorted, false);
+    var unused = (isSorted ? executor.inOrder() : executor.inAnyOrder()).limit(limit).count();
+    Plan plan = executor.plan();
+    Set<Index> used = new LinkedHashSet<>();
+    plan.index().ifPresent(used::add);
+    plan.scans().forEach(one -> one.scan().segment().index().ifPresent(used::add));
+    return new QueryPlan(
+        plan.index(),
+        plan.isNarrow(),
+        plan.isInOrder(),
+        List.copyOf(used),
+        query.statistics().keys,
+        documentsExamined());
+  }
+
+  /** Returns the number of documents that were decoded so far. */
+  public long documentsExamined() {
+    return query.statistics().documents;
+  }
+
+  private PlanEnumerator enumerator(boolean isSorted, boolean hasShortSteps) {
+    return new PlanEnumerator(
+        indexes,
+        IndexSegment.primary(query.scope().requireOpen()),
+        isSorted ? Optional.of(query.sort()) : Optional.empty(),
+        !hasShortSteps);
+  }
+
+  private PlanExecutor select(boolean isSorted, boolean hasShortSteps) {
+    PlanEnumerator enumerator = enumerator(isSorted, hasShortSteps);
+    PlanSelector selector = new PlanSelector(query, isSorted);
+    List<Plan> plans =
+        enumerator.singleIndexPlans(
+            constraint.withoutChoices(),
+            isSorted ? query.sort().pathsUpTo(IndexSegment.ID) : List.of());
+    plans.addAll(enumerator.unions(constraint, selector::smallest));
+    return selector.select(
+        plans,
+        isSorted ? limit : Long.MAX_VALUE,
+        hasShortSteps ? PlanSelector.SHORT_TRIAL_KEYS : PlanSelector.BUFFERED_KEYS_MAX);
+  }
+
+  /**
+   * Returns the candidates from the text index, unless another index has few keys and every word
+   * has many.
+   */
+  private Optional<TextCandidates> textCandidates() {
+    List<WordSearch> searches = condition.wordSearches();
+    Optional<TextIndex> index =
+        searches.isEmpty() ? Optional.empty() : indexes.textIndex(searches.get(0).paths());
+    if (index.isEmpty()) {
+      return Optional.empty();
+    }
+    PlanExecutor other = select(false, true);
+    long rowsMax =
+        other.plan().isNarrow() && other.prefetch(SELECTIVE_KEYS_MAX)
+            ? SELECTIVE_KEYS_MAX
+            : Long.MAX_VALUE;
+    return index
+        .get()
+        .candidates(
+            searches.stream().flatMap(search -> search.required().stream()).toList(),
+            rowsMax,
+            query.statistics())
+        .map(
+            ids ->
+                new TextCandidates(
+                    index.get().index(),
+                    Source.of(ids)
+                        .map(
+                            id -> {
+                              query.statistics().documents++;
+                              return query.scope().get(id).orElse(null);
+                            })));
+  }
+
+  private Source<Document> matching(TextCandidates text) {
+    return text.documents.map(document -> query.filter().matches(document) ? document : null);
+  }
+
+  private Source<Document> sorted(TextCandidates text) {
+    return query.sort().isById()
+        ? matching(text)
+        : SortedMerge.sort(matching(text), query.sort(), limit);
+  }
+
+  private void onLargeScan() {
+    if (!isLargeScanReported) {
+      isLargeScanReported = true;
+      indexes.onLargeScan(constraint, query.sort());
+    }
+  }
+
+  public static <T> Stream<T> stream(Iterator<T> elements) {
     return StreamSupport.stream(
-        Spliterators.spliteratorUnknownSize(documents, characteristics), false);
+        Spliterators.spliteratorUnknownSize(elements, Spliterator.ORDERED | Spliterator.NONNULL),
+        false);
   }
 }

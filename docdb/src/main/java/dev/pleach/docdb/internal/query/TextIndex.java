@@ -80,7 +80,8 @@ public record TextIndex(Index index, CollectionView view) {
    *
    * @return empty if every word has more than {@code rowsMax} rows
    */
-  Optional<List<Value>> candidates(List<WordSearch.Term> terms, long rowsMax) {
+  Optional<List<Value>> candidates(
+      List<WordSearch.Term> terms, long rowsMax, QueryStatistics statistics) {
     List<byte[]> prefixes = prefixes(terms);
     if (prefixes.isEmpty()) {
       return Optional.of(List.of());
@@ -89,10 +90,10 @@ public record TextIndex(Index index, CollectionView view) {
     while (true) {
       List<Set<Value>> found = new ArrayList<>();
       for (byte[] prefix : prefixes) {
-        ids(prefix, rows).ifPresent(found::add);
+        ids(prefix, rows, statistics).ifPresent(found::add);
       }
       if (!found.isEmpty()) {
-        return Optional.of(intersect(found));
+        return Optional.of(intersect(found, statistics));
       }
       if (rows == rowsMax) {
         return Optional.empty();
@@ -118,10 +119,10 @@ public record TextIndex(Index index, CollectionView view) {
     return prefixes;
   }
 
-  private List<Value> intersect(List<Set<Value>> found) {
+  private List<Value> intersect(List<Set<Value>> found, QueryStatistics statistics) {
     Set<Value> intersection = found.get(0);
     found.subList(1, found.size()).forEach(intersection::retainAll);
-    ids(key("", true), Long.MAX_VALUE).ifPresent(intersection::addAll);
+    ids(key("", true), Long.MAX_VALUE, statistics).ifPresent(intersection::addAll);
     List<Value> sorted = new ArrayList<>(intersection);
     sorted.sort(DocumentOrder.INSTANCE);
     return sorted;
@@ -131,12 +132,13 @@ public record TextIndex(Index index, CollectionView view) {
    * Returns the ids in the rows with a key prefix, or empty if there are more than {@code rowsMax}
    * such rows.
    */
-  private Optional<Set<Value>> ids(byte[] prefix, long rowsMax) {
+  private Optional<Set<Value>> ids(byte[] prefix, long rowsMax, QueryStatistics statistics) {
     KeyRange range = KeyRange.of(prefix);
     List<byte[]> values = new ArrayList<>();
     view.scan(
         prefix,
         row -> !range.endsBefore(row.key()) && values.add(row.value()) && values.size() <= rowsMax);
+    statistics.keys += values.size();
     if (values.size() > rowsMax) {
       return Optional.empty();
     }

@@ -231,7 +231,7 @@ public final class CollectionSchema {
 
   private static Stream<Misfit> violations(CollectionView view) {
     RowCursor.Rows rows =
-        new RowCursor.Rows(view, 0, row -> RowValue.read(row.value(), id -> Optional.empty()));
+        new RowCursor.Rows(view, row -> RowValue.read(row.value(), id -> Optional.empty()));
     return PlannedQuery.stream(
             RowCursor.ascending(
                 rows, List.of(OrderedKey.ANY), ApiBridge.order(Sort.BY_ID).comparator()))

@@ -1,9 +1,7 @@
 package dev.pleach.docdb.internal.store;
 
-import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -78,8 +76,7 @@ public record CollectionPatterns(List<String> patterns) {
     return patterns.stream()
         .map(CollectionPatterns::prefix)
         .distinct()
-        .map(prefix -> OrderedKey.of(Value.of(prefix)))
-        .map(key -> KeyRange.of(Arrays.copyOf(key, key.length - 1))) // Removes the terminator.
+        .map(OrderedKey::startingWith)
         .toList();
   }
 

@@ -16,7 +16,9 @@ import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.View;
 import dev.pleach.replica.ViewFunction;
+import dev.pleach.replica.ViewRow;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -105,6 +107,24 @@ public final class CollectionScope {
   /** Returns the document rows in the order of their {@code _id}. Any thread may read the rows. */
   public RowCursor.Rows rows() {
     return primaryIndex.rows(requireOpen());
+  }
+
+  /** Returns the document of a row that has a {@link RowValue}. Thread-safe. */
+  public Optional<Document> read(ViewRow row) {
+    return primaryIndex.read(row.document(), row.value());
+  }
+
+  /** Returns a document by its key in the primary index. Thread-safe. */
+  public Optional<Document> read(byte[] key, DocumentId document) {
+    return requireOpen().get(key, document).flatMap(value -> primaryIndex.read(document, value));
+  }
+
+  /**
+   * Returns the number of documents. Only the first call after the start reads their keys.
+   * Thread-safe.
+   */
+  public long documentCount() {
+    return requireOpen().read(View::size);
   }
 
   /** Returns the document with an {@code _id}. Thread-safe. */

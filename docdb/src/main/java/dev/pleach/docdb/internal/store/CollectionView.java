@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,9 +43,9 @@ public final class CollectionView {
     return retryAfterRebuild(() -> view.get(key));
   }
 
-  /** Returns the last row whose key is less than the given key. */
-  Optional<ViewRow> last(byte[] before) {
-    return retryAfterRebuild(() -> view.last(before));
+  /** Runs a read, which is repeated after a rebuild. */
+  public <T> T read(Function<View, T> reader) {
+    return retryAfterRebuild(() -> reader.apply(view));
   }
 
   /** Visits rows in ascending order, starting at a key, until the visitor returns false. */

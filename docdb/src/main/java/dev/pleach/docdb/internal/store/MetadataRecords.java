@@ -8,6 +8,7 @@ import dev.pleach.dag.codec.CborReader;
 import dev.pleach.dag.codec.CborWriter;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Collation;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Index;
 import dev.pleach.docdb.InvalidQueryException;
@@ -43,7 +44,7 @@ import java.util.stream.Collectors;
  *   <li>{@code docdb/hosts/} and the hash of the database id → a list of the addresses (strings) of
  *       the nodes that host the database.
  *   <li>{@code docdb/indexes/} and the id of a collection's scope in hex → a list of the indexes of
- *       the collection, each a list of its paths (strings).
+ *       the collection, each a list of its paths (strings) and its optional collation (a map).
  *   <li>{@code docdb/words/} and the scope id in hex → the same list for the text index. This
  *       record is separate, because releases without text indexes would mistake a text index for an
  *       ordinary index.
@@ -238,11 +239,7 @@ public final class MetadataRecords {
   }
 
   public static StateRecord indexes(String name, List<Index> indexes) {
-    Value all =
-        Value.of(
-            indexes.stream()
-                .map(index -> Value.of(index.paths().stream().map(Value::of).toList()))
-                .toList());
+    Value all = Value.of(indexes.stream().map(MetadataRecords::definitionOf).toList());
     return indexes.isEmpty()
         ? StateRecord.delete(name)
         : StateRecord.put(name, DagCbor.encode(all));
@@ -254,11 +251,29 @@ public final class MetadataRecords {
         .toList();
   }
 
+  /** Returns the list of an index's paths, followed by the collation if the index has one. */
+  public static Value definitionOf(Index index) {
+    List<Value> items = new ArrayList<>();
+    index.paths().forEach(path -> items.add(Value.of(path)));
+    if (!index.collation().equals(Collation.SIMPLE)) {
+      items.add(index.collation().toDocument().toValue());
+    }
+    return Value.of(items);
+  }
+
   private static Index index(Value stored, boolean isText) {
-    List<String> paths =
-        ((Value.ListValue) stored)
-            .values().stream().map(path -> ((Value.Text) path).value()).toList();
-    return isText ? Index.text(paths.toArray(String[]::new)) : Index.of(paths);
+    List<String> paths = new ArrayList<>();
+    Collation collation = Collation.SIMPLE;
+    for (Value item : ((Value.ListValue) stored).values()) {
+      if (item instanceof Value.MapValue map) {
+        collation = ApiBridge.restoreCollation(map);
+      } else {
+        paths.add(((Value.Text) item).value());
+      }
+    }
+    return isText
+        ? Index.text(paths.toArray(String[]::new))
+        : Index.of(paths).withCollation(collation);
   }
 
   /** Returns the name of the record that stores the schema of a collection. */

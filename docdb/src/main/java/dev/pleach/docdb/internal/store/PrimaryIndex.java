@@ -64,7 +64,7 @@ public final class PrimaryIndex implements ViewFunction {
 
   /** Returns the description that a {@link RowCursor} needs to scan a view of these rows. */
   RowCursor.Rows rows(CollectionView view) {
-    return new RowCursor.Rows(view, 0, row -> read(row.document(), row.value()));
+    return new RowCursor.Rows(view, row -> read(row.document(), row.value()));
   }
 
   /** Returns the document with an {@code _id}. */
@@ -98,7 +98,7 @@ public final class PrimaryIndex implements ViewFunction {
         .flatMap(value -> RowValue.read(value, any -> Optional.empty()));
   }
 
-  private Optional<Document> read(DocumentId document, byte[] value) {
+  Optional<Document> read(DocumentId document, byte[] value) {
     return RowValue.read(
         value,
         id -> snapshots.apply(document).map(state -> DocumentIdMapper.materialize(id, state)));

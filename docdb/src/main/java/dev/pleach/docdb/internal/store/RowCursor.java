@@ -1,6 +1,5 @@
 package dev.pleach.docdb.internal.store;
 
-import dev.pleach.dag.Backports;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
@@ -18,9 +17,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Iterates over documents in the ascending or descending key order of a view, and reads the rows
- * lazily in pages. In both directions, documents that are equal in the sorted key parts are
- * returned in ascending order of their {@code _id}. Not thread-safe.
+ * Iterates over documents in the key order of a view, and reads the rows lazily in pages. Not
+ * thread-safe.
  */
 public final class RowCursor implements Iterator<Document> {
   private static final int FIRST_PAGE_SIZE = 32;
@@ -29,30 +27,21 @@ public final class RowCursor implements Iterator<Document> {
   /**
    * A view, and the information that a cursor needs to scan it.
    *
-   * @param view a view whose keys consist of a fixed-length prefix and {@link OrderedKey} parts, of
-   *     which the last part is the {@code _id}
-   * @param prefixBytes the length of the prefix before the first part, in bytes
+   * @param view a view whose keys are the {@link OrderedKey} of the {@code _id}
    * @param document returns the document of a row, or empty if the document no longer exists
    */
-  public record Rows(
-      CollectionView view, int prefixBytes, Function<ViewRow, Optional<Document>> document) {}
-
-  /**
-   * A range that remains to be read: in descending order below the key {@code before} if that key
-   * is present, and otherwise in ascending order.
-   */
-  private record PendingRange(KeyRange range, Optional<byte[]> before) {}
+  public record Rows(CollectionView view, Function<ViewRow, Optional<Document>> document) {}
 
   private final Rows rows;
   private final Comparator<Document> order;
-  private final Deque<PendingRange> pending = new ArrayDeque<>();
+  private final Deque<KeyRange> pending = new ArrayDeque<>();
   private final Deque<Document> buffer = new ArrayDeque<>();
-  private final int descendingParts;
+
   private int pageSize = FIRST_PAGE_SIZE;
 
-  private RowCursor(Rows rows, int descendingParts, Comparator<Document> order) {
+  private RowCursor(Rows rows, Comparator<Document> order) {
     this.rows = rows;
-    this.descendingParts = descendingParts;
+
     this.order = order;
   }
 
@@ -62,35 +51,17 @@ public final class RowCursor implements Iterator<Document> {
    * @param order orders the documents whose keys are equal because they are truncated
    */
   public static RowCursor ascending(Rows rows, List<KeyRange> ranges, Comparator<Document> order) {
-    RowCursor cursor = new RowCursor(rows, 0, order);
-    ranges.forEach(range -> cursor.pending.addLast(new PendingRange(range, Optional.empty())));
-    return cursor;
-  }
-
-  /**
-   * Returns a cursor that reads the given ranges, which must be sorted, in descending order.
-   *
-   * @param parts the number of leading key parts that are sorted in descending order
-   * @param order orders the documents whose keys are equal because they are truncated
-   */
-  public static RowCursor descending(
-      Rows rows, List<KeyRange> ranges, int parts, Comparator<Document> order) {
-    RowCursor cursor = new RowCursor(rows, parts, order);
-    ranges.forEach(
-        range ->
-            cursor.pending.addFirst(
-                new PendingRange(range, Optional.of(OrderedKey.afterPrefix(range.to())))));
+    RowCursor cursor = new RowCursor(rows, order);
+    cursor.pending.addAll(ranges);
     return cursor;
   }
 
   @Override
   public boolean hasNext() {
     while (buffer.isEmpty() && !pending.isEmpty()) {
-      PendingRange next = pending.remove();
+      KeyRange next = pending.remove();
       try {
-        next.before()
-            .ifPresentOrElse(
-                key -> readDescending(next.range(), key), () -> readAscending(next.range()));
+        readAscending(next);
       } catch (CorruptDataException e) {
         pending.addFirst(next); // The range is read again after the view is rebuilt.
         throw e;
@@ -105,12 +76,6 @@ public final class RowCursor implements Iterator<Document> {
       throw new NoSuchElementException();
     }
     return buffer.remove();
-  }
-
-  /** Limits the first page to the number of documents that the caller expects to need. */
-  public RowCursor withExpectedCount(long count) {
-    pageSize = (int) Math.max(1, Math.min(pageSize, count));
-    return this;
   }
 
   /** Returns the next page of documents, or an empty list at the end. */
@@ -137,31 +102,10 @@ public final class RowCursor implements Iterator<Document> {
                     && found.add(row));
     if (found.size() >= pageSize) {
       byte[] last = found.get(found.size() - 1).key();
-      pending.addFirst(
-          new PendingRange(new KeyRange(OrderedKey.next(last), range.to()), Optional.empty()));
+      pending.addFirst(new KeyRange(OrderedKey.next(last), range.below()));
     }
     pageSize = Math.min(PAGE_SIZE_MAX, 4 * pageSize);
     bufferDocuments(found);
-  }
-
-  /**
-   * Finds the greatest group of rows that are equal in the sorted key parts. The rows of the group
-   * are then read in ascending order.
-   */
-  private void readDescending(KeyRange range, byte[] before) {
-    Optional<ViewRow> last = rows.view().last(before);
-    if (last.isEmpty() || Backports.compareUnsigned(last.get().key(), range.from()) < 0) {
-      return;
-    }
-    byte[] key = last.get().key();
-    byte[] group =
-        Arrays.copyOf(key, OrderedKey.endOfParts(key, rows.prefixBytes(), descendingParts));
-    pending.addFirst(new PendingRange(range, Optional.of(group)));
-    if (group.length == key.length && !OrderedKey.isTruncated(key)) {
-      bufferDocuments(List.of(last.get()));
-    } else {
-      pending.addFirst(new PendingRange(KeyRange.of(group), Optional.empty()));
-    }
   }
 
   /**

@@ -75,4 +75,11 @@ public final class RowValue {
         .value()
         .orElseThrow(() -> new CorruptDataException("a row of a collection is corrupt"));
   }
+
+  /**
+   * Returns the value with the document, or no bytes if the value is longer than {@code bytesMax}.
+   */
+  public byte[] copyOrEmpty(int bytesMax) {
+    return inlineValue.filter(value -> value.length <= bytesMax).orElse(new byte[0]);
+  }
 }

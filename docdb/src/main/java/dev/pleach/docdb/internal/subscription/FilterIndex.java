@@ -1,13 +1,17 @@
 package dev.pleach.docdb.internal.subscription;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.internal.filter.Condition;
+import dev.pleach.docdb.internal.filter.Constraint;
+import dev.pleach.docdb.internal.filter.PathConstraint;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.KeyRange;
-import dev.pleach.docdb.internal.value.OrderedKey;
-import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.docdb.internal.value.KeyRanges;
+import dev.pleach.docdb.internal.value.PathKeys;
 import dev.pleach.docdb.internal.value.QueryOrder;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,95 +21,121 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds the filters that may match a document, without visiting all filters. Each filter is indexed
- * by one condition that it requires: an equality, a list of values or a range. A filter without
- * such a condition is a candidate for every document. Not thread-safe.
+ * Finds the filters that may match a document, without visiting all filters. Each alternative of a
+ * filter is indexed by the key ranges of one path. A filter with an alternative that has no ranges
+ * is a candidate for every document. Not thread-safe.
  */
 final class FilterIndex<T> {
-  private record PathIndex<T>(Map<Value, Set<T>> points, IntervalIndex<T> intervals) {}
+  /** Limits the entries of one filter, whose alternatives can repeat a long list of values. */
+  private static final int RANGES_MAX = Filter.VALUES_MAX;
 
-  /** A condition on one path, which is true only for values in the ranges. */
-  private record Requirement(FieldPath path, List<KeyRange> ranges, boolean isPoints) {}
+  private static final int INTERVAL_COST = 8;
+
+  /**
+   * The filters that are indexed by one path.
+   *
+   * @param forLists the filters whose ranges apply only to a single value, because each of their
+   *     conditions may be satisfied by another element
+   */
+  private record PathIndex<T>(
+      Map<Value, Set<T>> points, IntervalIndex<T> intervals, Set<T> forLists) {}
+
+  private record Requirement(FieldPath path, KeyRanges keys, boolean coversLists) {}
 
   private final Map<FieldPath, PathIndex<T>> byPath = new LinkedHashMap<>();
-  private final Map<T, Requirement> indexed = new HashMap<>();
+  private final Map<T, List<Requirement>> indexed = new HashMap<>();
   private final Set<T> unindexed = new LinkedHashSet<>();
 
   void add(Condition condition, T item) {
-    Requirement best =
-        requirements(condition).stream().min(Comparator.comparingLong(this::cost)).orElse(null);
-    if (best == null) {
-      unindexed.add(item);
-      return;
+    List<Requirement> alternatives = new ArrayList<>();
+    long ranges = 0;
+    for (Constraint term : condition.constraint(false).terms()) {
+      List<Requirement> options = requirements(term);
+      ranges += options.stream().mapToLong(option -> option.keys.ranges().size()).sum();
+      if (options.isEmpty() || ranges > RANGES_MAX) {
+        unindexed.add(item);
+        return;
+      }
+      alternatives.add(Collections.min(options, Comparator.comparingLong(this::cost)));
     }
-    indexed.put(item, best);
+    indexed.put(item, alternatives);
+    alternatives.forEach(requirement -> add(requirement, item));
+  }
+
+  private void add(Requirement requirement, T item) {
     PathIndex<T> index =
         byPath.computeIfAbsent(
-            best.path(), any -> new PathIndex<>(new HashMap<>(), new IntervalIndex<>()));
-    for (KeyRange range : best.ranges()) {
-      if (best.isPoints()) {
+            requirement.path,
+            any -> new PathIndex<>(new HashMap<>(), new IntervalIndex<>(), new LinkedHashSet<>()));
+    if (!requirement.coversLists) {
+      index.forLists.add(item);
+    }
+    for (KeyRange range : requirement.keys.ranges()) {
+      if (range.isPoint()) {
         index
-            .points()
+            .points
             .computeIfAbsent(Value.of(range.from()), any -> new LinkedHashSet<>())
             .add(item);
       } else {
-        index.intervals().add(range, item);
+        index.intervals.add(range, item);
       }
     }
   }
 
-  private static List<Requirement> requirements(Condition condition) {
+  private static List<Requirement> requirements(Constraint term) {
     List<Requirement> all = new ArrayList<>();
-    condition
-        .ranges()
-        .forEach(
-            (path, conditions) -> {
-              List<KeyRange> bounds = new ArrayList<>();
-              for (List<KeyRange> alternatives : conditions) {
-                if (alternatives.stream().allMatch(KeyRange::isPoint)) {
-                  all.add(new Requirement(path, alternatives, true));
-                } else if (alternatives.size() == 1) {
-                  bounds.add(alternatives.get(0));
-                }
-              }
-              bounds.stream()
-                  .reduce(KeyRange::intersect)
-                  .ifPresent(range -> all.add(new Requirement(path, List.of(range), false)));
-            });
+    Map<FieldPath, KeyRanges> intervals = new LinkedHashMap<>();
+    for (PathConstraint condition : term.required()) {
+      // The bounds of a list are valid for every shape.
+      KeyRanges keys = condition.bounds(QueryOrder.SIMPLE, PathKeys.Shape.LIST).possible();
+      all.add(new Requirement(condition.path(), keys, true));
+      if (!keys.hasOnlyPoints() && intervals.putIfAbsent(condition.path(), keys) != null) {
+        // An intersection comes first, and so wins against its operands at the same cost.
+        all.add(
+            0,
+            new Requirement(
+                condition.path(),
+                intervals.merge(condition.path(), keys, KeyRanges::intersect),
+                false));
+      }
+    }
     return all;
   }
 
-  /** Prefers values that few other filters require, such as an owner instead of a status. */
+  /**
+   * Prefers values that few other filters require, such as an owner instead of a status, and avoids
+   * negations.
+   */
   private long cost(Requirement requirement) {
-    if (!requirement.isPoints()) {
-      return 8;
+    if (!requirement.keys.hasOnlyPoints()) {
+      return requirement.keys.containsAll(PathKeys.EMPTY_LIST) ? Long.MAX_VALUE : INTERVAL_COST;
     }
-    PathIndex<T> index = byPath.get(requirement.path());
+    PathIndex<T> index = byPath.get(requirement.path);
     return index == null
         ? 0
-        : requirement.ranges().stream()
-            .mapToLong(
-                range -> index.points().getOrDefault(Value.of(range.from()), Set.of()).size())
+        : requirement.keys.ranges().stream()
+            .mapToLong(range -> index.points.getOrDefault(Value.of(range.from()), Set.of()).size())
             .sum();
   }
 
   void remove(T item) {
     unindexed.remove(item);
-    Requirement requirement = indexed.remove(item);
-    PathIndex<T> index = requirement == null ? null : byPath.get(requirement.path());
-    if (requirement != null && index != null) {
-      index.intervals().remove(item);
-      for (KeyRange range : requirement.ranges()) {
-        index
-            .points()
-            .computeIfPresent(
-                Value.of(range.from()),
-                (any, items) -> items.remove(item) && items.isEmpty() ? null : items);
-      }
-      if (index.points().isEmpty() && index.intervals().isEmpty()) {
-        byPath.remove(requirement.path());
+    for (Requirement requirement : indexed.getOrDefault(item, List.of())) {
+      PathIndex<T> index = byPath.get(requirement.path);
+      if (index != null) {
+        index.intervals.remove(item);
+        index.forLists.remove(item);
+        for (KeyRange range : requirement.keys.ranges()) {
+          index.points.computeIfPresent(
+              Value.of(range.from()),
+              (any, items) -> items.remove(item) && items.isEmpty() ? null : items);
+        }
+        if (index.points.isEmpty() && index.intervals.isEmpty() && index.forLists.isEmpty()) {
+          byPath.remove(requirement.path);
+        }
       }
     }
+    indexed.remove(item);
   }
 
   /** Returns a superset of the items whose filters match a document. */
@@ -113,14 +143,13 @@ final class FilterIndex<T> {
     Set<T> found = new LinkedHashSet<>(unindexed);
     byPath.forEach(
         (path, index) -> {
-          Set<Value> values = Condition.elements(PathValues.of(path, document), QueryOrder.SIMPLE);
-          for (Value value : values) {
-            byte[] key = OrderedKey.of(value);
-            found.addAll(index.points().getOrDefault(Value.of(key), Set.of()));
-            index.intervals().search(key, found);
+          List<byte[]> parts = PathKeys.of(path, document, QueryOrder.SIMPLE).parts();
+          for (byte[] part : parts) {
+            found.addAll(index.points.getOrDefault(Value.of(part), Set.of()));
+            index.intervals.search(part, found);
           }
-          if (values.size() > 1) { // Each bound of a range may be satisfied by another element.
-            index.intervals().addAllTo(found);
+          if (parts.size() > 1) {
+            found.addAll(index.forLists);
           }
         });
     return found;

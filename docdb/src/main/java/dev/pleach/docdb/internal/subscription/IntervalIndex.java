@@ -2,7 +2,6 @@ package dev.pleach.docdb.internal.subscription;
 
 import dev.pleach.dag.Backports;
 import dev.pleach.docdb.internal.value.KeyRange;
-import dev.pleach.docdb.internal.value.OrderedKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -40,10 +39,6 @@ final class IntervalIndex<T> {
     return nodes.isEmpty();
   }
 
-  void addAllTo(Set<T> found) {
-    nodes.forEach(node -> found.add(node.item));
-  }
-
   /** Adds the items whose ranges contain a key. */
   void search(byte[] key, Set<T> found) {
     if (!isSorted) {
@@ -61,9 +56,7 @@ final class IntervalIndex<T> {
     int middle = (from + to) >>> 1;
     Node<T> node = nodes.get(middle);
     node.greatestEnd =
-        max(
-            OrderedKey.afterPrefix(node.range.to()),
-            max(computeEnds(from, middle), computeEnds(middle + 1, to)));
+        max(node.range.below(), max(computeEnds(from, middle), computeEnds(middle + 1, to)));
     return node.greatestEnd;
   }
 

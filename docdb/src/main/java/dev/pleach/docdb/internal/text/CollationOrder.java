@@ -1,15 +1,21 @@
 package dev.pleach.docdb.internal.text;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.docdb.Collation.Strength;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.text.CollationKey;
 import java.text.Collator;
 import java.text.Normalizer;
+import java.text.RuleBasedCollator;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares strings by the rules of a language. Thread-safe.
@@ -25,6 +31,7 @@ public final class CollationOrder implements Comparator<String> {
   private static final long BYTES_PER_ENTRY = 160;
   private static final long BYTES_PER_CHAR = 6;
 
+  private final Locale locale;
   private final Collator collator;
   private final Strength strength;
   private final boolean isNumeric;
@@ -34,6 +41,7 @@ public final class CollationOrder implements Comparator<String> {
   private record SortKey(CollationKey key, String tieBreaker) {}
 
   public CollationOrder(Locale locale, Strength strength, boolean isNumeric) {
+    this.locale = locale;
     this.strength = strength;
     this.isNumeric = isNumeric;
     collator = Collators.create(locale);
@@ -70,6 +78,60 @@ public final class CollationOrder implements Comparator<String> {
     SortKey rightKey = cachedKey(right);
     int order = leftKey.key().compareTo(rightKey.key());
     return order != 0 ? order : leftKey.tieBreaker().compareTo(rightKey.tieBreaker());
+  }
+
+  public static String tagOf(Locale locale) {
+    return locale.toLanguageTag();
+  }
+
+  public static Locale localeOf(String tag) {
+    return Locale.forLanguageTag(tag);
+  }
+
+  /**
+   * Returns bytes that sort like the string. The bytes are valid only under the same {@link
+   * #fingerprint}.
+   */
+  public synchronized byte[] keyOf(String text) {
+    SortKey key = computeKey(text);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    for (byte next : key.key().toByteArray()) {
+      // The shift frees 00 as a terminator, and avoids the bytes that an index key escapes.
+      int shifted = (next & 0xff) + 2;
+      out.write(Math.min(shifted, 0xff));
+      if (shifted >= 0xff) {
+        out.write(next);
+      }
+    }
+    out.write(0);
+    Backports.writeBytes(out, key.tieBreaker().getBytes(StandardCharsets.UTF_16BE));
+    return out.toByteArray();
+  }
+
+  /**
+   * Returns a hash of the runtime's rules. Android does not expose all rules, so the hash also
+   * covers sample keys.
+   */
+  public int fingerprint() {
+    StringBuilder sample = new StringBuilder();
+    for (int next = ' '; next < 0xd000; next += 1 + next / 128) {
+      sample.append((char) next);
+    }
+    return 31 * Arrays.hashCode(keyOf(sample.toString()))
+        + (collator instanceof RuleBasedCollator rules ? rules.getRules().hashCode() : 0);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof CollationOrder that
+        && locale.equals(that.locale)
+        && strength == that.strength
+        && isNumeric == that.isNumeric;
+  }
+
+  @Override
+  public int hashCode() {
+    return locale.hashCode();
   }
 
   private SortKey cachedKey(String text) {

@@ -4,7 +4,9 @@ import dev.pleach.crdt.DecimalCodec;
 import dev.pleach.crdt.ValueOrder;
 import dev.pleach.dag.Value;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 
 /**
  * The total order of values that a database uses to filter and sort. The order is that of {@link
@@ -19,7 +21,31 @@ public final class DocumentOrder implements Comparator<Value> {
   private static final int MAPS = ValueOrder.bracket(Value.of(Map.of()));
   private static final int FIRST_TYPED_BRACKET = ValueOrder.bracket(Value.of(true)) + 1;
 
+  static final int OPAQUE = FIRST_TYPED_BRACKET + 3;
+
+  /** The names of {@link TypeNames} in the order of their brackets. */
+  private static final List<String> TYPES =
+      List.of(
+          "null",
+          "int",
+          "string",
+          "object",
+          "array",
+          "binData",
+          "link",
+          "bool",
+          "uuid",
+          "objectId",
+          "date");
+
   private DocumentOrder() {}
+
+  /** Returns the bracket of the values of a type that are not opaque. */
+  static int bracketOfType(String name) {
+    return name.equals("double") || name.equals("decimal")
+        ? NUMBERS
+        : TYPES.contains(name) ? TYPES.indexOf(name) : OPAQUE;
+  }
 
   /**
    * Returns the type bracket of a value, which is the rank of its type in this order. The method
@@ -36,7 +62,7 @@ public final class DocumentOrder implements Comparator<Value> {
       case UUID -> FIRST_TYPED_BRACKET;
       case OBJECT_ID -> FIRST_TYPED_BRACKET + 1;
       case DATE -> FIRST_TYPED_BRACKET + 2;
-      case OPAQUE -> FIRST_TYPED_BRACKET + 3;
+      case OPAQUE -> OPAQUE;
     };
   }
 

@@ -145,4 +145,9 @@ public record FieldPath(List<String> parts) {
   public String toString() {
     return String.join(".", parts);
   }
+
+  /** Returns false if a path that was composed of other paths is too long to parse. */
+  public boolean isWithinLimits() {
+    return parts.size() <= PARTS_MAX && toString().length() <= CHARS_MAX;
+  }
 }

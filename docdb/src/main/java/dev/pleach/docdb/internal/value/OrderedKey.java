@@ -2,55 +2,53 @@ package dev.pleach.docdb.internal.value;
 
 import dev.pleach.dag.Backports;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.text.CollationOrder;
 import java.io.ByteArrayOutputStream;
-import java.math.BigDecimal;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Encodes values as bytes that sort in the same order as the values, for use in index keys.
  *
  * <p>A <em>part</em> encodes one value: one byte for the type bracket, then the content, then 00.
  * In the content, 00 is escaped as 01 01 and 01 is escaped as 01 02, so parts can be concatenated.
- * The part of a map, a list or a value that is too long is <em>truncated</em>: the part ends in 01
- * FF and is the last part of its key. Values with equal truncated parts may differ, so a caller
- * that needs their order must compare the values themselves. All other values sort in the order of
- * their parts.
+ * The content of a list is the parts of its elements, and the content of a map is the length, name
+ * and part of each field. {@link NumberKey} gives the content of numbers.
  *
- * <p>A number is encoded as the greatest 64-bit float that does not exceed the number, with the
- * sign bit inverted (all bits, if the float is negative), followed by the remainder above that
- * float (2 bytes). Trailing zero bytes are omitted. A decimal that this encoding cannot represent
- * exactly uses all of these bytes, and its part is truncated.
+ * <p>The part of an opaque value or of a long value is <em>truncated</em>, and ends in 01 FF
+ * instead of 00. Values with equal truncated parts may differ, so a caller that needs their order
+ * must compare the values themselves. All other values sort in the order of their parts.
  */
 public final class OrderedKey {
   /** The maximum length of content that is not truncated. */
   private static final int CONTENT_BYTES_MAX = 200;
-
-  private static final int NUMBER_BYTES = Long.BYTES + Short.BYTES;
-  private static final BigDecimal REMAINDER_MAX = BigDecimal.valueOf(0x7fff);
 
   private static final int BRACKET = 0x10;
   private static final byte END = 0;
   private static final byte ESCAPE = 1;
   private static final byte TRUNCATED = (byte) 0xff;
 
-  /** The maximum length of a part. Escaping can double each byte of the content. */
-  private static final int PART_BYTES_MAX = 2 * CONTENT_BYTES_MAX + 3;
-
-  private static final int KEY_BYTES_MAX = 900;
-
   /** The range that contains all values. */
-  public static final KeyRange ANY = new KeyRange(new byte[] {BRACKET}, new byte[] {BRACKET + 0xf});
+  public static final KeyRange ANY =
+      new KeyRange(new byte[] {BRACKET}, new byte[] {BRACKET + 0x10});
 
   private OrderedKey() {}
 
   /** Encodes a value as one key part. */
   public static byte[] of(Value value) {
+    return of(value, QueryOrder.SIMPLE);
+  }
+
+  /** Encodes a value for an index with the collation of an order. */
+  public static byte[] of(Value value, QueryOrder order) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(24);
     out.write(bracket(value));
-    byte[] content = content(value);
-    boolean isTruncated = content.length > CONTENT_BYTES_MAX || !isExact(value, content);
+    byte[] content = content(value, order);
+    boolean isTruncated =
+        content.length > CONTENT_BYTES_MAX || TypedValue.type(value) == TypedValue.Type.OPAQUE;
     int length = Math.min(content.length, CONTENT_BYTES_MAX);
     for (int i = 0; i < length; i++) {
       if (content[i] == END || content[i] == ESCAPE) {
@@ -71,7 +69,7 @@ public final class OrderedKey {
    * Returns the prefix that all parts in the type bracket of a value share, and that no other part
    * has.
    */
-  static byte[] bracketOf(Value value) {
+  public static byte[] bracketOf(Value value) {
     return new byte[] {(byte) bracket(value)};
   }
 
@@ -79,35 +77,81 @@ public final class OrderedKey {
     return BRACKET + DocumentOrder.bracket(value);
   }
 
-  /** Returns false if other values of the same type bracket can have the same content. */
-  private static boolean isExact(Value value, byte[] content) {
+  private static byte[] content(Value value, QueryOrder order) {
     return switch (value.kind()) {
-      case LIST -> false;
+      case NULL -> new byte[0];
+      case BOOL -> new byte[] {(byte) (((Value.Bool) value).value() ? 3 : 2)};
+      case INT, FLOAT -> NumberKey.of(value);
+      case TEXT ->
+          order.strings().orElse(null) instanceof CollationOrder collation
+              ? collation.keyOf(((Value.Text) value).value())
+              : text(((Value.Text) value).value());
+      case BYTES -> ((Value.ByteString) value).bytes();
+      case LINK -> ((Value.Link) value).cid().bytes();
+      case LIST -> elements(((Value.ListValue) value).values(), order);
       case MAP ->
           switch (TypedValue.type(value)) {
-            case PLAIN, OPAQUE -> false;
-            case DECIMAL -> content.length < NUMBER_BYTES;
-            default -> true;
+            case OPAQUE -> new byte[0];
+            case PLAIN -> fields((Value.MapValue) value, order);
+            case DECIMAL -> NumberKey.of(value);
+            default -> content(TypedValue.content(value), QueryOrder.SIMPLE);
           };
-      default -> true;
     };
   }
 
-  private static byte[] content(Value value) {
-    return switch (value.kind()) {
-      case NULL, LIST -> new byte[0];
-      case BOOL -> new byte[] {(byte) (((Value.Bool) value).value() ? 3 : 2)};
-      case INT, FLOAT -> number(value);
-      case TEXT -> text(((Value.Text) value).value());
-      case BYTES -> ((Value.ByteString) value).bytes();
-      case LINK -> ((Value.Link) value).cid().bytes();
-      case MAP ->
-          switch (TypedValue.type(value)) {
-            case PLAIN, OPAQUE -> new byte[0];
-            case DECIMAL -> number(value);
-            default -> content(TypedValue.content(value));
-          };
-    };
+  private static byte[] fields(Value.MapValue map, QueryOrder order) {
+    List<Value> flat = new ArrayList<>();
+    map.entries()
+        .forEach(
+            (name, value) -> {
+              byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
+              flat.add(Value.of(bytes.length));
+              flat.add(Value.of(bytes));
+              flat.add(value);
+            });
+    return elements(flat, order);
+  }
+
+  private static byte[] elements(List<Value> values, QueryOrder order) {
+    byte[] content = {};
+    for (int i = 0; i < values.size() && content.length <= CONTENT_BYTES_MAX; i++) {
+      content = join(content, of(values.get(i), order));
+      if (isTruncated(content)) {
+        return Arrays.copyOf(content, CONTENT_BYTES_MAX + 1); // Later elements have no order.
+      }
+    }
+    return content;
+  }
+
+  /**
+   * Returns the parts of all strings with a prefix of at most 64 characters, without a collation.
+   */
+  public static KeyRange startingWith(String prefix) {
+    byte[] part = of(Value.of(prefix));
+    return KeyRange.of(Arrays.copyOf(part, part.length - 1));
+  }
+
+  /**
+   * Decodes a part that is not truncated and has no collation. Returns empty if the value is not a
+   * string.
+   */
+  public static Optional<Value> decodeText(byte[] part) {
+    if (part[0] != bracket(Value.of(""))) {
+      return Optional.empty();
+    }
+    byte[] text = new byte[part.length];
+    int length = 0;
+    int at = 1;
+    while (at < part.length - 1) {
+      byte next = part[at++];
+      text[length++] = next == ESCAPE ? (byte) (part[at++] - 1) : next;
+    }
+    return Optional.of(Value.of(new String(text, 0, length, StandardCharsets.UTF_8)));
+  }
+
+  public static boolean startsWith(byte[] key, byte[] prefix) {
+    return key.length >= prefix.length
+        && Backports.rangeEquals(key, 0, prefix.length, prefix, 0, prefix.length);
   }
 
   /**
@@ -121,77 +165,20 @@ public final class OrderedKey {
     return head.getBytes(StandardCharsets.UTF_8);
   }
 
-  /**
-   * Encodes a number. The result has the full length if the number is a decimal that the encoding
-   * cannot represent exactly.
-   */
-  private static byte[] number(Value value) {
-    double floor;
-    BigDecimal remainder = BigDecimal.ZERO;
-    if (value instanceof Value.Float64 number) {
-      floor = number.value() + 0.0; // -0.0 must equal 0.0
-    } else {
-      BigDecimal exact = TypedValue.number(value).orElseThrow();
-      floor = floor(exact);
-      remainder = exact.subtract(new BigDecimal(floor));
-    }
-    long bits = Double.doubleToLongBits(floor);
-    long ordered = bits < 0 ? ~bits : bits ^ Long.MIN_VALUE;
-    byte[] all =
-        ByteBuffer.allocate(NUMBER_BYTES)
-            .putLong(ordered)
-            .putShort(remainder.min(REMAINDER_MAX).shortValue())
-            .array();
-    boolean isInexact =
-        remainder.remainder(BigDecimal.ONE).signum() != 0 || remainder.compareTo(REMAINDER_MAX) > 0;
-    int length = all.length;
-    while (!isInexact && length > 0 && all[length - 1] == 0) {
-      length--;
-    }
-    return Arrays.copyOf(all, length);
-  }
-
-  /** Returns the greatest double that does not exceed a number. */
-  private static double floor(BigDecimal exact) {
-    double near = exact.doubleValue();
-    if (Double.isInfinite(near)) {
-      return near > 0 ? Double.MAX_VALUE : near;
-    }
-    return new BigDecimal(near).compareTo(exact) > 0 ? Math.nextDown(near) : near;
-  }
-
-  /**
-   * Returns true if a complete part may follow a key prefix of the given length. Otherwise the
-   * caller must {@link #truncate} the next part, however short the part is, because the keys would
-   * not sort correctly if only some parts were truncated.
-   */
-  public static boolean canAppendPart(int bytes) {
-    return bytes + PART_BYTES_MAX <= KEY_BYTES_MAX;
-  }
-
-  /**
-   * Returns a part that is truncated directly after its type bracket, so that it has no content.
-   */
-  public static byte[] truncate(byte[] part) {
-    return new byte[] {part[0], ESCAPE, TRUNCATED};
-  }
-
   /** Returns true if the last part of a key is truncated. */
   public static boolean isTruncated(byte[] key) {
     return key.length > 1 && key[key.length - 1] == TRUNCATED && key[key.length - 2] == ESCAPE;
   }
 
-  /**
-   * Returns the offset after the given number of parts, starting at offset {@code from}. Returns
-   * the length of the key if one of these parts is truncated.
-   */
+  /** Returns the offset after the given number of parts, starting at offset {@code from}. */
   public static int endOfParts(byte[] key, int from, int parts) {
     int at = from;
-    for (int part = 0; part < parts && at < key.length; part++) {
-      while (at < key.length && key[at] != END) {
-        at++;
+    int remaining = parts;
+    while (remaining > 0) {
+      byte next = key[at++];
+      if (next == END || (next == ESCAPE && key[at++] == TRUNCATED)) {
+        remaining--;
       }
-      at = Math.min(at + 1, key.length);
     }
     return at;
   }
@@ -216,10 +203,20 @@ public final class OrderedKey {
   }
 
   public static byte[] join(byte[]... parts) {
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    int length = 0;
     for (byte[] part : parts) {
-      Backports.writeBytes(all, part);
+      length += part.length;
     }
-    return all.toByteArray();
+    byte[] joined = new byte[length];
+    int at = 0;
+    for (byte[] part : parts) {
+      System.arraycopy(part, 0, joined, at, part.length);
+      at += part.length;
+    }
+    return joined;
+  }
+
+  static KeyRange ofBracket(int bracket) {
+    return KeyRange.of(new byte[] {(byte) (BRACKET + bracket)});
   }
 }

@@ -78,4 +78,13 @@ public record PathValues(List<Value> values, boolean isMissing) {
       return next;
     }
   }
+
+  /** Returns the values, with each list replaced by its elements. */
+  public List<Value> elements() {
+    List<Value> all = new ArrayList<>();
+    for (Value value : values) {
+      all.addAll(value instanceof Value.ListValue list ? list.values() : List.of(value));
+    }
+    return all;
+  }
 }

@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.value;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidQueryException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,6 +55,24 @@ public final class TypeNames {
 
   /** Parses a type name, or a list of alternative type names, into a predicate. */
   public static Predicate<Value> parse(Value operand) {
+    Set<String> accepted = types(operand);
+    return value -> accepted.contains(of(value));
+  }
+
+  /** Returns a superset of the {@link PathKeys} of the values that a valid operand accepts. */
+  public static KeyRanges keysOf(Value operand) {
+    List<KeyRange> ranges = new ArrayList<>();
+    for (String type : types(operand)) {
+      if (type.equals("array")) {
+        return KeyRanges.ALL;
+      }
+      ranges.add(OrderedKey.ofBracket(DocumentOrder.bracketOfType(type)));
+    }
+    ranges.add(OrderedKey.ofBracket(DocumentOrder.OPAQUE)); // Opaque values have many type names.
+    return KeyRanges.of(ranges);
+  }
+
+  private static Set<String> types(Value operand) {
     List<Value> names = operand instanceof Value.ListValue list ? list.values() : List.of(operand);
     Set<String> accepted = new TreeSet<>();
     for (Value name : names) {
@@ -70,7 +89,7 @@ public final class TypeNames {
       }
       accepted.addAll(types);
     }
-    return value -> accepted.contains(of(value));
+    return accepted;
   }
 
   /** Returns the name of the type of a value. */

@@ -92,4 +92,13 @@ class FilterIndexProperties {
         .contains(7, -6)
         .hasSizeLessThan(5);
   }
+
+  @Example
+  void candidates_filtersWithOr_areOnlyTheMatchingFilters() {
+    FilterIndex<Integer> index = new FilterIndex<>();
+    for (int i = 0; i < 1_000; i++) {
+      index.add(ApiBridge.condition(Filter.or(Filter.eq("helper", i), Filter.eq("owner", i))), i);
+    }
+    assertThat(index.candidates(Document.of("owner", 7, "helper", 9).toValue())).containsOnly(7, 9);
+  }
 }

@@ -10,6 +10,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Find;
 import dev.pleach.docdb.InsertManyResult;
+import dev.pleach.docdb.QueryPlan;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.Stage;
 import dev.pleach.docdb.Update;
@@ -146,7 +147,7 @@ final class DocumentApi {
       find = projected(find, fields);
     }
     if (in.path("explain").asBoolean()) {
-      out.send(Json.node("plan", find.explain().toString()));
+      out.send(json(find.explain()));
       return;
     }
     try (Stream<Document> found = find.stream()) {
@@ -161,7 +162,7 @@ final class DocumentApi {
     Aggregation plain = collection(in).aggregate(Stage.parseAll(in.path("stages").toString()));
     Aggregation aggregation = plain.collation(collation(in));
     if (in.path("explain").asBoolean()) {
-      out.send(Json.node("plan", aggregation.explain().toString()));
+      out.send(json(aggregation.explain()));
       return;
     }
     try (Stream<Document> found = aggregation.stream()) {
@@ -169,7 +170,17 @@ final class DocumentApi {
     }
   }
 
-  private static Collation collation(JsonNode in) {
+  private static JsonNode json(QueryPlan plan) {
+    return Json.node(
+        "plan",
+        plan.toString(),
+        "keysExamined",
+        plan.keysExamined(),
+        "documentsExamined",
+        plan.documentsExamined());
+  }
+
+  static Collation collation(JsonNode in) {
     return in.has("collation") ? Collation.parse(document(in, "collation")) : Collation.SIMPLE;
   }
 

@@ -2,6 +2,7 @@ package dev.pleach.node.internal.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.docdb.Collation;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Index;
 import dev.pleach.docdb.IndexStatus;
@@ -35,7 +36,9 @@ final class IndexApi {
 
   private static Index index(JsonNode in) {
     List<String> paths = AdminApi.stringList(in, "paths");
-    return in.path("text").asBoolean() ? Index.text(paths.toArray(String[]::new)) : Index.of(paths);
+    Index index =
+        in.path("text").asBoolean() ? Index.text(paths.toArray(String[]::new)) : Index.of(paths);
+    return index.withCollation(DocumentApi.collation(in));
   }
 
   /**
@@ -84,6 +87,9 @@ final class IndexApi {
     ObjectNode json = Json.node("paths", paths, "ready", status.isReady());
     if (status.index().isText()) {
       json.put("text", true);
+    }
+    if (!status.index().collation().equals(Collation.SIMPLE)) {
+      json.set("collation", DatabaseApi.json(status.index().collation().toDocument()));
     }
     return status.isReady()
         ? json

@@ -184,7 +184,9 @@ public final class Engine {
         new TransactionGate(local, scopes, histories, documents, ports.wallClock(), this::maySync);
     compactor = newCompactor();
     reader = new DocumentReader(documents, compactor, gate, local.tombstones());
-    views = new ViewManager(store, executor, jobs, scopes, histories, documents, reader::visible);
+    views =
+        new ViewManager(
+            local.store(), executor, jobs, scopes, histories, documents, reader::visible);
     roots = new RootHashCalculator(jobs, local, scopes, documents, compactor);
     changes = new ChangeFeed(scopes, new ChangeLog(store.indexes()), local.hidden());
 

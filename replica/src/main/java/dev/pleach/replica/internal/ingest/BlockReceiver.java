@@ -319,16 +319,8 @@ public final class BlockReceiver implements PeerLink.BlockSink {
       return validate(delivery, from, signatures, joined)
           .map(again -> again.plusRepaired(restored));
     }
-    Set<Cid> authentic = new HashSet<>();
-    for (List<SignedBlock> part :
-        joined.splitBlocks(delivery, received)) { // Each part retains its last signatures.
-      authentic.addAll(
-          BlockAuthenticator.authenticate(
-              part,
-              bufferedSignatures::isAuthenticated,
-              block -> findVerified(validated, document, block),
-              signatures::isValid));
-    }
+    Set<Cid> authentic =
+        authenticate(joined.splitBlocks(delivery, received), validated, document, signatures);
     List<SignedBlock> passed =
         delivery.origin() == Delivery.Origin.PUSH
             ? received
@@ -355,6 +347,27 @@ public final class BlockReceiver implements PeerLink.BlockSink {
     WriteBatch batch = validated.withoutUnauthenticated();
     committer.prepare(batch);
     return Optional.of(new ValidatedDelivery(delivery, malformed, repaired.size(), report, batch));
+  }
+
+  /**
+   * Authenticates the parts of a delivery separately, so that each part retains its last
+   * signatures.
+   */
+  private Set<Cid> authenticate(
+      List<List<SignedBlock>> parts,
+      WriteBatch validated,
+      DocumentId document,
+      SignatureBatches signatures) {
+    Set<Cid> authentic = new HashSet<>();
+    for (List<SignedBlock> part : parts) {
+      authentic.addAll(
+          BlockAuthenticator.authenticate(
+              part,
+              bufferedSignatures::isAuthenticated,
+              block -> findVerified(validated, document, block),
+              signatures::isValid));
+    }
+    return authentic;
   }
 
   private DeliveryResult resultOf(ValidatedDelivery validated, PeerId from) {

@@ -200,4 +200,11 @@ final class LogicalIndexes implements IndexStore {
       stored.scanDown(index, prefix, before, visitor);
     }
   }
+
+  @Override
+  public long count(String index, byte[] from, byte[] below) {
+    return DocumentTable.named(index).isPresent()
+        ? IndexStore.super.count(index, from, below)
+        : stored.count(index, from, below);
+  }
 }

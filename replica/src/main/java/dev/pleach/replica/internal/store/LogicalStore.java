@@ -57,6 +57,7 @@ public final class LogicalStore implements ForwardingStore {
   private final IdAliases aliases;
   private final SmallDocumentReader small;
   private final LogicalIndexes indexes;
+  private final ViewSizes viewSizes;
 
   /** The commit sequence number for which the cache is valid. */
   private long cachedSequence;
@@ -78,6 +79,7 @@ public final class LogicalStore implements ForwardingStore {
     this.innermost = unwrap(inner);
     this.createsSmallDocuments = createsSmallDocuments;
     IndexStore stored = inner.indexes();
+    this.viewSizes = new ViewSizes(stored);
     this.aliases = new IdAliases(stored);
     this.small = new SmallDocumentReader(stored, aliases, onUnreadableHeader);
     this.indexes = new LogicalIndexes(stored, small, aliases);
@@ -123,6 +125,10 @@ public final class LogicalStore implements ForwardingStore {
     small.cache().resizeFor(documents);
   }
 
+  public ViewSizes viewSizes() {
+    return viewSizes;
+  }
+
   Thresholds thresholds() {
     return thresholds;
   }
@@ -137,7 +143,7 @@ public final class LogicalStore implements ForwardingStore {
       return commit(batch, List.of());
     }
     boolean wasInDoubt = isInDoubt;
-    CommitResult result = inner.commit(batch);
+    CommitResult result = viewSizes.commit(inner, batch);
     if (wasInDoubt) {
       small.invalidate();
     }
@@ -194,7 +200,7 @@ public final class LogicalStore implements ForwardingStore {
 
   private CommitResult write(Batch translated) {
     try {
-      return inner.commit(translated);
+      return viewSizes.commit(inner, translated);
     } catch (RuntimeException e) {
       isInDoubt = true;
       small.invalidate();

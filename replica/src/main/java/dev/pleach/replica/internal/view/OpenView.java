@@ -12,7 +12,9 @@ import dev.pleach.replica.Position;
 import dev.pleach.replica.ViewFunction;
 import dev.pleach.replica.ViewOfView;
 import dev.pleach.replica.ViewRow;
+import dev.pleach.replica.internal.store.LogicalStore;
 import dev.pleach.replica.internal.store.StoreFormat;
+import dev.pleach.replica.internal.store.ViewSizes;
 import dev.pleach.replica.internal.view.ViewRecord.Stage;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -40,6 +42,7 @@ public final class OpenView {
   private final int version;
   private final ViewFunction function;
   private final IndexStore indexes;
+  private final ViewSizes sizes;
   private final Consumer<ViewTable> onCorruption;
   private int rebuilds;
   private volatile ViewTable table;
@@ -71,14 +74,15 @@ public final class OpenView {
       String name,
       int version,
       ViewFunction function,
-      IndexStore indexes,
+      LogicalStore store,
       int rebuilds,
       Consumer<ViewTable> onCorruption) {
     this.scope = scope;
     this.name = name;
     this.version = version;
     this.function = function;
-    this.indexes = indexes;
+    this.indexes = store.indexes();
+    this.sizes = store.viewSizes();
     this.rebuilds = rebuilds;
     this.onCorruption = onCorruption;
     this.table = new ViewTable(indexes, name, rebuilds);
@@ -87,6 +91,11 @@ public final class OpenView {
   /** Returns a future that completes once the view has caught up with its documents. */
   public CompletableFuture<OpenView> caughtUp() {
     return caughtUp;
+  }
+
+  /** Returns the number of rows. Thread-safe. */
+  public long size() {
+    return read(rows -> sizes.size(rows.keyPrefix()));
   }
 
   boolean isCurrent() {

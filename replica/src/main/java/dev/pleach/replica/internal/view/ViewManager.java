@@ -9,7 +9,6 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
-import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Changes;
@@ -27,6 +26,7 @@ import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.CommitSequence;
+import dev.pleach.replica.internal.store.LogicalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.view.ViewRecord.Stage;
 import java.util.ArrayList;
@@ -70,7 +70,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
   /** The number of rows that are deleted in one step. */
   private static final int DELETIONS_PER_STEP = 1_024;
 
-  private final Store store;
+  private final LogicalStore store;
   private final Scheduler scheduler;
   private final JobRunner jobs;
   private final Scopes scopes;
@@ -99,7 +99,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
    * @param reader returns the state of a document in the cheapest available way
    */
   public ViewManager(
-      Store store,
+      LogicalStore store,
       Scheduler scheduler,
       JobRunner jobs,
       Scopes scopes,
@@ -135,7 +135,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
             name,
             version,
             function,
-            store.indexes(),
+            store,
             before.map(ViewRecord::rebuilds).orElse(0),
             rows -> scheduler.run(() -> rebuildIfUsing(name, rows)));
     views.put(name, open);

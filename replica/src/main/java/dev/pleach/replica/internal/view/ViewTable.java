@@ -73,6 +73,39 @@ public final class ViewTable {
     return true;
   }
 
+  /** Visits rows like {@link View#scanRange}. Always returns true. */
+  public boolean scanRange(
+      byte[] from, byte[] below, boolean isDescending, Predicate<ViewRow> visitor) {
+    byte[] first = concat(name, escaped(from));
+    byte[] end = concat(name, escaped(below));
+    if (Backports.compareUnsigned(first, end) >= 0) {
+      return true;
+    }
+    byte[] prefix = Arrays.copyOf(first, Backports.mismatch(first, end));
+    if (isDescending) {
+      index.scanDown(
+          ROWS_TABLE,
+          prefix,
+          end,
+          (row, value) ->
+              Backports.compareUnsigned(row, first) >= 0 && visitor.test(read(row, value)));
+    } else {
+      index.scan(
+          ROWS_TABLE,
+          prefix,
+          first,
+          (row, value) ->
+              Backports.compareUnsigned(row, end) < 0 && visitor.test(read(row, value)));
+    }
+    return true;
+  }
+
+  public long count(byte[] from, byte[] below) {
+    return Backports.compareUnsigned(from, below) >= 0
+        ? 0
+        : index.count(ROWS_TABLE, concat(name, escaped(from)), concat(name, escaped(below)));
+  }
+
   /** Returns up to {@code max} rows after the given row, or from the first row if none is given. */
   List<ViewRow> rowsAfter(Optional<ViewRow> last, int max) {
     byte[] from =

@@ -28,7 +28,7 @@ final class DocCommands extends CommandGroup {
   private static final String COLLECTION = "collection";
   private static final String FILTER = "filter";
   private static final String PATH_HELP = "A field, such as a.b or list.0.";
-  private static final String COLLATION_HELP =
+  static final String COLLATION_HELP =
       "Compares strings by the rules of a language, such as de or sv. JSON adds options:"
           + " {\"locale\": \"en\", \"strength\": 2, \"numericOrdering\": true} ignores case, and"
           + " sorts 2 before 10. Default: compares code points.";
@@ -126,7 +126,7 @@ final class DocCommands extends CommandGroup {
     callWithIdHint("doc/find", arguments);
   }
 
-  private static ObjectNode withCollation(ObjectNode arguments, @Nullable String language) {
+  static ObjectNode withCollation(ObjectNode arguments, @Nullable String language) {
     if (language == null) {
       return arguments;
     }

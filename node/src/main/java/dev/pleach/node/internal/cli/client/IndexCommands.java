@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.node.internal.text.Json;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -31,9 +32,16 @@ final class IndexCommands extends CommandGroup {
   void create(
       @Parameters(paramLabel = "COLLECTION") String collection,
       @Parameters(paramLabel = "PATHS", split = ",", description = PATHS_HELP) List<String> paths,
-      @Option(names = "--text", description = TEXT_HELP) boolean isText) {
+      @Option(names = "--text", description = TEXT_HELP) boolean isText,
+      @Option(
+              names = "--collation",
+              paramLabel = "LANGUAGE",
+              description = DocCommands.COLLATION_HELP)
+          @Nullable String language) {
     client().stream(
-        "index/create", indexArguments(collection, paths, isText), IndexCommands::print);
+        "index/create",
+        DocCommands.withCollation(indexArguments(collection, paths, isText), language),
+        IndexCommands::print);
   }
 
   private static void print(JsonNode status) {
@@ -54,7 +62,14 @@ final class IndexCommands extends CommandGroup {
   void drop(
       @Parameters(paramLabel = "COLLECTION") String collection,
       @Parameters(paramLabel = "PATHS", split = ",", description = PATHS_HELP) List<String> paths,
-      @Option(names = "--text", description = TEXT_HELP) boolean isText) {
-    call("index/drop", indexArguments(collection, paths, isText));
+      @Option(names = "--text", description = TEXT_HELP) boolean isText,
+      @Option(
+              names = "--collation",
+              paramLabel = "LANGUAGE",
+              description = DocCommands.COLLATION_HELP)
+          @Nullable String language) {
+    call(
+        "index/drop",
+        DocCommands.withCollation(indexArguments(collection, paths, isText), language));
   }
 }

@@ -51,4 +51,26 @@ public final class CollationOrder implements Comparator<String> {
       params = {"collator", "left", "right"},
       script = "return collator.compare(left, right);")
   private static native int compare(JSObject collator, String left, String right);
+
+  public static String tagOf(Locale locale) {
+    return locale.getLanguage();
+  }
+
+  @SuppressWarnings("deprecation")
+  public static Locale localeOf(String tag) {
+    return new Locale(tag);
+  }
+
+  /**
+   * Always throws. A browser's collator has no sort keys, so pages have no indexes with a
+   * collation.
+   */
+  public byte[] keyOf(String text) {
+    throw new UnsupportedOperationException("an index in a page cannot have a collation");
+  }
+
+  /** Always throws, like {@link #keyOf}. */
+  public int fingerprint() {
+    return keyOf("").length;
+  }
 }

@@ -1,0 +1,125 @@
+package dev.pleach.docdb.internal.query;
+
+import dev.pleach.docdb.internal.expression.SortOrder;
+import dev.pleach.docdb.internal.value.KeyRanges;
+import dev.pleach.docdb.internal.value.OrderedKey;
+import dev.pleach.docdb.internal.value.PathKeys;
+import dev.pleach.docdb.internal.value.QueryOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A scan with the directions in which its key parts follow a sort.
+ *
+ * @param directions for each leading part, 1 for ascending, -1 for descending, or 0 if the part is
+ *     the same in all keys
+ * @param isComplete whether these parts determine the whole order; otherwise the documents that are
+ *     equal in these parts must be sorted
+ */
+record OrderedScan(IndexScan scan, List<Integer> directions, boolean isComplete) {
+  /** Returns a scan for a query that accepts any order. */
+  static OrderedScan unordered(IndexScan scan) {
+    return new OrderedScan(scan, List.of(), true);
+  }
+
+  /**
+   * Matches a scan with a sort. A list of values before the sorted paths becomes one scan for each
+   * value, up to {@code scansMax}, and the caller merges these scans.
+   */
+  static List<OrderedScan> of(IndexScan scan, SortOrder sort, int scansMax) {
+    OrderedScan whole = match(scan, sort);
+    int next = whole.directions.size();
+    if (whole.isComplete || next == scan.bounds().size()) {
+      return List.of(whole);
+    }
+    KeyRanges values = scan.bounds().get(next);
+    if (values.ranges().size() > scansMax || !values.hasOnlyPoints()) {
+      return List.of(whole);
+    }
+    List<OrderedScan> split = new ArrayList<>();
+    scan.split(next).forEach(one -> split.addAll(of(one, sort, scansMax / values.ranges().size())));
+    return split.get(0).isComplete || (split.get(0).hasOrder() && !whole.hasOrder())
+        ? split
+        : List.of(whole);
+  }
+
+  private static OrderedScan match(IndexScan scan, SortOrder sort) {
+    List<Integer> directions = new ArrayList<>();
+    for (SortOrder.Key key : sort.keys()) {
+      if (!matchKey(scan, key, sort.values(), directions)) {
+        return new OrderedScan(scan, directions, false);
+      }
+      if (key.path().equals(IndexSegment.ID) && sort.values().strings().isEmpty()) {
+        return new OrderedScan(scan, directions, true);
+      }
+    }
+    boolean isComplete =
+        matchKey(scan, new SortOrder.Key(IndexSegment.ID, true), QueryOrder.SIMPLE, directions);
+    return new OrderedScan(scan, directions, isComplete);
+  }
+
+  /** Appends the directions up to the part that sorts by a key. Returns false if no part does. */
+  private static boolean matchKey(
+      IndexScan scan, SortOrder.Key key, QueryOrder order, List<Integer> directions) {
+    IndexSegment segment = scan.segment();
+    int part = segment.paths().indexOf(key.path());
+    boolean isUsable =
+        part >= 0
+            && (segment.shapes().get(part) == PathKeys.Shape.MISSING
+                || (segment.shapes().get(part) == PathKeys.Shape.SINGLE
+                    && segment.orderOf(part).strings().equals(order.strings())));
+    if (isUsable
+        && scan.bounds().get(part).isPoint()
+        && !OrderedKey.isTruncated(scan.bounds().get(part).span().from())) {
+      return true;
+    }
+    while (directions.size() < segment.partCount()) {
+      if (isUsable && directions.size() == part) {
+        directions.add(key.isAscending() ? 1 : -1);
+        return true;
+      }
+      if (!scan.bounds().get(directions.size()).isPoint()) {
+        return false;
+      }
+      directions.add(0);
+    }
+    return false;
+  }
+
+  /** Returns true if the first results are known before the whole scan is read. */
+  boolean hasOrder() {
+    return isComplete || directions.contains(1) || directions.contains(-1);
+  }
+
+  /**
+   * Returns the direction in which a part is read. A part without a direction follows the previous
+   * part.
+   */
+  boolean isDescending(int part) {
+    for (int i = Math.min(part, directions.size() - 1); i >= 0; i--) {
+      if (directions.get(i) != 0) {
+        return directions.get(i) < 0;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns the start of a key that determines its position in the sort, or empty if no other
+   * document has this position.
+   */
+  Optional<byte[]> tiePrefix(byte[] key) {
+    int end = scan.segment().prefix().length;
+    for (int direction : directions) {
+      end = OrderedKey.endOfParts(key, end, 1);
+      if (direction != 0 && key[end - 1] != 0) {
+        return Optional.of(Arrays.copyOf(key, end)); // The part is truncated.
+      }
+    }
+    return isComplete && end == key.length
+        ? Optional.empty()
+        : Optional.of(Arrays.copyOf(key, end));
+  }
+}
