@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentName;
@@ -15,8 +16,8 @@ import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.subscription.EncodedFilter;
 import dev.pleach.docdb.internal.update.PositionalResolver;
+import dev.pleach.docdb.internal.update.UpdateAction;
 import dev.pleach.docdb.internal.update.UpdateStep;
-import dev.pleach.docdb.internal.update.UpdateTarget;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.QueryOrder;
@@ -164,13 +165,14 @@ public final class ApiBridge {
     return new Update(steps);
   }
 
-  public static void apply(
+  public static UpdateAction evaluate(
       Update update,
-      UpdateTarget document,
+      DocumentSnapshot snapshot,
+      Document document,
       boolean isInsert,
       PositionalResolver positions,
       Instant time) {
-    update.apply(document, isInsert, positions, time);
+    return update.evaluate(snapshot, document, isInsert, positions, time);
   }
 
   public static List<StageDefinition> stages(Update update) {

@@ -112,7 +112,7 @@ public final class Pleach implements AutoCloseable {
     listenerExecutor = Tasks.newWorker(tracker, "pleach-events");
     try {
       replica = openReplica(tracker, thresholds);
-      executor = new EngineInvoker(replica.scheduler(), tracker);
+      executor = new EngineInvoker(replica.scheduler(), tracker, options.ticker());
       chunkSets = openChunkSets(replica, executor);
       attachments = new Attachments(replica, executor, chunkSets, options.entropy());
       attachmentPrefetcher =

@@ -368,34 +368,40 @@ public final class Update implements UpdateLike {
    * paths or the current date.
    */
   void apply(DocumentEditor editor, DocumentSnapshot snapshot, Document original) {
-    apply(
-        new UpdateTarget(editor, snapshot, original.toValue()),
-        false,
-        PositionalResolver.NONE,
-        Instant.EPOCH);
+    evaluate(snapshot, original, false, PositionalResolver.NONE, Instant.EPOCH)
+        .apply(new UpdateTarget(editor, snapshot, original.toValue()));
   }
 
   /**
-   * Creates the ops of this update for a document.
+   * Evaluates the conditions of this update on a document, and returns the action that creates the
+   * ops at the root.
    *
-   * @param isInsert whether the document is being inserted, in which case its initial fields have
-   *     already been written
+   * @param isInsert whether the document is being inserted, in which case its initial fields must
+   *     be written before the action runs
    */
-  void apply(UpdateTarget document, boolean isInsert, PositionalResolver positions, Instant time) {
+  UpdateAction evaluate(
+      DocumentSnapshot snapshot,
+      Document document,
+      boolean isInsert,
+      PositionalResolver positions,
+      Instant time) {
+    Value root = document.toValue();
     List<ResolvedAction> resolvedActions = new ArrayList<>();
     for (UpdateStep step : steps) {
       if (isInsert || !step.isForInsertOnly()) {
-        document
-            .resolve(step.path(), positions)
-            .forEach(
-                path ->
-                    resolvedActions.add(new ResolvedAction(path, step.action().withTime(time))));
+        for (FieldPath path : positions.resolve(step.path(), snapshot, root)) {
+          UpdateAction action =
+              step.action()
+                  .withTime(time)
+                  .evaluate(() -> UpdateTarget.valueAt(path, snapshot, root));
+          resolvedActions.add(new ResolvedAction(path, action));
+        }
       }
     }
     if (hasPositions()) {
       requireDisjoint(resolvedActions.stream().map(ResolvedAction::path).toList());
     }
-    resolvedActions.forEach(one -> one.action().apply(document.at(one.path())));
+    return target -> resolvedActions.forEach(one -> one.action().apply(target.at(one.path())));
   }
 
   private boolean hasPositions() {

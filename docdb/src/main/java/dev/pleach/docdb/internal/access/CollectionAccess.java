@@ -67,6 +67,11 @@ public interface CollectionAccess {
    */
   CompletionStage<List<Cid>> editMany(List<DocumentEdit> edits);
 
+  /** Keeps a transaction from committing until a write that may take several requests has ended. */
+  default <T> CompletionStage<T> trackWrite(CompletionStage<T> write) {
+    return write;
+  }
+
   /** Groups all writes of a call into one step for the undo managers. */
   <T> CompletionStage<T> asOneUndoStep(Supplier<CompletionStage<T>> call);
 

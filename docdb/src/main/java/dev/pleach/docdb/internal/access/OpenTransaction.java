@@ -72,6 +72,11 @@ public final class OpenTransaction {
             });
   }
 
+  <T> CompletionStage<T> trackWrite(CompletionStage<T> write) {
+    pendingWrites.incrementAndGet();
+    return write.whenComplete((result, failure) -> pendingWrites.decrementAndGet());
+  }
+
   UndoRecording recording() {
     return recording;
   }

@@ -199,4 +199,9 @@ final class TransactionalAccess implements CollectionAccess {
   public void afterEnd(Runnable action) {
     transaction.afterEnd(isCommitted -> action.run());
   }
+
+  @Override
+  public <T> CompletionStage<T> trackWrite(CompletionStage<T> write) {
+    return transaction.trackWrite(write);
+  }
 }

@@ -21,6 +21,7 @@ import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.watch.CollectionObservers;
 import dev.pleach.docdb.internal.write.CollectionWriter;
+import dev.pleach.docdb.internal.write.DocumentLocks;
 import dev.pleach.docdb.internal.write.UpdateRunner;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.WallClock;
@@ -49,6 +50,7 @@ public final class LocalCollection {
   private final CollectionObservers observers;
   private final OrderedIdGenerator orderedIds;
   private final DirectAccess access;
+  private final DocumentLocks locks = new DocumentLocks();
 
   LocalCollection(
       CollectionScope scope,
@@ -110,7 +112,8 @@ public final class LocalCollection {
   }
 
   public CollectionWriter writer(CollectionAccess target) {
-    return new CollectionWriter(scope, target, indexes, schema, entropy, orderedIds::takeIfFresh);
+    return new CollectionWriter(
+        scope, target, indexes, schema, entropy, orderedIds::takeIfFresh, executor, locks);
   }
 
   public UpdateRunner updates(CollectionWriter writer) {

@@ -1,7 +1,9 @@
 package dev.pleach.docdb.internal.executor;
 
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.Ticker;
 import dev.pleach.replica.ReplicaClosedException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class EngineInvoker {
   private final Scheduler scheduler;
   private final TrackingScheduler tracker;
+  private final EvaluationBudget budget;
+  private final EvaluationWorkers workers;
   private volatile boolean closed;
 
   /** Has a value while the thread is inside {@link #runWrite}. */
@@ -31,9 +35,30 @@ public final class EngineInvoker {
    * @param tracker the scheduler that underlies the replica's scheduler, and that therefore sees
    *     the tasks of both the replica and this executor
    */
-  public EngineInvoker(Scheduler scheduler, TrackingScheduler tracker) {
+  public EngineInvoker(Scheduler scheduler, TrackingScheduler tracker, Ticker ticker) {
     this.scheduler = scheduler;
     this.tracker = tracker;
+    this.budget = new EvaluationBudget(ticker, tracker::tasksStarted);
+    this.workers = new EvaluationWorkers(this, tracker, ticker);
+  }
+
+  public EvaluationBudget budget() {
+    return budget;
+  }
+
+  public EvaluationWorkers workers() {
+    return workers;
+  }
+
+  /**
+   * Runs a search without side effects on the calling thread. On the engine thread, a search that
+   * exceeds the budget is repeated on a worker.
+   */
+  public <T> CompletionStage<T> search(Supplier<T> search) {
+    Optional<T> found = isOnEngineThread() ? budget.tryEvaluate(search) : Optional.of(search.get());
+    return found.isPresent()
+        ? CompletableFuture.completedFuture(found.get())
+        : workers.evaluate(search);
   }
 
   /** Runs a task on the engine thread. If the task throws, the result fails with that exception. */
@@ -158,6 +183,12 @@ public final class EngineInvoker {
    */
   private void requireOpen(CompletableFuture<?> result) {
     if (closed && !result.isDone()) {
+      throw new ReplicaClosedException();
+    }
+  }
+
+  void requireNotClosed() {
+    if (closed) {
       throw new ReplicaClosedException();
     }
   }

@@ -4,6 +4,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.docdb.internal.text.Words;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.PathValues;
@@ -28,6 +29,7 @@ public record WordSearch(List<Term> required, List<Term> excluded, List<FieldPat
    */
   public record Term(List<String> words, boolean isPrefix) {
     boolean occursIn(List<List<String>> texts) {
+      QueryCancellation.check();
       for (List<String> text : texts) {
         for (int at = 0; at + words.size() <= text.size(); at++) {
           if (occursAt(text, at)) {
@@ -95,6 +97,7 @@ public record WordSearch(List<Term> required, List<Term> excluded, List<FieldPat
     if (required.isEmpty()) {
       return false;
     }
+    QueryCancellation.check();
     List<List<String>> texts = tokenizeStrings(root, paths);
     return required.stream().allMatch(term -> term.occursIn(texts))
         && excluded.stream().noneMatch(term -> term.occursIn(texts));

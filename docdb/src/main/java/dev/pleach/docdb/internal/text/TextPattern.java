@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.text;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.re2j.Pattern;
 import dev.pleach.re2j.PatternSyntaxException;
 import java.util.ArrayList;
@@ -144,6 +145,7 @@ public final class TextPattern {
   }
 
   private static Pattern compile(String path, String pattern, int flags) {
+    QueryCancellation.check();
     try {
       return Pattern.compile(pattern, flags);
     } catch (PatternSyntaxException e) {

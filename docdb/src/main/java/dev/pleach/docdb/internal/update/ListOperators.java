@@ -6,6 +6,7 @@ import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.filter.FilterParser;
 import dev.pleach.docdb.internal.filter.OperandValidator;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.QueryOrder;
@@ -13,9 +14,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Implements the update operators for lists. */
 final class ListOperators {
@@ -112,25 +115,38 @@ final class ListOperators {
 
   static UpdateAction pull(Value operand) {
     Predicate<Value> test = FilterParser.elementTest(operand, QueryContext.UNBOUND);
-    return target -> removeAll(target, "$pull", test);
+    return new Removal("$pull", test);
   }
 
   static UpdateAction pullAll(Value operand) {
     TreeSet<Value> values = new TreeSet<>(DocumentOrder.INSTANCE);
     values.addAll(FilterParser.list("$pullAll", OperandValidator.requireElement(operand)));
-    return target -> removeAll(target, "$pullAll", values::contains);
+    return new Removal("$pullAll", values::contains);
   }
 
-  /**
-   * Removes the matching elements from the end of the list backwards, so that earlier indexes stay
-   * valid.
-   */
-  private static void removeAll(UpdateTarget target, String operator, Predicate<Value> test) {
-    List<Value> values = target.list(operator);
-    for (int i = values.size() - 1; i >= 0; i--) {
-      if (test.test(values.get(i))) {
-        target.remove(i, 1);
+  /** Removes the matching elements of a list. */
+  private record Removal(String operator, Predicate<Value> test) implements UpdateAction {
+    @Override
+    public void apply(UpdateTarget target) {
+      evaluate(target::current).apply(target);
+    }
+
+    @Override
+    public UpdateAction evaluate(Supplier<Optional<Value>> current) {
+      List<Integer> indexes = new ArrayList<>();
+      if (current.get().orElse(Value.NULL) instanceof Value.ListValue list) {
+        // Removing from the end keeps the earlier indexes valid.
+        for (int i = list.values().size() - 1; i >= 0; i--) {
+          QueryCancellation.check();
+          if (test.test(list.values().get(i))) {
+            indexes.add(i);
+          }
+        }
       }
+      return target -> {
+        target.list(operator); // Throws if the value is not a list.
+        indexes.forEach(index -> target.remove(index, 1));
+      };
     }
   }
 

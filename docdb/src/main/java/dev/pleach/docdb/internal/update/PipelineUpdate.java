@@ -11,8 +11,10 @@ import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.value.FieldPath;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 
@@ -36,13 +38,13 @@ public record PipelineUpdate(List<StageExecutor.Transform> stages) {
   }
 
   /**
-   * Creates the ops for one document.
+   * Runs the pipeline on one document, and returns the action that writes the differences to the
+   * root.
    *
    * @param withUnknownFields receives a document and its replacement, and restores the fields that
    *     belong to a later version of the schema
    */
-  public void apply(
-      UpdateTarget root, Document current, BinaryOperator<Document> withUnknownFields) {
+  public UpdateAction evaluate(Document current, BinaryOperator<Document> withUnknownFields) {
     Row row = Row.of(current.toValue());
     for (StageExecutor.Transform stage : stages) {
       row = stage.function().apply(row);
@@ -57,13 +59,20 @@ public record PipelineUpdate(List<StageExecutor.Transform> stages) {
     Set<String> names = new TreeSet<>(current.fields().keySet());
     names.addAll(result.fields().keySet());
     names.remove(Document.ID);
+    Map<String, Optional<Value>> changed = new TreeMap<>();
     for (String name : names) {
       Optional<Value> before = FieldPath.child(current.toValue(), name);
       Optional<Value> after = FieldPath.child(result.toValue(), name);
       if (!before.equals(after)) {
         after.ifPresent(value -> DocumentLimits.requireDocument(Document.of(name, value)));
-        DocumentPatch.apply(root.child(name), before, after, before);
+        changed.put(name, after);
       }
     }
+    return root ->
+        changed.forEach(
+            (name, after) -> {
+              UpdateTarget field = root.child(name);
+              DocumentPatch.apply(field, field.current(), after, field.current());
+            });
   }
 }

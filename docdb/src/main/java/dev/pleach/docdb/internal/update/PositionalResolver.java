@@ -8,6 +8,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.internal.filter.Condition;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.JsonText;
 import java.util.ArrayList;
@@ -89,7 +90,7 @@ public final class PositionalResolver {
   /**
    * Expands a path with positional operators into the concrete paths that it matches in a document.
    */
-  List<FieldPath> resolve(FieldPath path, DocumentSnapshot snapshot, Value document) {
+  public List<FieldPath> resolve(FieldPath path, DocumentSnapshot snapshot, Value document) {
     if (!path.hasPositions()) {
       return List.of(path);
     }
@@ -97,6 +98,7 @@ public final class PositionalResolver {
     for (String part : path.parts()) {
       List<List<String>> next = new ArrayList<>();
       for (List<String> prefix : prefixes) {
+        QueryCancellation.check();
         if (!FieldPath.isPosition(part)) {
           next.add(append(prefix, part));
         } else {

@@ -36,11 +36,6 @@ public final class UpdateTarget {
     this(editor, snapshot, document, new FieldPath(List.of()));
   }
 
-  /** Expands a path of an update into the concrete paths that it matches. */
-  public List<FieldPath> resolve(FieldPath updated, PositionalResolver positions) {
-    return positions.resolve(updated, snapshot, document);
-  }
-
   /**
    * Creates a target for a path.
    *
@@ -57,14 +52,21 @@ public final class UpdateTarget {
   }
 
   public Optional<Value> current() {
-    return isInTree() ? snapshot.get(path) : field.valueIn(document);
+    return isInTree(path, snapshot) ? snapshot.get(path) : field.valueIn(document);
+  }
+
+  /** Returns the same value as {@link #current} of a target for the path. Thread-safe. */
+  public static Optional<Value> valueAt(
+      FieldPath field, DocumentSnapshot snapshot, Value document) {
+    Path path = new Path(field.parts());
+    return isInTree(path, snapshot) ? snapshot.get(path) : field.valueIn(document);
   }
 
   /**
    * Returns true if the path leads into a tree, where the next part of the path is a node id and
    * not an index.
    */
-  private boolean isInTree() {
+  private static boolean isInTree(Path path, DocumentSnapshot snapshot) {
     boolean isInTree = false;
     for (int i = 1; i < path.steps().size() && !isInTree; i++) {
       Path ancestor = new Path(path.steps().subList(0, i));

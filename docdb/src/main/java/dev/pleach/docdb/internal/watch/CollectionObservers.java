@@ -240,7 +240,7 @@ public final class CollectionObservers implements DocumentListener {
   /** Starts a watch between two commits. */
   public CompletionStage<Watch> watch(Filter filter, WatchStart start, ChangeListener listener) {
     scope.requireOpen();
-    Watcher watcher = new Watcher(filter, listener, events);
+    Watcher watcher = new Watcher(filter, listener, events, executor.budget());
     CompletionStage<Observation> started =
         start == WatchStart.EXISTING
             ? observeAll(watcher::changed)
@@ -271,7 +271,15 @@ public final class CollectionObservers implements DocumentListener {
     scope.requireOpen();
     LiveResult live =
         new LiveResult(
-            scope.name(), this, replica.scheduler(), events, filter, query, window, listener);
+            scope.name(),
+            this,
+            replica.scheduler(),
+            executor.budget(),
+            events,
+            filter,
+            query,
+            window,
+            listener);
     live.start();
     return live;
   }

@@ -8,6 +8,7 @@ import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.ResultChange;
 import dev.pleach.docdb.ResultListener;
 import dev.pleach.docdb.Watch;
+import dev.pleach.docdb.internal.executor.EvaluationBudget;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.value.Counts;
 import dev.pleach.port.Scheduler;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * engine thread only collects the new states of changed documents. The engine thread hands these
  * changes over in a separate task, which runs between two commits, and only after the listener has
  * processed the previous changes. A transaction is therefore delivered atomically, and a slow
- * listener receives many commits in one call. Queries and sorting run on the listener thread.
+ * listener receives many commits in one call. Queries, sorting and expensive filters run on the
+ * listener thread.
  */
 final class LiveResult implements Watch {
   private static final Logger LOG = LoggerFactory.getLogger(LiveResult.class);
@@ -37,6 +39,7 @@ final class LiveResult implements Watch {
   private final String collection;
   private final CollectionObservers observers;
   private final Scheduler engine;
+  private final EvaluationBudget budget;
   private final Executor events;
   private final Filter filter;
   private final LongFunction<List<Document>> query;
@@ -47,6 +50,7 @@ final class LiveResult implements Watch {
   // Used only on the engine thread.
   private Map<Value, Optional<Document>> pendingChanges = new HashMap<>();
   private boolean isDelivering = true;
+  private boolean hasUnfilteredChanges;
 
   // Used only on the listener thread.
   private final ResultWindow window;
@@ -56,6 +60,7 @@ final class LiveResult implements Watch {
       String collection,
       CollectionObservers observers,
       Scheduler engine,
+      EvaluationBudget budget,
       Executor events,
       Filter filter,
       LongFunction<List<Document>> query,
@@ -64,6 +69,7 @@ final class LiveResult implements Watch {
     this.collection = collection;
     this.observers = observers;
     this.engine = engine;
+    this.budget = budget;
     this.events = events;
     this.filter = filter;
     this.query = query;
@@ -115,14 +121,24 @@ final class LiveResult implements Watch {
   // ---- On the engine thread
 
   private void recordChange(Value id, Optional<Document> before, Optional<Document> after) {
-    Optional<Document> current = after.filter(filter::matches);
-    if (current.isPresent() || before.filter(filter::matches).isPresent()) {
+    Optional<Document> current = after.filter(this::mayMatch);
+    if (current.isPresent() || before.filter(this::mayMatch).isPresent()) {
       pendingChanges.put(id, current);
       if (!isDelivering) {
         isDelivering = true;
         engine.run(this::deliverPending);
       }
     }
+  }
+
+  /** Returns true also if the budget ends. The listener thread then filters the pending changes. */
+  private boolean mayMatch(Document document) {
+    Optional<Boolean> matches =
+        hasUnfilteredChanges
+            ? Optional.empty()
+            : budget.tryEvaluate(() -> filter.matches(document));
+    hasUnfilteredChanges = matches.isEmpty();
+    return matches.orElse(true);
   }
 
   private void deliverPending() {
@@ -139,7 +155,15 @@ final class LiveResult implements Watch {
   private void handOver(Consumer<Map<Value, Optional<Document>>> consumer) {
     Map<Value, Optional<Document>> changes = pendingChanges;
     pendingChanges = new HashMap<>();
-    onListenerThread(() -> consumer.accept(changes));
+    boolean needsFilter = hasUnfilteredChanges;
+    hasUnfilteredChanges = false;
+    onListenerThread(
+        () -> {
+          if (needsFilter) {
+            changes.replaceAll((id, state) -> state.filter(filter::matches));
+          }
+          consumer.accept(changes);
+        });
   }
 
   private void onListenerThread(Runnable work) {

@@ -6,6 +6,7 @@ import dev.pleach.docdb.ChangeListener;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.executor.EvaluationBudget;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -31,12 +32,18 @@ final class Watcher {
   private final Filter filter;
   private final ChangeListener listener;
   private final Executor events;
+  private final EvaluationBudget budget;
   private ArrayDeque<ChangeEvent> queue = new ArrayDeque<>();
   private int mergeThreshold = EVENTS_MAX;
   private boolean draining;
+
+  /** True if the queue may contain events that the engine thread had no time to filter. */
+  private volatile boolean hasUnfilteredEvents;
+
   private volatile boolean closed;
 
-  Watcher(Filter filter, ChangeListener listener, Executor events) {
+  Watcher(Filter filter, ChangeListener listener, Executor events, EvaluationBudget budget) {
+    this.budget = budget;
     this.filter = filter;
     this.listener = listener;
     this.events = events;
@@ -44,8 +51,18 @@ final class Watcher {
 
   /** Queues an event for a changed document, if the change is visible through the filter. */
   void changed(Value id, Optional<Document> before, Optional<Document> after, boolean isLocal) {
-    ChangeEvents.of(id, before.filter(this::matches), after.filter(this::matches), isLocal)
-        .ifPresent(this::add);
+    Optional<Optional<ChangeEvent>> filtered =
+        hasUnfilteredEvents
+            ? Optional.empty()
+            : budget.tryEvaluate(() -> filter(id, before, after, isLocal));
+    filtered
+        .orElseGet(() -> ChangeEvents.of(id, before, after, isLocal))
+        .ifPresent(event -> add(event, filtered.isEmpty()));
+  }
+
+  private Optional<ChangeEvent> filter(
+      Value id, Optional<Document> before, Optional<Document> after, boolean isLocal) {
+    return ChangeEvents.of(id, before.filter(this::matches), after.filter(this::matches), isLocal);
   }
 
   /** A listener cannot receive a failure, so an expression that fails does not match. */
@@ -64,11 +81,14 @@ final class Watcher {
     closed = true;
   }
 
-  private synchronized void add(ChangeEvent event) {
+  private synchronized void add(ChangeEvent event, boolean isUnfiltered) {
     if (closed) {
       return;
     }
     queue.add(event);
+    if (isUnfiltered) {
+      hasUnfilteredEvents = true;
+    }
     if (queue.size() > mergeThreshold) {
       queue = mergeByDocument(queue);
       mergeThreshold = Math.max(EVENTS_MAX, 2 * queue.size());
@@ -100,12 +120,21 @@ final class Watcher {
   private synchronized @Nullable ChangeEvent next() {
     ChangeEvent event = closed ? null : queue.poll();
     draining = event != null;
+    if (!draining) {
+      hasUnfilteredEvents = false;
+    }
     return event;
   }
 
   private void notifyListener(ChangeEvent event) {
     try {
-      listener.changed(event);
+      if (hasUnfilteredEvents) {
+        filter(event.id(), event.before(), event.after(), event.isLocal())
+            .filter(any -> !closed)
+            .ifPresent(listener::changed);
+      } else {
+        listener.changed(event);
+      }
     } catch (RuntimeException e) {
       LOG.error("a change listener failed", e); // Omits the document, which may be confidential.
     }

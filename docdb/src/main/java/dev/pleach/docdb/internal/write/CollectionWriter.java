@@ -19,6 +19,7 @@ import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.UpdateResult;
 import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.access.CommitLimit;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.query.CollectionIndexes;
@@ -32,7 +33,6 @@ import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.PathValues;
-import dev.pleach.docdb.internal.value.TypedValue;
 import dev.pleach.port.Entropy;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.EditResult;
@@ -55,8 +55,9 @@ import java.util.stream.Stream;
 
 /**
  * Translates the write calls of a collection into edits. The documents to edit are looked up in the
- * view on the caller's thread. The filter is evaluated again on the engine thread, within the edit,
- * so that a concurrent write can neither interleave nor be overwritten unnoticed. Thread-safe.
+ * view on the caller's thread. The filter is evaluated again on the state that the edit changes
+ * (see {@link DeferrableWrite}), so that a concurrent write can neither interleave nor be
+ * overwritten unnoticed. Thread-safe.
  */
 public final class CollectionWriter {
   private final CollectionScope scope;
@@ -66,6 +67,8 @@ public final class CollectionWriter {
   private final Entropy entropy;
   private final Predicate<Value> isFreshId;
   private final Optional<WriteLease> lease;
+  private final EngineInvoker engine;
+  private final DocumentLocks locks;
 
   /**
    * Creates a writer.
@@ -78,7 +81,11 @@ public final class CollectionWriter {
       CollectionIndexes indexes,
       CollectionSchema schema,
       Entropy entropy,
-      Predicate<Value> isFreshId) {
+      Predicate<Value> isFreshId,
+      EngineInvoker engine,
+      DocumentLocks locks) {
+    this.engine = engine;
+    this.locks = locks;
     this.isFreshId = isFreshId;
     this.lease = Optional.empty();
     this.scope = scope;
@@ -89,6 +96,8 @@ public final class CollectionWriter {
   }
 
   private CollectionWriter(CollectionWriter base, PartialSync.Lease lease) {
+    this.engine = base.engine;
+    this.locks = base.locks;
     this.scope = base.scope;
     this.access = base.access;
     this.indexes = base.indexes;
@@ -159,6 +168,14 @@ public final class CollectionWriter {
     void apply(DocumentEditor editor, DocumentSnapshot state, Document current);
 
     /**
+     * Evaluates the filters and expressions of this change, and returns a change that only creates
+     * the ops for the same state. Has no side effects, and may run on any thread.
+     */
+    default Change evaluate(DocumentSnapshot state, Document current) {
+      return this;
+    }
+
+    /**
      * Returns the keys of the fields that the change sets or removes, or empty if the change
      * depends on current values.
      */
@@ -217,7 +234,7 @@ public final class CollectionWriter {
   private CompletionStage<InsertManyResult> insertLocally(
       List<Document> documents, Change writeDocument) {
     List<Value> ids = new ArrayList<>(documents.size());
-    InsertBatches<DocumentEdit> batches = new InsertBatches<>();
+    InsertBatches<TwoPhaseEdit> batches = new InsertBatches<>();
     Set<Value> seenIds = new HashSet<>();
     for (Document document : documents) {
       Value id = document.id().map(DocumentIds::require).orElseGet(this::newId);
@@ -256,8 +273,8 @@ public final class CollectionWriter {
   /** Inserts a document unless it already exists. In both cases, the document exists afterwards. */
   public CompletionStage<List<EditResult>> insertIfAbsent(Document document) {
     Value id = document.id().orElseThrow();
-    DocumentEdit edit =
-        editOf(
+    TwoPhaseEdit edit =
+        TwoPhaseEdit.withoutEvaluation(
             id,
             (editor, state) -> {
               if (!state.exists()) {
@@ -267,21 +284,12 @@ public final class CollectionWriter {
     return commit(List.of(edit));
   }
 
-  /**
-   * Returns an edit that treats typed values, such as dates, as atomic. These values are stored as
-   * maps, but two concurrently written values must never be mixed.
-   */
-  private DocumentEdit editOf(Value id, DocumentEdit.Edit edit) {
-    return access.newEdit(
-        id, (editor, state) -> edit.apply(editor.treatAsScalar(TypedValue::isTyped), state));
-  }
-
   private Value newId() {
     return DocumentIds.generate(scope.idPrefix(), entropy);
   }
 
-  private DocumentEdit insertion(Value id, Document document, Change writeDocument) {
-    return editOf(
+  private TwoPhaseEdit insertion(Value id, Document document, Change writeDocument) {
+    return TwoPhaseEdit.withoutEvaluation(
         id,
         (editor, state) -> {
           if (state.exists()) {
@@ -301,19 +309,25 @@ public final class CollectionWriter {
   }
 
   private CompletionStage<SingleResult> changeOneLocally(Filter filter, Sort sort, Change change) {
-    Optional<Value> id = access.firstId(indexes.bind(filter), sort);
-    if (id.isEmpty()) {
-      return CompletableFuture.completedFuture(SingleResult.NO_MATCH);
-    }
+    return engine
+        .search(() -> access.firstId(indexes.bind(filter), sort))
+        .thenCompose(
+            id ->
+                id.isEmpty()
+                    ? CompletableFuture.completedFuture(SingleResult.NO_MATCH)
+                    : changeFound(id.get(), filter, sort, change));
+  }
+
+  private CompletionStage<SingleResult> changeFound(
+      Value id, Filter filter, Sort sort, Change change) {
     Outcome outcome = new Outcome(true);
-    return commit(List.of(edit(id.get(), filter, change, outcome)))
+    // If the document no longer matches, the search is repeated.
+    return commit(List.of(edit(id, filter, change, outcome)))
         .thenCompose(
             done ->
                 outcome.matched
-                    ? CompletableFuture.completedFuture(
-                        toResult(id.get(), change, outcome, done.get(0)))
-                    : changeOneLocally(
-                        filter, sort, change)); // The document no longer matches, so search again.
+                    ? CompletableFuture.completedFuture(toResult(id, change, outcome, done.get(0)))
+                    : changeOneLocally(filter, sort, change));
   }
 
   private SingleResult toResult(Value id, Change change, Outcome outcome, EditResult done) {
@@ -333,9 +347,15 @@ public final class CollectionWriter {
 
   private CompletionStage<UpdateResult> changeAllLocally(Filter unboundFilter, Change change) {
     Filter filter = indexes.bind(unboundFilter);
-    List<DocumentEdit> edits = new ArrayList<>();
+    return engine
+        .search(() -> access.ids(filter))
+        .thenCompose(ids -> changeAllFound(ids, filter, change));
+  }
+
+  private CompletionStage<UpdateResult> changeAllFound(
+      List<Value> ids, Filter filter, Change change) {
+    List<TwoPhaseEdit> edits = new ArrayList<>();
     List<Outcome> outcomes = new ArrayList<>();
-    List<Value> ids = access.ids(filter);
     CommitLimit.requireWithinLimit(ids.size(), 1);
     for (Value id : ids) {
       Outcome outcome = new Outcome(false);
@@ -367,7 +387,7 @@ public final class CollectionWriter {
 
   private CompletionStage<List<SingleResult>> changeEachLocally(List<Target> targets) {
     List<Outcome> outcomes = targets.stream().map(target -> new Outcome(true)).toList();
-    List<DocumentEdit> edits = new ArrayList<>();
+    List<TwoPhaseEdit> edits = new ArrayList<>();
     for (int i = 0; i < targets.size(); i++) {
       Target target = targets.get(i);
       edits.add(edit(target.id(), target.filter(), target.change(), outcomes.get(i)));
@@ -388,24 +408,21 @@ public final class CollectionWriter {
                     .toList());
   }
 
-  private DocumentEdit edit(Value id, Filter filter, Change change, Outcome outcome) {
+  private TwoPhaseEdit edit(Value id, Filter filter, Change change, Outcome outcome) {
     lease.ifPresent(one -> one.requireApplicable(id, filter, change));
-    Target target = new Target(id, indexes.bind(filter), change);
-    return editOf(id, (editor, state) -> changeIfMatched(editor, state, target, outcome));
-  }
-
-  private static void changeIfMatched(
-      DocumentEditor editor, DocumentSnapshot state, Target target, Outcome outcome) {
-    outcome.reset();
-    if (!state.exists()) {
-      return;
-    }
-    Document current = DocumentIdMapper.materialize(target.id(), state);
-    if (target.filter().matches(current)) {
-      outcome.match(current);
-      change(editor, state, current, target.id(), target.change());
-      outcome.modified = !editor.isEmpty();
-    }
+    Filter bound = indexes.bind(filter);
+    return new TwoPhaseEdit(
+        id,
+        (state, current) ->
+            current.filter(bound::matches).map(found -> change.evaluate(state, found)),
+        (editor, state, current, evaluated) -> {
+          outcome.reset();
+          if (evaluated.isPresent()) {
+            outcome.match(current.orElseThrow());
+            change(editor, state, current.orElseThrow(), id, evaluated.get());
+            outcome.modified = !editor.isEmpty();
+          }
+        });
   }
 
   /**
@@ -523,27 +540,27 @@ public final class CollectionWriter {
     Value id = base.id().map(DocumentIds::require).orElseGet(this::newId);
     Document full = base.with(Document.ID, id);
     DocumentLimits.requireDocument(full);
-    lease.ifPresent(one -> one.requireApplicable(id, filter, change));
     boolean isUpdate = lacksContent(id);
     Outcome outcome = new Outcome(true);
-    DocumentEdit edit =
-        editOf(
+    TwoPhaseEdit update = edit(id, filter, change, outcome);
+    Change ifAbsent = isUpdate && !(change instanceof Overwrite) ? change : onInsert;
+    TwoPhaseEdit edit =
+        new TwoPhaseEdit(
             id,
-            (editor, state) -> {
+            (state, current) ->
+                state.exists()
+                    ? update.evaluator().evaluate(state, current)
+                    : Optional.of(ifAbsent.evaluate(state, full)),
+            (editor, state, current, evaluated) -> {
               if (state.exists()) {
-                changeIfMatched(
-                    editor, state, new Target(id, indexes.bind(filter), change), outcome);
+                update.applier().apply(editor, state, current, evaluated);
                 if (!outcome.matched) {
                   throw ApiBridge.newDuplicateIdException(scope.name(), id);
                 }
                 return;
               }
               write(editor, full);
-              apply(
-                  isUpdate && !(change instanceof Overwrite) ? change : onInsert,
-                  editor,
-                  state,
-                  full);
+              apply(evaluated.orElseThrow(), editor, state, full);
               outcome.matched = isUpdate;
               outcome.modified = isUpdate;
             });
@@ -561,23 +578,33 @@ public final class CollectionWriter {
                         done.get(0).commits()));
   }
 
-  private CompletionStage<List<EditResult>> commit(List<DocumentEdit> edits) {
+  private CompletionStage<List<EditResult>> commit(List<TwoPhaseEdit> edits) {
     return commit(edits, access::edit);
   }
 
-  private CompletionStage<List<Cid>> commitMany(List<DocumentEdit> edits) {
+  private CompletionStage<List<Cid>> commitMany(List<TwoPhaseEdit> edits) {
     return commit(edits, access::editMany);
   }
 
   private <R> CompletionStage<List<R>> commit(
-      List<DocumentEdit> edits, Function<List<DocumentEdit>, CompletionStage<List<R>>> write) {
+      List<TwoPhaseEdit> edits, Function<List<DocumentEdit>, CompletionStage<List<R>>> write) {
     scope.requireOpen(); // Throws if the collection was evicted or dropped.
     if (edits.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
     }
 
-    return write
-        .apply(schema.validated(edits))
+    DeferrableWrite<List<R>> deferrable =
+        new DeferrableWrite<>(
+            engine,
+            locks,
+            access,
+            edits,
+            attempt -> {
+              scope.requireOpen();
+              return write.apply(schema.validated(attempt));
+            });
+    return access
+        .trackWrite(deferrable.run())
         .exceptionally(
             failure -> {
               throw translateFailure(Tasks.unwrapped(failure));

@@ -10,6 +10,7 @@ import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.update.PipelineUpdate;
 import dev.pleach.docdb.internal.update.PositionalResolver;
+import dev.pleach.docdb.internal.update.UpdateAction;
 import dev.pleach.docdb.internal.update.UpdateStep;
 import dev.pleach.docdb.internal.update.UpdateTarget;
 import dev.pleach.port.WallClock;
@@ -23,6 +24,7 @@ public final class UpdateCall implements CollectionWriter.Change {
   private final Update update;
   private final PositionalResolver positions;
   private final Instant time;
+  private final boolean isInsert;
   private final PipelineUpdate pipeline;
   private final BinaryOperator<Document> withUnknownFields;
 
@@ -39,24 +41,36 @@ public final class UpdateCall implements CollectionWriter.Change {
     this.time = Instant.ofEpochMilli(clock.millis());
     this.pipeline =
         PipelineUpdate.bind(ApiBridge.stages(update), QueryContext.at(time.toEpochMilli()));
+    this.isInsert = false;
+  }
+
+  private UpdateCall(UpdateCall base) {
+    this.withUnknownFields = base.withUnknownFields;
+    this.update = base.update;
+    this.positions = base.positions;
+    this.time = base.time;
+    this.pipeline = base.pipeline;
+    this.isInsert = true;
   }
 
   @Override
   public void apply(DocumentEditor editor, DocumentSnapshot state, Document document) {
-    createOps(new UpdateTarget(editor, state, document.toValue()), document, false);
+    evaluate(state, document).apply(editor, state, document);
   }
 
-  /** Applies the update like {@link #apply}, but to a document that is being inserted. */
-  void applyToNew(DocumentEditor editor, DocumentSnapshot state, Document document) {
-    createOps(new UpdateTarget(editor, state, document.toValue()), document, true);
+  @Override
+  public CollectionWriter.Change evaluate(DocumentSnapshot state, Document document) {
+    UpdateAction action =
+        pipeline.stages().isEmpty()
+            ? ApiBridge.evaluate(update, state, document, isInsert, positions, time)
+            : pipeline.evaluate(document, withUnknownFields);
+    return (editor, snapshot, current) ->
+        action.apply(new UpdateTarget(editor, snapshot, current.toValue()));
   }
 
-  private void createOps(UpdateTarget root, Document document, boolean isInsert) {
-    if (pipeline.stages().isEmpty()) {
-      ApiBridge.apply(update, root, isInsert, positions, time);
-    } else {
-      pipeline.apply(root, document, withUnknownFields);
-    }
+  /** Returns this update for a document that is being inserted. */
+  UpdateCall forInsert() {
+    return new UpdateCall(this);
   }
 
   @Override

@@ -69,7 +69,7 @@ public final class UpdateRunner {
 
   private static CompletionStage<CollectionWriter.SingleResult> upsert(
       CollectionWriter local, Filter filter, UpdateCall call) {
-    return local.upsert(filter, Upsert.fields(filter), call, call::applyToNew);
+    return local.upsert(filter, Upsert.fields(filter), call, call.forInsert());
   }
 
   public CompletionStage<CollectionWriter.SingleResult> replace(

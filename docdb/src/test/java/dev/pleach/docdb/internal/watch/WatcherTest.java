@@ -8,6 +8,7 @@ import dev.pleach.docdb.ChangeEvent;
 import dev.pleach.docdb.ChangeListener;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.internal.executor.EvaluationBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Tests how {@link Watcher} filters, coalesces and delivers change events. */
 class WatcherTest {
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+  private final EvaluationBudget budget = new EvaluationBudget(() -> 0, () -> 0);
   private final List<ChangeEvent> received = new ArrayList<>();
 
   private static Optional<Document> doc(int id, int n) {
@@ -33,7 +35,7 @@ class WatcherTest {
 
   @Test
   void changed_slowListener_receivesCoalescedEventsInBoundedMemory() {
-    Watcher watcher = new Watcher(Filter.all(), received::add, tasks::add);
+    Watcher watcher = new Watcher(Filter.all(), received::add, tasks::add, budget);
     Map<Value, Document> result = new LinkedHashMap<>();
     int documents = 10;
     for (int n = 0; n < 1_000; n++) {
@@ -65,7 +67,7 @@ class WatcherTest {
 
   @Test
   void changed_documentStopsMatchingFilter_reportsRemoval() {
-    Watcher watcher = new Watcher(Filter.parse(json("{'n':1}")), received::add, tasks::add);
+    Watcher watcher = new Watcher(Filter.parse(json("{'n':1}")), received::add, tasks::add, budget);
     watcher.changed(Value.of(1L), Optional.empty(), doc(1, 2), true);
     watcher.changed(Value.of(1L), doc(1, 2), doc(1, 1), true);
     watcher.changed(Value.of(1L), doc(1, 1), doc(1, 3), true);
@@ -77,7 +79,7 @@ class WatcherTest {
 
   @Test
   void close_discardsQueuedAndLaterEvents() {
-    Watcher watcher = new Watcher(Filter.all(), received::add, tasks::add);
+    Watcher watcher = new Watcher(Filter.all(), received::add, tasks::add, budget);
     watcher.changed(Value.of(1L), Optional.empty(), doc(1, 1), true);
     watcher.close();
     watcher.changed(Value.of(2L), Optional.empty(), doc(2, 1), true);
@@ -92,7 +94,7 @@ class WatcherTest {
           received.add(event);
           throw new IllegalStateException("on purpose");
         };
-    Watcher watcher = new Watcher(Filter.all(), failingListener, tasks::add);
+    Watcher watcher = new Watcher(Filter.all(), failingListener, tasks::add, budget);
     watcher.changed(Value.of(1L), Optional.empty(), doc(1, 1), true);
     watcher.changed(Value.of(2L), Optional.empty(), doc(2, 1), true);
     runTasks();
