@@ -455,7 +455,7 @@ export interface UndoManager {
 
 /** Whether all requested documents have arrived. docs/how-to/subscriptions.md describes the other values. */
 export type Coverage = 'complete' | 'syncing' | 'offline' | 'unknown_collection' | 'too_many_documents' |
-  'peer_cannot_filter' | 'peer_too_old' | 'peer_incomplete'
+  'filter_too_expensive' | 'peer_cannot_filter' | 'peer_too_old' | 'peer_incomplete'
 
 /** Selects the documents of a collection that this device stores. Timeouts are in ms, by default 30,000. */
 export interface Subscriptions<T = any> {

@@ -12,6 +12,11 @@ public enum Coverage {
   /** The peer has refused a filter that matches too many documents for the peer's memory. */
   TOO_MANY_DOCUMENTS,
   /**
+   * The peer has refused filters that need more than a second of its processor time for one
+   * document.
+   */
+  FILTER_TOO_EXPENSIVE,
+  /**
    * The peer has sent only the documents that were requested by id. The peer is a relay that cannot
    * read the documents, or does not know an operator of a filter.
    */

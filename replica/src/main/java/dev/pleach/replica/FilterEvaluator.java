@@ -4,9 +4,11 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -19,16 +21,49 @@ import java.util.concurrent.CompletionStage;
 public interface FilterEvaluator {
   /** A filter that was added to an evaluator. Instances are compared by identity. */
   interface CompiledFilter {
+    /** Tests a document, or throws {@link UndecidedException}. */
     boolean matches(DocumentId document, DocumentSnapshot state);
 
     /**
      * Searches the stored documents. Each element is the result of examining one document, and is
      * empty if the document does not match. The iterator throws if the search cannot be completed.
+     * After an {@link UndecidedException}, the search can continue with the next document.
      */
     Iterator<Optional<DocumentId>> search();
 
     /** Removes this filter from its evaluator. */
     void remove();
+  }
+
+  /**
+   * Thrown if the current task has no time to test a document. {@link #matchAsync} gives the
+   * result.
+   */
+  final class UndecidedException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final transient DocumentId document;
+
+    /** Creates an exception without a stack trace. */
+    public UndecidedException(DocumentId document) {
+      super(null, null, false, false);
+      this.document = document;
+    }
+
+    /** Returns the document that was not tested. */
+    public DocumentId document() {
+      return document;
+    }
+  }
+
+  /** Thrown if filters exceed their time limit even on a worker thread. */
+  final class TooExpensiveException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    /** Creates an exception whose message states the limit. */
+    public TooExpensiveException(Duration limit) {
+      super("the filters need more than " + limit.toMillis() + " ms of processor time");
+    }
   }
 
   /** Opens evaluators. */
@@ -40,7 +75,28 @@ public interface FilterEvaluator {
   /** Adds an untrusted filter, or returns empty if the filter is invalid. */
   Optional<CompiledFilter> add(Value.ByteString filter);
 
-  /** Returns the added filters that match a document, if possible without testing each filter. */
+  /**
+   * Adds a filter like {@link #add}, but compiles an expensive filter on a worker thread. Completes
+   * on the engine thread unless the replica is closed, and may fail with {@link
+   * TooExpensiveException}.
+   */
+  default CompletionStage<Optional<CompiledFilter>> addAsync(Value.ByteString filter) {
+    return CompletableFuture.completedFuture(add(filter));
+  }
+
+  /**
+   * Finds the filters that match a document on a worker thread. Completes like {@link #addAsync}.
+   */
+  default CompletionStage<List<CompiledFilter>> matchAsync(
+      List<CompiledFilter> filters, DocumentId document, DocumentSnapshot state) {
+    return CompletableFuture.completedFuture(
+        filters.stream().filter(one -> one.matches(document, state)).toList());
+  }
+
+  /**
+   * Returns the added filters that match a document or are undecided, if possible without testing
+   * each filter.
+   */
   List<CompiledFilter> matching(DocumentId document, DocumentSnapshot state);
 
   /** Returns false if the initial sync of the scope has not finished. */

@@ -644,6 +644,7 @@ public final class Catalogue {
                                             open.scope(),
                                             open.indexes(),
                                             replica,
+                                            executor,
                                             () -> !isIncomplete(name),
                                             onClose))))
                 .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));

@@ -9,22 +9,34 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.replica.FilterEvaluator;
 import dev.pleach.replica.Replica;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Evaluates filters on an open collection. Must be used only on the engine thread. */
 public final class CollectionEvaluator implements FilterEvaluator {
+  /**
+   * The processor time for compiling one filter, and for testing one document with all filters of a
+   * peer.
+   */
+  private static final Duration TIME_LIMIT = Duration.ofSeconds(1);
+
   private final CollectionScope scope;
   private final CollectionIndexes indexes;
   private final Replica replica;
+  private final EngineInvoker engine;
   private final BooleanSupplier hasAllDocuments;
   private final Runnable onClose;
   private final FilterIndex<Compiled> filters = new FilterIndex<>();
@@ -33,24 +45,71 @@ public final class CollectionEvaluator implements FilterEvaluator {
       CollectionScope scope,
       CollectionIndexes indexes,
       Replica replica,
+      EngineInvoker engine,
       BooleanSupplier hasAllDocuments,
       Runnable onClose) {
     this.scope = scope;
     this.indexes = indexes;
     this.replica = replica;
+    this.engine = engine;
     this.hasAllDocuments = hasAllDocuments;
     this.onClose = onClose;
   }
 
   @Override
   public Optional<CompiledFilter> add(Value.ByteString filter) {
+    return parse(filter).map(this::register);
+  }
+
+  @Override
+  public CompletionStage<Optional<CompiledFilter>> addAsync(Value.ByteString filter) {
+    Optional<Optional<Filter>> parsed = withinBudget(() -> parse(filter));
+    return (parsed.isPresent()
+            ? CompletableFuture.completedFuture(parsed.get())
+            : onWorker(() -> parse(filter)))
+        .thenApply(valid -> valid.map(this::register));
+  }
+
+  private static Optional<Filter> parse(Value.ByteString filter) {
     try {
-      Compiled compiled = new Compiled(EncodedFilter.parse(filter));
-      filters.add(ApiBridge.condition(compiled.filter), compiled);
-      return Optional.of(compiled);
+      return Optional.of(EncodedFilter.parse(filter));
     } catch (InvalidQueryException | InvalidDocumentException e) {
       return Optional.empty();
     }
+  }
+
+  private CompiledFilter register(Filter filter) {
+    Compiled compiled = new Compiled(filter);
+    filters.add(ApiBridge.condition(filter), compiled);
+    return compiled;
+  }
+
+  /**
+   * Starts no evaluation after the end of the budget, because peers also choose the number of
+   * filters.
+   */
+  private <T> Optional<T> withinBudget(Supplier<T> evaluation) {
+    return engine.budget().isExhausted()
+        ? Optional.empty()
+        : engine.budget().tryEvaluate(evaluation);
+  }
+
+  private <T> CompletionStage<T> onWorker(Supplier<T> evaluation) {
+    return engine
+        .workers()
+        .evaluateForPeer(TIME_LIMIT, evaluation)
+        .thenApply(result -> result.orElseThrow(() -> new TooExpensiveException(TIME_LIMIT)));
+  }
+
+  @Override
+  public CompletionStage<List<CompiledFilter>> matchAsync(
+      List<CompiledFilter> tested, DocumentId id, DocumentSnapshot state) {
+    Optional<Document> document = materialize(id, state);
+    return onWorker(
+        () ->
+            tested.stream()
+                .filter(one -> document.filter(((Compiled) one)::test).isPresent())
+                .toList());
   }
 
   @Override
@@ -60,7 +119,7 @@ public final class CollectionEvaluator implements FilterEvaluator {
         .ifPresent(
             document ->
                 filters.candidates(document.toValue()).stream()
-                    .filter(one -> one.test(document))
+                    .filter(one -> withinBudget(() -> one.test(document)).orElse(true))
                     .forEach(found::add));
     return found;
   }
@@ -102,7 +161,11 @@ public final class CollectionEvaluator implements FilterEvaluator {
 
     @Override
     public boolean matches(DocumentId id, DocumentSnapshot state) {
-      return materialize(id, state).filter(this::test).isPresent();
+      return materialize(id, state).filter(document -> testNow(document, () -> id)).isPresent();
+    }
+
+    private boolean testNow(Document document, Supplier<DocumentId> id) {
+      return withinBudget(() -> test(document)).orElseThrow(() -> new UndecidedException(id.get()));
     }
 
     @Override
@@ -122,10 +185,10 @@ public final class CollectionEvaluator implements FilterEvaluator {
 
         @Override
         public Optional<DocumentId> next() {
-          return Optional.of(candidates.next())
-              .filter(Compiled.this::test)
-              .flatMap(Document::id)
-              .map(id -> scope.idMapper().currentName(id).documentId());
+          Document document = candidates.next();
+          Supplier<DocumentId> id =
+              () -> scope.idMapper().currentName(document.id().orElseThrow()).documentId();
+          return testNow(document, id) ? Optional.of(id.get()) : Optional.empty();
         }
       };
     }

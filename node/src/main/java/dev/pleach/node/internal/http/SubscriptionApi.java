@@ -132,6 +132,8 @@ final class SubscriptionApi {
     return switch (coverage) {
       case COMPLETE, SYNCING -> "wait longer, or add an index on the peer";
       case TOO_MANY_DOCUMENTS -> "narrow the filter, or give the peer a larger heap";
+      case FILTER_TOO_EXPENSIVE ->
+          "simplify the expressions and regular expressions of the filters";
       case PEER_CANNOT_FILTER ->
           "subscribe to ids, or connect to a peer that may read the collection";
       case PEER_TOO_OLD -> "upgrade the peer";

@@ -60,6 +60,9 @@ final class DocumentEvictor {
   /** The hidden documents that this device may want again. */
   private final Set<DocumentId> possiblyWanted = new LinkedHashSet<>();
 
+  /** The hidden documents that a worker is testing. */
+  private final Set<DocumentId> undecidedHidden = new HashSet<>();
+
   /** The documents that are not subscribed to, but are in use. */
   private final Set<DocumentId> postponed = new LinkedHashSet<>();
 
@@ -77,6 +80,7 @@ final class DocumentEvictor {
   private CompletableFuture<Void> asking = CompletableFuture.completedFuture(null);
   private Optional<Scheduler.Cancellation> retry = Optional.empty();
   private long retrySeconds = 1;
+  private long decisions;
   private boolean isClosed;
 
   DocumentEvictor(
@@ -106,7 +110,16 @@ final class DocumentEvictor {
             () -> {
               revealJob.start();
               job.start();
-            });
+            },
+            this::onDecided);
+  }
+
+  private void onDecided(DocumentId document) {
+    decisions++;
+    check(List.of(document));
+    if (undecidedHidden.remove(document)) {
+      onRevealed.run();
+    }
   }
 
   LocalFilters filters() {
@@ -157,31 +170,44 @@ final class DocumentEvictor {
 
   /** Returns true while a wanted document may still be hidden. */
   boolean isRevealing() {
-    return !possiblyWanted.isEmpty();
+    return !possiblyWanted.isEmpty() || !undecidedHidden.isEmpty();
   }
 
   void checkHidden(Collection<DocumentId> documents) {
     possiblyWanted.addAll(documents);
-    if (isRevealing()) {
+    if (!possiblyWanted.isEmpty()) {
       revealJob.start();
     }
   }
 
   private boolean revealPage() {
-    if (isClosed || !isRevealing() || !filters.compile()) {
+    if (isClosed || possiblyWanted.isEmpty() || !filters.compile()) {
       return false;
     }
     List<DocumentId> page = possiblyWanted.stream().limit(DOCUMENTS_PER_STEP).toList();
-    discarder.reveal(page.stream().filter(one -> isKept(one) || filters.isRequested(one)).toList());
+    discarder.reveal(
+        page.stream()
+            .filter(one -> isKept(one) || filters.isRequested(one))
+            .filter(one -> !filters.isUndecided(one))
+            .toList());
+    page.stream().filter(filters::isUndecided).forEach(undecidedHidden::add);
     page.forEach(possiblyWanted::remove);
     onRevealed.run();
-    return isRevealing();
+    return !possiblyWanted.isEmpty();
   }
 
   // ---- finding unwanted documents
 
   /** Evicts without the delay. The result never fails, because the background job tries again. */
   CompletionStage<Void> evictNow() {
+    long before = decisions;
+    return evictDecided()
+        .thenCompose(done -> filters.whenAllDecided())
+        .thenCompose(
+            done -> decisions == before ? CompletableFuture.completedFuture(null) : evictNow());
+  }
+
+  private CompletionStage<Void> evictDecided() {
     CompletableFuture<Void> result = new CompletableFuture<>();
     var unused =
         filters

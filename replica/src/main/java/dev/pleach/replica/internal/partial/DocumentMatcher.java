@@ -4,18 +4,18 @@ import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.Value;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.FilterEvaluator;
+import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -73,24 +73,23 @@ final class DocumentMatcher {
     }
   }
 
-  /**
-   * Tests whether an interest selects a document. A filter that is not compiled selects nothing.
-   */
-  boolean matches(
-      Interest interest,
-      Map<Value.ByteString, FilterEvaluator.CompiledFilter> compiled,
-      DocumentId document) {
-    if (interest.isAll() || interest.idPrefixes().contains(document.prefix64())) {
-      return true;
-    }
-    return !interest.filters().isEmpty()
-        && read(document)
-            .filter(
-                state ->
-                    interest.filters().stream()
-                        .map(compiled::get)
-                        .anyMatch(filter -> filter != null && filter.matches(document, state)))
-            .isPresent();
+  void runLater(Runnable task) {
+    scheduler.run(task);
+  }
+
+  /** Passes the outcome of an evaluator's call to an action, unless the replica is closed. */
+  <T> void whenEvaluated(
+      CompletionStage<T> call, Consumer<T> onResult, Consumer<Throwable> onFailure) {
+    var unused =
+        call.thenAccept(onResult)
+            .exceptionally(
+                failure -> {
+                  Throwable cause = Optional.ofNullable(failure.getCause()).orElse(failure);
+                  if (!(cause instanceof ReplicaClosedException)) {
+                    onFailure.accept(cause);
+                  }
+                  return null;
+                });
   }
 
   /** Returns the purged document if a document is a purge record. A record follows its target. */

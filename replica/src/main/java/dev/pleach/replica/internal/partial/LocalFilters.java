@@ -12,26 +12,38 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * Evaluates the subscriptions and requests of one partial scope on its local documents. Must be
  * used only on the engine thread.
  */
-final class LocalFilters {
+final class LocalFilters implements InterestMatcher.Owner {
+  private static final int RESULTS_MAX = 16_384;
+
   private final ScopeId id;
   private final LimitedScope scope;
   private final DocumentMatcher matcher;
   private final Runnable onOpened;
+  private final Consumer<DocumentId> onDecided;
+  private final InterestMatcher interests;
   private final Map<Value.ByteString, FilterEvaluator.CompiledFilter> compiled = new HashMap<>();
   private Optional<FilterEvaluator> evaluator = Optional.empty();
   private CompletableFuture<Void> opening = CompletableFuture.completedFuture(null);
   private boolean isClosed;
 
-  LocalFilters(ScopeId id, LimitedScope scope, DocumentMatcher matcher, Runnable onOpened) {
+  LocalFilters(
+      ScopeId id,
+      LimitedScope scope,
+      DocumentMatcher matcher,
+      Runnable onOpened,
+      Consumer<DocumentId> onDecided) {
     this.id = id;
     this.scope = scope;
     this.matcher = matcher;
     this.onOpened = onOpened;
+    this.onDecided = onDecided;
+    this.interests = new InterestMatcher(matcher, compiled, RESULTS_MAX, this);
   }
 
   /** Must precede each use. Returns false if a filter cannot be evaluated now. */
@@ -52,22 +64,50 @@ final class LocalFilters {
     return compiled.size() == filters.size();
   }
 
+  /** Returns true also for an undecided document, which is passed to {@code onDecided} later. */
   boolean isSubscribed(DocumentId document) {
     return scope.fetched().contains(document)
-        || matcher.matches(scope.stored(), compiled, document);
+        || interests.matches(scope.stored(), document).orElse(true);
   }
 
   boolean isRequested(DocumentId document) {
-    return matcher.matches(scope.wanted(), compiled, document);
+    return interests.matches(scope.wanted(), document).orElse(true);
+  }
+
+  boolean isUndecided(DocumentId document) {
+    return interests.isQueued(document);
+  }
+
+  CompletionStage<Void> whenAllDecided() {
+    return interests.whenIdle();
+  }
+
+  @Override
+  public FilterEvaluator evaluator() {
+    return evaluator.orElseThrow();
+  }
+
+  @Override
+  public void onDecided(DocumentId document) {
+    onDecided.accept(document);
+  }
+
+  @Override
+  public void onFailure(DocumentId document, Throwable cause) {
+    onDecided.accept(document);
   }
 
   /** Tests a state during its commit. Returns true if the filters cannot be evaluated now. */
   boolean mayWant(DocumentId document, DocumentSnapshot state) {
-    return evaluator.isEmpty()
-        || !compile()
-        || scope.fetched().contains(document)
-        || scope.wanted().idPrefixes().contains(document.prefix64())
-        || compiled.values().stream().anyMatch(filter -> filter.matches(document, state));
+    try {
+      return evaluator.isEmpty()
+          || !compile()
+          || scope.fetched().contains(document)
+          || scope.wanted().idPrefixes().contains(document.prefix64())
+          || compiled.values().stream().anyMatch(filter -> filter.matches(document, state));
+    } catch (FilterEvaluator.UndecidedException e) {
+      return true;
+    }
   }
 
   /** Completes when the evaluator is open, or cannot be opened now. */
@@ -91,6 +131,7 @@ final class LocalFilters {
 
   void close() {
     isClosed = true;
+    interests.clear();
     evaluator.ifPresent(FilterEvaluator::close);
   }
 }

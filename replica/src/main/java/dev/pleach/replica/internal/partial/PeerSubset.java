@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,12 +28,16 @@ import org.slf4j.LoggerFactory;
  * wants the document, or when the document stops matching a peer filter. Must be used only on the
  * engine thread.
  */
-final class PeerSubset extends SubsetView {
+final class PeerSubset extends SubsetView implements InterestMatcher.Owner {
   private static final Logger LOG = LoggerFactory.getLogger(PeerSubset.class);
   private static final int DOCUMENTS_PER_STEP = 256;
 
+  /** If more changed documents are undecided, a new search finds the documents instead. */
+  private static final int UNDECIDED_MAX = 1_024;
+
   private final ServedScope scope;
   private final DocumentMatcher matcher;
+  private final InterestMatcher filters;
   private final SessionChannel channel;
   private final Runnable onReady;
 
@@ -44,6 +49,9 @@ final class PeerSubset extends SubsetView {
 
   /** The documents outside a peer filter, which are listed only because the peer lists them. */
   private final Set<DocumentId> outsidePeerFilter = new HashSet<>();
+
+  /** The listed documents whose change is not yet tested with the peer filters. */
+  private final Set<DocumentId> undecidedChanges = new HashSet<>();
 
   private final Set<Long> idPrefixes = new HashSet<>();
   private final Map<Value.ByteString, FilterEvaluator.CompiledFilter> compiled =
@@ -59,7 +67,16 @@ final class PeerSubset extends SubsetView {
   private final Deque<DocumentId> fetched = new ArrayDeque<>();
 
   private Optional<Coverage> failure = Optional.empty();
-  private boolean needsCompilation;
+
+  /**
+   * The failure of the last searches that have ended, which is reported until the next searches
+   * end.
+   */
+  private Optional<Coverage> previousFailure = Optional.empty();
+
+  private final Set<Value.ByteString> uncompiled = new LinkedHashSet<>();
+  private boolean isCompiling;
+  private boolean needsNewSearches;
   private boolean isReady;
   private boolean wasReady;
 
@@ -72,6 +89,7 @@ final class PeerSubset extends SubsetView {
     super(scope.whole());
     this.scope = scope;
     this.matcher = matcher;
+    this.filters = new InterestMatcher(matcher, compiled, UNDECIDED_MAX, this);
     this.channel = channel;
     this.onReady = onReady;
   }
@@ -101,18 +119,23 @@ final class PeerSubset extends SubsetView {
     return failure.isPresent();
   }
 
-  void setPeerFilters(List<Interest> filters) {
-    peerFilters = filters;
+  /** Returns true if the same interests would fail again. */
+  boolean exceedsLimit() {
+    return status() == Coverage.TOO_MANY_DOCUMENTS || status() == Coverage.FILTER_TOO_EXPENSIVE;
   }
 
-  private boolean isOutsidePeerFilter(DocumentId document) {
+  void setPeerFilters(List<Interest> next) {
+    peerFilters = next;
+  }
+
+  private boolean isOutsidePeerFilter(DocumentId document, boolean ifUndecided) {
     return !peerFilters.isEmpty()
         && matcher.purgeTarget(document).isEmpty()
         && peerFilters.stream()
             .anyMatch(
                 filter ->
                     compiled.keySet().containsAll(filter.filters())
-                        && !matcher.matches(filter, compiled, document));
+                        && !filters.matches(filter, document).orElse(!ifUndecided));
   }
 
   /**
@@ -121,16 +144,21 @@ final class PeerSubset extends SubsetView {
    */
   boolean applyPeerFilters(DocumentId document) {
     boolean wasOutside = outsidePeerFilter.remove(document);
-    if (!isOutsidePeerFilter(document)) {
-      return true;
+    boolean isOutside = isOutsidePeerFilter(document, wasOutside);
+    if (isOutside) {
+      excludeWithPurgeRecords(document);
     }
-    excludeOne(document);
-    matcher.purgeRecords(id(), document).forEach(this::excludeOne);
-    return !wasOutside;
+    if (!peerFilters.isEmpty() && filters.isQueued(document)) {
+      undecidedChanges.add(document);
+      schedule();
+    }
+    return !(isOutside && wasOutside);
   }
 
   Coverage status() {
-    return failure.orElse(scope.hasAllDocuments() ? Coverage.COMPLETE : Coverage.PEER_INCOMPLETE);
+    return failure
+        .or(() -> previousFailure)
+        .orElse(scope.hasAllDocuments() ? Coverage.COMPLETE : Coverage.PEER_INCOMPLETE);
   }
 
   /** Replaces the interests, and starts the searches for the filters and ids that are new. */
@@ -151,7 +179,9 @@ final class PeerSubset extends SubsetView {
     removeFilters(
         filter -> next.stream().noneMatch(interest -> interest.filters().contains(filter)));
     failure = Optional.empty();
-    needsCompilation = true;
+    uncompiled.clear();
+    next.forEach(interest -> uncompiled.addAll(interest.filters()));
+    uncompiled.removeAll(compiled.keySet());
     schedule();
   }
 
@@ -173,26 +203,35 @@ final class PeerSubset extends SubsetView {
     }
   }
 
-  /** Continues the searches, and returns true if work remains. */
+  /**
+   * Continues the searches, and returns true if another step must follow. The worker's results
+   * schedule further steps.
+   */
   boolean step() {
     try {
-      if (needsCompilation) {
-        needsCompilation = false;
-        interests.forEach(interest -> interest.filters().forEach(this::compile));
+      while (!uncompiled.isEmpty() && !isCompiling) {
+        compile(uncompiled.iterator().next());
       }
-      for (int i = 0; i < DOCUMENTS_PER_STEP && isSearching(); i++) {
+      if (needsNewSearches && searches.isEmpty() && !isWaitingForWorker()) {
+        needsNewSearches = false;
+        compiled.forEach((bytes, filter) -> searches.put(bytes, filter.search()));
+      }
+      for (int i = 0; i < DOCUMENTS_PER_STEP && canSearch(); i++) {
         searchNext();
       }
+    } catch (FilterEvaluator.UndecidedException e) {
+      filters.enqueue(e.document());
     } catch (RuntimeException e) {
-      LOG.warn("the subscriptions of {} cannot be served now: {}", channel.peer(), e.toString());
-      fail(Coverage.PEER_CANNOT_FILTER);
+      fail(e);
     }
-    if (isSearching()) {
-      return true;
-    }
-    while (!fetched.isEmpty()) {
+    while (!fetched.isEmpty() && (isWaitingForWorker() || !isSearching())) {
       channel.pushDocument(id(), fetched.remove());
     }
+    if (isWaitingForWorker() || isSearching() || needsNewSearches) {
+      return canSearch() || !isWaitingForWorker();
+    }
+    previousFailure = failure;
+
     isReady = true;
     wasReady = true;
     onReady.run();
@@ -200,14 +239,117 @@ final class PeerSubset extends SubsetView {
   }
 
   private void compile(Value.ByteString filter) {
-    if (!compiled.containsKey(filter)) {
-      Optional<FilterEvaluator.CompiledFilter> added = scope.addFilter(filter, this);
-      if (added.isPresent()) {
-        compiled.put(filter, added.get());
-        searches.put(filter, added.get().search());
-      } else {
-        failure = Optional.of(Coverage.PEER_CANNOT_FILTER);
-      }
+    Optional<FilterEvaluator> evaluator = scope.evaluator();
+    isCompiling = true;
+    matcher.whenEvaluated(
+        CompletableFuture.completedFuture(filter)
+            .thenCompose(
+                bytes ->
+                    evaluator
+                        .map(open -> open.addAsync(bytes))
+                        .orElse(CompletableFuture.completedFuture(Optional.empty()))),
+        added -> {
+          isCompiling = false;
+          if (evaluator.equals(scope.evaluator()) && uncompiled.contains(filter)) {
+            onCompiled(filter, added);
+          } else {
+            added.ifPresent(FilterEvaluator.CompiledFilter::remove);
+          }
+          resume();
+        },
+        cause -> {
+          isCompiling = false;
+          if (uncompiled.contains(filter)) {
+            fail(cause);
+          }
+          resume();
+        });
+  }
+
+  private void onCompiled(Value.ByteString filter, Optional<FilterEvaluator.CompiledFilter> added) {
+    if (added.isPresent()) {
+      scope.addFilter(added.get(), this);
+      compiled.put(filter, added.get());
+      searches.put(filter, added.get().search());
+    } else {
+      failure = Optional.of(Coverage.PEER_CANNOT_FILTER);
+    }
+    uncompiled.remove(filter);
+  }
+
+  private boolean isWaitingForWorker() {
+    return isCompiling || filters.queueSize() > 0;
+  }
+
+  /** Ids do not wait for the worker, because a write of the peer may wait for their documents. */
+  private boolean canSearch() {
+    return !unsearchedIds.isEmpty()
+        || (!searches.isEmpty() && !isCompiling && filters.queueSize() < DOCUMENTS_PER_STEP);
+  }
+
+  /** Schedules a step if the searches have not ended and the subset is open. */
+  private void resume() {
+    if (!isReady && scope.subsetOf(channel.peer()).equals(Optional.of(this))) {
+      scope.schedule(this);
+    }
+  }
+
+  @Override
+  public FilterEvaluator evaluator() {
+    return scope.evaluator().orElseThrow();
+  }
+
+  @Override
+  public void onDecided(DocumentId document) {
+    boolean hasChanged =
+        filters.isQueued(document)
+            ? undecidedChanges.contains(document)
+            : undecidedChanges.remove(document);
+    if (!contains(document)) {
+      includeIfWanted(document);
+    } else if (!isOutsidePeerFilter(document, false)) {
+      outsidePeerFilter.remove(document);
+    } else if (hasChanged) {
+      excludeWithPurgeRecords(document);
+    } else {
+      outsidePeerFilter.add(document);
+    }
+    resume();
+  }
+
+  @Override
+  public void onFailure(DocumentId document, Throwable cause) {
+    fail(cause);
+  }
+
+  /**
+   * Adds and pushes a changed document if the peer wants the document. The subset is not ready
+   * while the document is undecided.
+   */
+  void offer(DocumentId document) {
+    if (contains(document)) {
+      return;
+    }
+    if (filters.queueSize() >= UNDECIDED_MAX
+        && !idPrefixes.contains(document.prefix64())
+        && matcher.purgeTarget(document).isEmpty()) {
+      needsNewSearches = true;
+    } else {
+      includeIfWanted(document);
+    }
+    if (needsNewSearches || filters.isQueued(document)) {
+      schedule();
+    }
+  }
+
+  private void includeIfWanted(DocumentId document) {
+    if (!isWanted(document, false)) {
+      return;
+    }
+    if (scope.isFull()) {
+      fail(Coverage.TOO_MANY_DOCUMENTS);
+    } else {
+      include(document).forEach(one -> channel.pushDocument(id(), one));
     }
   }
 
@@ -237,18 +379,29 @@ final class PeerSubset extends SubsetView {
     }
   }
 
+  private void fail(Throwable cause) {
+    LOG.warn("the subscriptions of {} cannot be served now: {}", channel.peer(), cause.toString());
+    fail(
+        cause instanceof FilterEvaluator.TooExpensiveException
+            ? Coverage.FILTER_TOO_EXPENSIVE
+            : Coverage.PEER_CANNOT_FILTER);
+  }
+
   /** Stops serving new documents until the peer asks again, and tells the peer the reason. */
   void fail(Coverage reason) {
     List<Interest> current = interests;
     clear();
     interests = current;
-    needsCompilation = false;
+
     failure = Optional.of(reason);
   }
 
   /** Removes all interests and documents. Comparisons add the peer's documents again. */
   void clear() {
     select(List.of());
+    filters.clear();
+    undecidedChanges.clear();
+    needsNewSearches = false;
     ids().forEach(this::excludeOne);
   }
 
@@ -261,7 +414,7 @@ final class PeerSubset extends SubsetView {
     added.add(document);
     added.removeIf(one -> scope.stateOf(one).filter(this::put).isEmpty());
     added.forEach(one -> scope.onIncluded(one, this));
-    if (added.contains(document) && isOutsidePeerFilter(document)) {
+    if (added.contains(document) && isOutsidePeerFilter(document, false)) {
       outsidePeerFilter.add(document);
     }
     return added;
@@ -274,14 +427,19 @@ final class PeerSubset extends SubsetView {
     }
   }
 
+  /** Returns true also for an undecided document, because a needless transfer loses nothing. */
   boolean isWanted(DocumentId document) {
+    return isWanted(document, !outsidePeerFilter.contains(document));
+  }
+
+  private boolean isWanted(DocumentId document, boolean ifUndecided) {
     return matcher
         .purgeTarget(document)
         .map(this::contains)
         .orElseGet(
             () ->
                 interests.stream()
-                    .allMatch(interest -> matcher.matches(interest, compiled, document)));
+                    .allMatch(interest -> filters.matches(interest, document).orElse(ifUndecided)));
   }
 
   @Override
@@ -298,8 +456,12 @@ final class PeerSubset extends SubsetView {
     if (isWanted(document)) {
       return false;
     }
+    excludeWithPurgeRecords(document);
+    return true;
+  }
+
+  private void excludeWithPurgeRecords(DocumentId document) {
     excludeOne(document);
     matcher.purgeRecords(id(), document).forEach(this::excludeOne);
-    return true;
   }
 }

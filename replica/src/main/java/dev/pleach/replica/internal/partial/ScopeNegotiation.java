@@ -312,11 +312,8 @@ final class ScopeNegotiation {
   }
 
   private void answer(boolean isNew) {
-    // A search that has run out of memory would only do so again.
-    if (!isNew
-        && subset
-            .filter(one -> one.isReady() && one.status() == Coverage.TOO_MANY_DOCUMENTS)
-            .isPresent()) {
+    // A search that has run out of memory or time would only do so again.
+    if (!isNew && subset.filter(one -> one.isReady() && one.exceedsLimit()).isPresent()) {
       onSubsetReady();
       return;
     }

@@ -1,7 +1,6 @@
 package dev.pleach.replica.internal.partial;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.Value;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.sync.DocumentState;
 import dev.pleach.dag.sync.ScopeView;
@@ -111,10 +110,12 @@ final class ServedScope {
     return server.usage() >= 1.5;
   }
 
-  Optional<FilterEvaluator.CompiledFilter> addFilter(Value.ByteString filter, PeerSubset subset) {
-    Optional<FilterEvaluator.CompiledFilter> added = evaluator.flatMap(open -> open.add(filter));
-    added.ifPresent(one -> byFilter.put(one, subset));
-    return added;
+  Optional<FilterEvaluator> evaluator() {
+    return evaluator;
+  }
+
+  void addFilter(FilterEvaluator.CompiledFilter filter, PeerSubset subset) {
+    byFilter.put(filter, subset);
   }
 
   void removeFilter(FilterEvaluator.CompiledFilter filter) {
@@ -156,12 +157,8 @@ final class ServedScope {
     }
     for (PeerSubset subset : candidatesFor(document)) {
       boolean isOpen = byPeer.get(subset.channel().peer()) == subset; // A push may close a link.
-      if (isOpen && !subset.contains(document) && subset.isWanted(document)) {
-        if (isFull()) {
-          subset.fail(Coverage.TOO_MANY_DOCUMENTS);
-        } else {
-          subset.include(document).forEach(one -> subset.channel().pushDocument(whole.id(), one));
-        }
+      if (isOpen) {
+        subset.offer(document);
       }
     }
   }

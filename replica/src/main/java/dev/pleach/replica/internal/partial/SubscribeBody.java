@@ -29,7 +29,8 @@ record SubscribeBody(
           Coverage.COMPLETE,
           Coverage.PEER_INCOMPLETE,
           Coverage.TOO_MANY_DOCUMENTS,
-          Coverage.PEER_CANNOT_FILTER);
+          Coverage.PEER_CANNOT_FILTER,
+          Coverage.FILTER_TOO_EXPENSIVE);
 
   Value.ByteString encode() {
     return (Value.ByteString) Value.of(CborWriter.write(64, this::write));
@@ -60,9 +61,11 @@ record SubscribeBody(
       interest = Optional.of(Interest.read(in));
     }
     long applied = in.int64("applied", 0, Long.MAX_VALUE);
-    long status = Math.min(STATUSES.size() - 1, in.int64("status", 0, Long.MAX_VALUE));
+    long number = in.int64("status", 0, Long.MAX_VALUE);
+    Coverage status =
+        number < STATUSES.size() ? STATUSES.get((int) number) : Coverage.PEER_CANNOT_FILTER;
     boolean isPeerFilter = !in.atEnd() && in.bool();
     in.skipToEndOfList();
-    return new SubscribeBody(version, interest, applied, STATUSES.get((int) status), isPeerFilter);
+    return new SubscribeBody(version, interest, applied, status, isPeerFilter);
   }
 }

@@ -96,7 +96,7 @@ final class SubsetServer implements ReplicaEvents.Listener {
     if (!searching.isEmpty()) {
       PeerSubset next = searching.iterator().next();
       searching.remove(next);
-      if (next.step()) {
+      if (!next.isReady() && next.step()) {
         searching.add(next);
       }
     }
