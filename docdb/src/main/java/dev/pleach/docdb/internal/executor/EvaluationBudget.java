@@ -60,6 +60,19 @@ public final class EvaluationBudget {
     }
   }
 
+  /**
+   * Runs a part of an evaluation that must not be stopped, such as a merge that calls a write rule.
+   */
+  public <T> T withoutLimit(Supplier<T> work) {
+    long limit = limitNanos;
+    limitNanos = Long.MAX_VALUE;
+    try {
+      return work.get();
+    } finally {
+      limitNanos = limit;
+    }
+  }
+
   /** Returns the time of the evaluations in the current task. */
   public long spentNanos() {
     resetInNewTask();

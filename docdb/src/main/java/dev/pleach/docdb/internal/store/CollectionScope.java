@@ -225,7 +225,7 @@ public final class CollectionScope {
   private static Optional<DocumentSnapshot> snapshot(
       Replica replica, EngineInvoker executor, DocumentId document) {
     return executor.isOnEngineThread()
-        ? replica.readOnLane(document)
+        ? executor.budget().withoutLimit(() -> replica.readOnLane(document))
         : executor.await(() -> replica.read(document));
   }
 

@@ -98,7 +98,7 @@ final class LiveResult implements Watch {
         Value id, Optional<Document> before, Optional<Document> after, boolean isLocal) {
       try {
         recordChange(id, before, after);
-      } catch (InvalidQueryException e) {
+      } catch (InvalidQueryException | IllegalStateException e) {
         onListenerThread(
             () -> {
               throw e;

@@ -69,7 +69,7 @@ final class Watcher {
   private boolean matches(Document document) {
     try {
       return filter.matches(document);
-    } catch (InvalidQueryException e) {
+    } catch (InvalidQueryException | IllegalStateException e) {
       // The message is omitted, because it contains values that may be confidential.
       LOG.warn(
           "a watch omits a document on which its $expr fails; run the filter as a query to see the cause");
