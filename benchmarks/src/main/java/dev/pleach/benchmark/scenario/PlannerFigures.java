@@ -29,7 +29,7 @@ import java.util.concurrent.Callable;
  * runs the whole query.
  */
 public final class PlannerFigures {
-  private static final int BATCH = 1_000;
+  private static final int BATCH = 10_000;
   private static final int ROUNDS = 5;
   private static final long ROUND_NANOS = 40_000_000;
   private static final List<String> INDEXES =
@@ -59,9 +59,9 @@ public final class PlannerFigures {
 
   /** Takes the number of documents, and optionally a folder that keeps the data for later runs. */
   public static void main(String[] arguments) throws Exception {
-    if (arguments.length == 0 || !arguments[0].matches("[1-9][0-9]*000")) {
+    if (arguments.length == 0 || !arguments[0].matches("[1-9][0-9]*0000")) {
       throw new IllegalArgumentException(
-          "usage: PlannerFigures DOCUMENTS [FOLDER], with a multiple of 1000");
+          "usage: PlannerFigures DOCUMENTS [FOLDER], with a multiple of 10000");
     }
     int count = Integer.parseInt(arguments[0]);
     try (ScratchDirectory scratch = ScratchDirectory.create()) {
@@ -72,10 +72,11 @@ public final class PlannerFigures {
               DriverManager.getConnection("jdbc:sqlite:" + folder.resolve("plain.db"))) {
         PlannerFigures figures =
             new PlannerFigures(pleach.database("work").createCollection("tasks"), sql);
+        figures.createIndexes();
         if (figures.tasks.find().first().isEmpty()) {
           figures.fill(count);
         }
-        figures.createIndexes();
+
         figures.addCases(count);
         figures.measure();
       }
@@ -90,7 +91,7 @@ public final class PlannerFigures {
       Random random = new Random(1);
       for (int first = 0; first < count; first += BATCH) {
         insertBatch(first, count / 10, random);
-        if ((first + BATCH) % (100 * BATCH) == 0) {
+        if ((first + BATCH) % (10 * BATCH) == 0) {
           System.err.println(first + BATCH + " documents");
         }
       }
@@ -136,7 +137,7 @@ public final class PlannerFigures {
 
   private void createIndexes() {
     for (String paths : INDEXES) {
-      System.err.println("index on " + paths);
+
       tasks.createIndex(Index.of(List.of(paths.split(",", -1))));
     }
     tasks.createIndex(Index.ascending("name").withCollation(Collation.of(Locale.ENGLISH)));

@@ -31,12 +31,18 @@ final class PlanSelector {
     this.isSorted = isSorted;
   }
 
-  /** Returns the narrow plan with about the fewest keys. */
+  /**
+   * Returns the narrow plan with about the fewest keys. The trials get shorter with each call,
+   * because a union can have many terms.
+   */
   Plan smallest(List<Plan> plans) {
     return plans.size() == 1
         ? plans.get(0)
         : optimal(plans)
-            .or(() -> race(plans, Long.MAX_VALUE, SHORT_TRIAL_KEYS).map(PlanExecutor::plan))
+            .or(
+                () ->
+                    race(plans, Long.MAX_VALUE, SHORT_TRIAL_KEYS - query.statistics().keys / 4)
+                        .map(PlanExecutor::plan))
             .orElseGet(() -> guess(plans));
   }
 
