@@ -14,6 +14,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -23,6 +24,11 @@ import java.util.function.Function;
 public final class RowCursor implements Iterator<Document> {
   private static final int FIRST_PAGE_SIZE = 32;
   private static final int PAGE_SIZE_MAX = 1_024;
+
+  /**
+   * Limits a page of large documents, which need up to a hundred times more memory once decoded.
+   */
+  private static final int PAGE_BYTES_MAX = 128 << 10;
 
   /**
    * A view, and the information that a cursor needs to scan it.
@@ -93,14 +99,20 @@ public final class RowCursor implements Iterator<Document> {
   /** Reads one page in ascending order, and queues the rest of the range as the next step. */
   private void readAscending(KeyRange range) {
     List<ViewRow> found = new ArrayList<>();
+    long[] bytes = {0};
+    BooleanSupplier isFull = () -> found.size() >= pageSize || bytes[0] >= PAGE_BYTES_MAX;
     rows.view()
         .scan(
             range.from(),
-            row ->
-                !range.endsBefore(row.key())
-                    && (found.size() < pageSize || hasSameKeyAsLast(found, row))
-                    && found.add(row));
-    if (found.size() >= pageSize) {
+            row -> {
+              if (range.endsBefore(row.key())
+                  || (isFull.getAsBoolean() && !hasSameKeyAsLast(found, row))) {
+                return false;
+              }
+              bytes[0] += RowValue.documentBytes(row.value()).orElse(PAGE_BYTES_MAX / 4);
+              return found.add(row);
+            });
+    if (isFull.getAsBoolean()) {
       byte[] last = found.get(found.size() - 1).key();
       pending.addFirst(new KeyRange(OrderedKey.next(last), range.below()));
     }

@@ -6,6 +6,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.port.CorruptDataException;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 
 /**
@@ -81,5 +82,14 @@ public final class RowValue {
    */
   public byte[] copyOrEmpty(int bytesMax) {
     return inlineValue.filter(value -> value.length <= bytesMax).orElse(new byte[0]);
+  }
+
+  /**
+   * Returns the encoded size of the document, or empty if the row contains only the {@code _id}.
+   */
+  static OptionalInt documentBytes(byte[] value) {
+    return value.length > 0 && value[0] == ID_ONLY
+        ? OptionalInt.empty()
+        : OptionalInt.of(value.length);
   }
 }
