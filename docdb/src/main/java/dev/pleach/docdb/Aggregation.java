@@ -4,6 +4,8 @@ import dev.pleach.docdb.internal.aggregate.Pipeline;
 import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.aggregate.StageExecutor;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
+import dev.pleach.docdb.internal.limit.QueryRun;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,7 +26,8 @@ import java.util.stream.Stream;
  * a {@link Find}. Inside a transaction, the pipeline sees the writes of the transaction. Running a
  * pipeline with a {@linkplain Stage#lookup lookup stage} is a blocking call, which throws {@link
  * UnknownCollectionException} if the other collection is unknown. A run throws {@link
- * InvalidQueryException} if an expression fails on a document.
+ * InvalidQueryException} if an expression fails on a document, {@link QueryMemoryException} if a
+ * stage exceeds the memory budget, and {@link IllegalStateException} if the thread is interrupted.
  *
  * <p>Immutable and thread-safe.
  */
@@ -33,16 +36,19 @@ public final class Aggregation {
   private final Function<String, Collection> collections;
   private final List<StageDefinition> stages;
   private final Collation collation;
+  private final Duration maxTime;
 
   private Aggregation(
       Collection collection,
       Function<String, Collection> collections,
       List<StageDefinition> stages,
-      Collation collation) {
+      Collation collation,
+      Duration maxTime) {
     this.collection = collection;
     this.collections = collections;
     this.stages = stages;
     this.collation = collation;
+    this.maxTime = maxTime;
   }
 
   static Aggregation of(
@@ -50,7 +56,8 @@ public final class Aggregation {
       Function<String, Collection> collections,
       List<? extends StageLike> stages) {
     Aggregation aggregation =
-        new Aggregation(collection, collections, Stage.definitions(stages), Collation.SIMPLE);
+        new Aggregation(
+            collection, collections, Stage.definitions(stages), Collation.SIMPLE, Duration.ZERO);
     var unused = aggregation.bind(); // Validates the variables and the number of stages.
     return aggregation;
   }
@@ -67,7 +74,15 @@ public final class Aggregation {
    * joins, sorts and expressions.
    */
   public Aggregation collation(Collation rules) {
-    return new Aggregation(collection, collections, stages, rules);
+    return new Aggregation(collection, collections, stages, rules, maxTime);
+  }
+
+  /**
+   * Returns a copy of this aggregation with a time limit for each run. See {@link Find#maxTime}.
+   */
+  public Aggregation maxTime(Duration time) {
+    return new Aggregation(
+        collection, collections, stages, collation, QueryRun.requireMaxTime(time));
   }
 
   /**
@@ -84,7 +99,7 @@ public final class Aggregation {
                 : stage;
     List<StageDefinition> changed = new ArrayList<>(stages);
     changed.replaceAll(stage -> context -> stage.bind(context).stream().map(collate).toList());
-    return new Aggregation(collection, collections, changed, collation);
+    return new Aggregation(collection, collections, changed, collation, maxTime);
   }
 
   /**
@@ -116,7 +131,10 @@ public final class Aggregation {
    */
   private <T> T readConsistently(Function<Stream<Document>, T> collector) {
     Map<String, Collection> opened = new HashMap<>();
-    return collection.access().readConsistently(() -> collector.apply(stream(opened)));
+    return collection
+        .local()
+        .newQueryRun(maxTime)
+        .collect(collection.access()::readConsistently, () -> collector.apply(stream(opened)));
   }
 
   /**
@@ -124,7 +142,7 @@ public final class Aggregation {
    * at a time as they are found, up to the first group or sort stage.
    */
   public Stream<Document> stream() {
-    return stream(new HashMap<>());
+    return collection.local().newQueryRun(maxTime).stream(() -> stream(new HashMap<>()));
   }
 
   private Stream<Document> stream(Map<String, Collection> opened) {

@@ -537,6 +537,11 @@ public final class Collection {
     return find(filter).distinct(FieldPath.parse(path));
   }
 
+  /** Returns the distinct values at a path within a time limit. See {@link Find#maxTime}. */
+  public List<Value> distinct(String path, Filter filter, Duration maxTime) {
+    return find(filter).maxTime(maxTime).distinct(FieldPath.parse(path));
+  }
+
   /**
    * Returns the distinct values at a path in the matching documents. The filter may be given as a
    * document. See {@link #distinct(String, Filter)}.

@@ -8,11 +8,13 @@ import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.filter.Distinct;
 import dev.pleach.docdb.internal.filter.Projection;
+import dev.pleach.docdb.internal.limit.QueryRun;
 import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.value.Counts;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.watch.ResultWindow;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -33,6 +35,9 @@ import java.util.stream.Stream;
  * after the commit. {@link #toList}, {@link #first} and {@link #count} see each transaction
  * completely or not at all, whereas {@link #stream} may see part of a transaction.
  *
+ * <p>A query throws {@link IllegalStateException} if its thread is interrupted, and {@link
+ * QueryMemoryException} if a sort or an expression exceeds the memory budget.
+ *
  * <p>Immutable and thread-safe.
  */
 public final class Find {
@@ -44,6 +49,7 @@ public final class Find {
   private final long limit;
   private final Projection projection;
   private final Collation collation;
+  private final Duration maxTime;
 
   private Find(
       LocalCollection collection,
@@ -53,8 +59,10 @@ public final class Find {
       long skip,
       long limit,
       Projection projection,
-      Collation collation) {
+      Collation collation,
+      Duration maxTime) {
     this.collation = collation;
+    this.maxTime = maxTime;
     this.collection = collection;
     this.access = access;
     this.filter = filter;
@@ -73,7 +81,8 @@ public final class Find {
         0,
         Long.MAX_VALUE,
         Projection.ALL,
-        Collation.SIMPLE);
+        Collation.SIMPLE,
+        Duration.ZERO);
   }
 
   /**
@@ -81,7 +90,7 @@ public final class Find {
    * {@code _id} order.
    */
   public Find sort(Sort order) {
-    return new Find(collection, access, filter, order, skip, limit, projection, collation);
+    return new Find(collection, access, filter, order, skip, limit, projection, collation, maxTime);
   }
 
   /** Returns a copy of this query that skips the given number of documents. */
@@ -94,7 +103,8 @@ public final class Find {
         requireCount("skip", count),
         limit,
         projection,
-        collation);
+        collation,
+        maxTime);
   }
 
   /**
@@ -102,7 +112,8 @@ public final class Find {
    * 0 means no limit.
    */
   public Find limit(long count) {
-    return new Find(collection, access, filter, sort, skip, toLimit(count), projection, collation);
+    return new Find(
+        collection, access, filter, sort, skip, toLimit(count), projection, collation, maxTime);
   }
 
   static long toLimit(long count) {
@@ -141,7 +152,25 @@ public final class Find {
    * Index#withCollation with that collation}.
    */
   public Find collation(Collation rules) {
-    return new Find(collection, access, filter, sort, skip, limit, projection, rules);
+    return new Find(collection, access, filter, sort, skip, limit, projection, rules, maxTime);
+  }
+
+  /**
+   * Returns a copy of this query with a time limit for each run. A run that takes longer throws
+   * {@link QueryTimeoutException}. The time of a stream includes the time that its consumer takes.
+   * Zero means no limit. A {@linkplain #watch watch} ignores the limit.
+   */
+  public Find maxTime(Duration time) {
+    return new Find(
+        collection,
+        access,
+        filter,
+        sort,
+        skip,
+        limit,
+        projection,
+        collation,
+        QueryRun.requireMaxTime(time));
   }
 
   /** The parts of this query, compiled for one run. */
@@ -169,7 +198,7 @@ public final class Find {
   private Find project(Projection parts) {
     var unused = parts.bind(QueryContext.UNBOUND, filter.condition()); // Validates the projection.
 
-    return new Find(collection, access, filter, sort, skip, limit, parts, collation);
+    return new Find(collection, access, filter, sort, skip, limit, parts, collation, maxTime);
   }
 
   static long requireCount(String parameterName, long count) {
@@ -204,7 +233,14 @@ public final class Find {
 
   /** Runs a query in isolation from transactions. A read of one document is always consistent. */
   <T> T readConsistently(Supplier<T> query) {
-    return isById() ? query.get() : access.readConsistently(query);
+    return collection
+        .newQueryRun(maxTime)
+        .collect(attempt -> isById() ? attempt.get() : access.readConsistently(attempt), query);
+  }
+
+  /** Runs several queries under the one time limit of this query. */
+  <T> T withinMaxTime(Supplier<T> queries) {
+    return collection.newQueryRun(maxTime).collect(Supplier::get, queries);
   }
 
   /**
@@ -212,13 +248,17 @@ public final class Find {
    * as soon as it is found.
    */
   public Stream<Document> stream() {
+    return collection.newQueryRun(maxTime).stream(this::results);
+  }
+
+  private Stream<Document> results() {
     Bound query = bind();
     return access.recordReads(matching(query, skip, limit)).map(query.projection());
   }
 
   /** Runs the query and returns the number of resulting documents. */
   public long count() {
-    return access.readConsistently(this::countOnce);
+    return readConsistently(this::countOnce);
   }
 
   private long countOnce() {

@@ -140,6 +140,7 @@ public final class Pleach implements AutoCloseable {
               this::dispatchToListener,
               options.entropy(),
               options.wallClock(),
+              options.ticker(),
               new WriteRules(options.rule(), options.entropy()),
               transactions,
               undoManagers);

@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -17,6 +18,13 @@ public final class TypedAggregation<T> {
   TypedAggregation(Aggregation aggregation, Mapping<T> mapping) {
     this.aggregation = aggregation;
     this.mapping = mapping;
+  }
+
+  /**
+   * Returns a copy of this aggregation with a time limit for each run. See {@link Find#maxTime}.
+   */
+  public TypedAggregation<T> maxTime(Duration time) {
+    return new TypedAggregation<>(aggregation.maxTime(time), mapping);
   }
 
   /** Runs the pipeline and returns all resulting objects. */

@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import dev.pleach.docdb.internal.value.Counts;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -52,6 +53,11 @@ public final class TypedFind<T> {
     return new TypedFind<>(find.collation(rules), reader, skip, limit);
   }
 
+  /** Returns a copy of this query with a time limit for each run. See {@link Find#maxTime}. */
+  public TypedFind<T> maxTime(Duration time) {
+    return new TypedFind<>(find.maxTime(time), reader, skip, limit);
+  }
+
   /** Returns a copy of this query that skips the given number of objects. */
   public TypedFind<T> skip(long count) {
     return new TypedFind<>(find, reader, Find.requireCount("skip", count), limit);
@@ -67,6 +73,10 @@ public final class TypedFind<T> {
 
   /** Runs the query and returns all resulting objects. */
   public List<T> toList() {
+    return find.withinMaxTime(this::readObjects);
+  }
+
+  private List<T> readObjects() {
     long needed = Counts.saturatedAdd(skip, limit);
     // A query with a limit sorts less and can use an index for its order. The limit doubles until
     // enough of the documents can be converted.

@@ -28,7 +28,7 @@ import kotlinx.coroutines.runInterruptible
 /**
  * Runs any blocking call of Pleach on [Dispatchers.IO], and suspends until the call has ended.
  *
- * Cancellation interrupts a call that waits. A write that has begun runs to its end first, so a
+ * Cancellation stops a query or a wait. A write that has begun runs to its end first, so a
  * cancelled write may have taken effect.
  */
 public suspend fun <T> pleachCall(call: () -> T): T =

@@ -7,6 +7,7 @@ import dev.pleach.docdb.DuplicateIdException
 import dev.pleach.docdb.Filter
 import dev.pleach.docdb.Pleach
 import dev.pleach.docdb.PleachOptions
+import dev.pleach.docdb.Stage
 import dev.pleach.docdb.UnknownCollectionException
 import kotlin.time.Duration.Companion.milliseconds
 import kotlinx.coroutines.CompletableDeferred
@@ -19,6 +20,7 @@ import kotlinx.coroutines.flow.first
 import kotlinx.coroutines.flow.produceIn
 import kotlinx.coroutines.launch
 import kotlinx.coroutines.runBlocking
+import kotlinx.coroutines.withTimeoutOrNull
 import org.assertj.core.api.Assertions.assertThat
 import org.junit.jupiter.api.AfterEach
 import org.junit.jupiter.api.Test
@@ -120,6 +122,16 @@ class CoroutinesTest {
     started.join()
     job.cancelAndJoin()
     assertThat(job.isCancelled).isTrue()
+  }
+
+  @Test
+  fun cancellation_stopsARunningQuery(): Unit = runBlocking {
+    val notes = database.createCollection("notes")
+    notes.awaitInsertOne(Document.of("_id", 1, "a", (1..1_000).toList()))
+    val unwind = """{"#set": {"b": "#a"}}, {"#unwind": "#b"},"""
+    val stages = """[${unwind.repeat(4)} {"#count": "n"}]""".replace('#', '$')
+    val endless = notes.aggregate(Stage.parseAll(stages))
+    assertThat(withTimeoutOrNull(100) { endless.awaitList() }).isNull()
   }
 
   @Test

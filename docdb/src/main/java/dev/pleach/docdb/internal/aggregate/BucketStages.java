@@ -7,6 +7,10 @@ import dev.pleach.docdb.internal.expression.ExpressionParser;
 import dev.pleach.docdb.internal.expression.Operand;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.Row;
+import dev.pleach.docdb.internal.limit.BufferMemory;
+import dev.pleach.docdb.internal.limit.HeapSize;
+import dev.pleach.docdb.internal.limit.MemoryUse;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
@@ -24,6 +28,9 @@ import java.util.stream.IntStream;
 
 /** Compiles {@code $bucket} and {@code $bucketAuto} to groups whose key is a range. */
 final class BucketStages {
+  private static final MemoryUse MEMORY_USE =
+      new MemoryUse("$bucketAuto", "use $bucket, remove unused fields with $project");
+
   private static final Value INFINITY = Fields.of("$numberDouble", Value.of("Infinity"));
   private static final Value NEGATIVE_INFINITY = Fields.of("$numberDouble", Value.of("-Infinity"));
 
@@ -92,13 +99,16 @@ final class BucketStages {
             parser);
     return (output, sources) -> {
       List<Row> rows = new ArrayList<>();
+      BufferMemory memory = BufferMemory.growing(MEMORY_USE);
       Supplier<Iterator<Row>> buckets =
           () -> {
             List<Value> keys =
                 rows.stream()
                     .map(
                         row -> Missing.toNull(byValue.key().evaluate(new Evaluation(context, row))))
+                    .peek(memory::retain)
                     .toList();
+            memory.add(Math.min(count, keys.size()) * (HeapSize.ENTRY + HeapSize.ofMap(2)));
             TreeMap<Value, Value> ranges = ranges(keys, count, context.order());
             Iterator<Value> nextKey = keys.iterator();
             Evaluator range =
@@ -108,13 +118,19 @@ final class BucketStages {
                 rows.iterator(),
                 sources);
           };
-      return new StageExecutor.Run(rows::add, buckets, () -> false);
+      return new StageExecutor.Run(
+          row -> {
+            rows.add(row);
+            memory.retain(row);
+          },
+          buckets,
+          () -> false);
     };
   }
 
   /** Divides keys into ranges of similar size, and returns each range by its minimum. */
   private static TreeMap<Value, Value> ranges(List<Value> keys, long count, QueryOrder order) {
-    List<Value> sorted = keys.stream().sorted(order).toList();
+    List<Value> sorted = keys.stream().sorted(QueryCancellation.checking(order)).toList();
     int size = (int) Math.max(1, Math.round((double) sorted.size() / count));
     TreeMap<Value, Value> ranges = new TreeMap<>(order);
     int start = 0;

@@ -9,6 +9,10 @@ import dev.pleach.docdb.internal.expression.Operand;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.expression.Zone;
+import dev.pleach.docdb.internal.limit.BufferMemory;
+import dev.pleach.docdb.internal.limit.HeapSize;
+import dev.pleach.docdb.internal.limit.MemoryUse;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Missing;
@@ -23,11 +27,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Executes {@code $densify}, which adds a document for each absent step of a number or a date. */
 final class DensifyStage implements StageExecutor {
   /** The maximum number of documents that one stage adds, as in MongoDB. */
   static final int GENERATED_MAX = 500_000;
+
+  private static final MemoryUse MEMORY_USE =
+      new MemoryUse("$densify", "use a larger step or narrower bounds, pass fewer documents");
 
   private static final Comparator<Value> ORDER = DocumentOrder.INSTANCE;
 
@@ -77,6 +85,7 @@ final class DensifyStage implements StageExecutor {
   @Override
   public Run start(Consumer<Row> output, Sources sources) {
     List<Row> rows = new ArrayList<>();
+    BufferMemory memory = BufferMemory.growing(MEMORY_USE);
     return Run.blocking(
         row -> {
           if (Missing.isNullOrMissing(row.get(field))) {
@@ -84,31 +93,50 @@ final class DensifyStage implements StageExecutor {
           } else {
             requireType(row.get(field));
             rows.add(row);
+            memory.add(HeapSize.ENTRY);
+            memory.retain(row);
           }
         },
-        () -> densify(rows).stream());
+        () -> densify(rows, memory));
   }
 
-  private List<Row> densify(List<Row> rows) {
-    Comparator<Row> byField = Comparator.comparing(row -> row.get(field), ORDER);
-    rows.sort(byField);
+  /** An input row, or a generated row that is built only when the next stage needs the row. */
+  private record Output(Value position, Row base, boolean isGenerated) {}
+
+  private Stream<Row> densify(List<Row> rows, BufferMemory memory) {
+    Comparator<Value> order = QueryCancellation.checking(ORDER);
+    rows.sort(Comparator.comparing(row -> row.get(field), order));
     Map<Value, List<Row>> partitions = new TreeMap<>(partitionOrder);
     if (partitionFields.isEmpty() && !bounds.isEmpty()) {
       partitions.put(Document.EMPTY.toValue(), new ArrayList<>());
     }
     rows.forEach(
-        row -> partitions.computeIfAbsent(partitionOf(row), key -> new ArrayList<>()).add(row));
-    List<Row> results = new ArrayList<>();
+        row ->
+            partitions
+                .computeIfAbsent(
+                    partitionOf(row),
+                    key -> {
+                      memory.add(2L * HeapSize.ENTRY);
+                      memory.retain(key);
+                      return new ArrayList<>();
+                    })
+                .add(row));
+    List<Output> results = new ArrayList<>();
     int remaining = GENERATED_MAX;
     for (Map.Entry<Value, List<Row>> partition : partitions.entrySet()) {
       List<Row> members = partition.getValue();
-      List<Value> absent = absentValues(members, spansAllPartitions ? rows : members, remaining);
+      List<Value> absent =
+          absentValues(members, spansAllPartitions ? rows : members, remaining, memory);
       remaining -= absent.size();
-      absent.forEach(value -> members.add(Row.of(partition.getKey()).with(field, value)));
-      members.sort(byField);
-      results.addAll(members);
+      Row key = Row.of(partition.getKey());
+      List<Output> outputs = new ArrayList<>();
+      members.forEach(row -> outputs.add(new Output(row.get(field), row, false)));
+      absent.forEach(value -> outputs.add(new Output(value, key, true)));
+      outputs.sort(Comparator.comparing(Output::position, order));
+      results.addAll(outputs);
     }
-    return results;
+    return results.stream()
+        .map(row -> row.isGenerated() ? row.base().with(field, row.position()) : row.base());
   }
 
   private Value partitionOf(Row row) {
@@ -119,7 +147,8 @@ final class DensifyStage implements StageExecutor {
     return key.value();
   }
 
-  private List<Value> absentValues(List<Row> members, List<Row> span, int countMax) {
+  private List<Value> absentValues(
+      List<Row> members, List<Row> span, int countMax, BufferMemory memory) {
     Set<Value> present = new TreeSet<>(ORDER);
     members.forEach(row -> present.add(row.get(field)));
     Value value = bounds.isEmpty() ? span.get(0).get(field) : bounds.get(0);
@@ -128,6 +157,8 @@ final class DensifyStage implements StageExecutor {
     while (ORDER.compare(value, last) < (bounds.isEmpty() ? 1 : 0)) {
       if (!present.remove(value)) {
         absent.add(value);
+        memory.add(HeapSize.OBJECT + HeapSize.SLOT);
+        memory.retain(value);
       }
       if (absent.size() > countMax) {
         throw new InvalidQueryException(

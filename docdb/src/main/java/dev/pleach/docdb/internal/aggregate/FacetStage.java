@@ -5,6 +5,7 @@ import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.internal.expression.ExpressionParser;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.Row;
+import dev.pleach.docdb.internal.limit.MemoryUse;
 import dev.pleach.docdb.internal.value.Fields;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,9 @@ import java.util.stream.Stream;
  * Executes {@code $facet}, which passes its input to several pipelines and outputs one document.
  */
 public record FacetStage(Map<String, Pipeline> facets) implements StageExecutor {
+  private static final MemoryUse MEMORY_USE =
+      new MemoryUse("$facet", "end each of its pipelines with $limit, $group or $count");
+
   public static FacetStage bind(
       Map<String, List<StageDefinition>> definitions, QueryContext context) {
     if (definitions.isEmpty()) {
@@ -38,7 +42,9 @@ public record FacetStage(Map<String, Pipeline> facets) implements StageExecutor 
   @Override
   public Run start(Consumer<Row> output, Sources sources) {
     List<PipelineRun> runs =
-        facets.values().stream().map(facet -> facet.run(List.of(), sources)).toList();
+        facets.values().stream()
+            .map(facet -> facet.run(List.of(), sources).collecting(MEMORY_USE))
+            .toList();
     return Run.blocking(
         row -> runs.forEach(run -> run.push(row)),
         () ->

@@ -9,6 +9,8 @@ import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.filter.Distinct;
 import dev.pleach.docdb.internal.filter.FilterParser;
+import dev.pleach.docdb.internal.limit.HeapSize;
+import dev.pleach.docdb.internal.limit.Reservation;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
@@ -63,10 +65,14 @@ final class GraphLookupStage implements StageExecutor.PerRow {
         start instanceof Value.ListValue list
             ? list.values()
             : Missing.is(start) ? List.of() : List.of(start);
+    Reservation memory = Reservation.current().rowsInProgress();
     Set<Value> visited = new HashSet<>();
     List<Value> results = new ArrayList<>();
     for (long depth = 0; depth <= maxDepth && !keys.isEmpty(); depth++) {
       List<Document> reached = new ArrayList<>();
+      long before = memory.bytes();
+      long retained = 0;
+      long copies = 0;
       for (Value found : graph.find(keys)) {
         Row node = Row.of(found);
         // Unlike in $lookup, null does not match a missing field.
@@ -74,12 +80,16 @@ final class GraphLookupStage implements StageExecutor.PerRow {
             && visited.add(Fields.get(found, Document.ID))
             && restriction.matches(node.toDocument())) {
           reached.add(node.toDocument());
+          retained += HeapSize.atMost(found, memory.bytes() - before - retained);
+          copies += HeapSize.ENTRY + (depthField.isPresent() ? HeapSize.shallow(found) : 0);
           results.add(
               depthField.isPresent()
                   ? node.with(depthField.get(), Value.of(depth)).value()
                   : found);
         }
       }
+      memory.shrinkTo(before + 2 * retained); // Releases the documents that were found again.
+      memory.add(copies, JoinedCollection.MATCHES);
       keys = Distinct.of(connectFrom, reached.stream());
     }
     return Value.of(results);

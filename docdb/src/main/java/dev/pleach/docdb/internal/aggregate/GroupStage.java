@@ -13,6 +13,11 @@ import dev.pleach.docdb.internal.expression.ExpressionParser;
 import dev.pleach.docdb.internal.expression.Operand;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.Row;
+import dev.pleach.docdb.internal.limit.BufferMemory;
+import dev.pleach.docdb.internal.limit.HeapSize;
+import dev.pleach.docdb.internal.limit.MemoryUse;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
+import dev.pleach.docdb.internal.limit.SizeCounter;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
 import dev.pleach.docdb.internal.value.PathValues;
@@ -34,6 +39,11 @@ import java.util.stream.Stream;
 record GroupStage(
     Evaluator key, List<String> names, List<Accumulation> fields, QueryContext context)
     implements StageExecutor {
+  private static final MemoryUse MEMORY_USE =
+      new MemoryUse(
+          "a grouping stage ($group, $bucket or $sortByCount)",
+          "form fewer groups, collect fewer values in each group");
+
   static final Value COUNT = Fields.of("$sum", Value.of(1L));
 
   static GroupStage parse(Operand source, ExpressionParser parser) {
@@ -82,18 +92,25 @@ record GroupStage(
   @Override
   public Run start(Consumer<Row> output, Sources sources) {
     Map<Value, Group> groups = new TreeMap<>(context.equality());
+    BufferMemory memory = BufferMemory.recounting(MEMORY_USE, groups.values());
     return Run.blocking(
-        row -> add(groups, row),
+        row -> add(groups, row, memory),
         () ->
             groups.values().stream()
-                .sorted(Comparator.comparing(group -> group.id, context.order()))
+                .sorted(
+                    Comparator.comparing(
+                        group -> group.id, QueryCancellation.checking(context.order())))
                 .map(this::result));
   }
 
-  private void add(Map<Value, Group> groups, Row row) {
+  private void add(Map<Value, Group> groups, Row row, BufferMemory memory) {
     Evaluation evaluation = new Evaluation(context, row);
     Value id = Missing.toNull(key.evaluate(evaluation));
+    int groupsBefore = groups.size();
     Group group = groups.computeIfAbsent(id, first -> new Group(first, fields));
+    if (groups.size() > groupsBefore) {
+      memory.retain(group);
+    }
     // Among equal keys such as 1 and the decimal 1.0, the choice must not depend on the input
     // order.
     if (!context.hasCollation() && ValueOrder.INSTANCE.compare(id, group.id) < 0) {
@@ -102,7 +119,11 @@ record GroupStage(
     for (int i = 0; i < fields.size(); i++) {
       Value input = fields.get(i).input().evaluate(evaluation);
       evaluation.measureOutput(input);
-      group.states.get(i).add(input);
+      AccumulatorState state = group.states.get(i);
+      state.add(input);
+      if (state.mayGrowBy(input)) {
+        memory.retain(input);
+      }
     }
   }
 
@@ -114,13 +135,18 @@ record GroupStage(
                 .toArray(Value[]::new)));
   }
 
-  private static final class Group {
+  private static final class Group implements SizeCounter.Measurable {
     private final List<AccumulatorState> states;
     private Value id;
 
     Group(Value id, List<Accumulation> fields) {
       this.id = id;
       this.states = fields.stream().map(field -> field.states().get()).toList();
+    }
+
+    @Override
+    public long heapBytes(SizeCounter counter) {
+      return HeapSize.ENTRY + HeapSize.OBJECT + counter.count(id) + counter.count(states);
     }
   }
 }

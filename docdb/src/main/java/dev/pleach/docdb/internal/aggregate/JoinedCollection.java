@@ -5,7 +5,13 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.filter.Condition;
+import dev.pleach.docdb.internal.limit.BufferMemory;
+import dev.pleach.docdb.internal.limit.HeapSize;
+import dev.pleach.docdb.internal.limit.MemoryUse;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
+import dev.pleach.docdb.internal.limit.Reservation;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
@@ -16,7 +22,9 @@ import dev.pleach.docdb.internal.value.QueryOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,17 +32,27 @@ import org.jspecify.annotations.Nullable;
  * a suitable index, the collection is read once and kept in memory. Not thread-safe.
  */
 final class JoinedCollection {
+  static final MemoryUse MATCHES =
+      new MemoryUse(
+          "the result of a join ($lookup or $graphLookup)", "join on a field with fewer matches");
+
   private final Collection collection;
   private final FieldPath path;
   private final QueryOrder equality;
   private final boolean isById;
   private final boolean isIndexed;
+  private final BufferMemory tableMemory;
   private @Nullable Map<Value, List<Document>> table;
 
   JoinedCollection(Collection collection, FieldPath path, QueryOrder equality) {
     this.collection = collection;
     this.path = path;
     this.equality = equality;
+    this.tableMemory =
+        BufferMemory.growing(
+            new MemoryUse(
+                "a join ($lookup or $graphLookup) without an index",
+                "create an index on '" + path + "' of the joined collection"));
     this.isById = path.toString().equals(Document.ID);
     // Avoid one query per key in a transaction that has written: each query scans all of the
     // transaction's uncommitted writes.
@@ -42,30 +60,48 @@ final class JoinedCollection {
         !ApiBridge.hasUncommittedWrites(collection) && ApiBridge.isIndexed(collection, path);
   }
 
-  /** Returns the documents that match at least one key, in {@code _id} order. */
+  /**
+   * Returns the documents that match at least one key, in {@code _id} order. The documents count as
+   * a part of the row in progress.
+   */
   List<Value> find(List<Value> keys) {
     Map<Value, Value> byId = new TreeMap<>(DocumentOrder.INSTANCE);
-    for (Value key : keys) {
-      find(Missing.toNull(key))
-          .forEach(found -> byId.put(found.id().orElseThrow(), found.toValue()));
+    BufferMemory memory = BufferMemory.growing(MATCHES);
+    for (Value given : keys) {
+      QueryCancellation.check();
+      Value key = Missing.toNull(given);
+      Optional<Stream<Document>> stored = query(key);
+      stored
+          .orElseGet(() -> table().getOrDefault(key, List.of()).stream())
+          .forEach(
+              found -> {
+                if (byId.putIfAbsent(found.id().orElseThrow(), found.toValue()) == null
+                    && stored.isPresent()) {
+                  memory.retain(Row.of(found.toValue()));
+                }
+              });
     }
+    long bytes = memory.bytes() + (long) HeapSize.SLOT * byId.size();
+    memory.clear();
+    Reservation.current().rowsInProgress().add(bytes, MATCHES);
     return List.copyOf(byId.values());
   }
 
-  private List<Document> find(Value key) {
+  /** Reads the matches from the store, or returns empty if no index can find the key. */
+  private Optional<Stream<Document>> query(Value key) {
     if (!equality.agreesWithIndexFor(key)) {
-      return table().getOrDefault(key, List.of());
+      return Optional.empty();
     }
     if (isById && DocumentIds.isValid(key)) {
-      return collection.findById(key).stream().toList();
+      return Optional.of(collection.findById(key).stream());
     }
     if (isById && key.kind() == Value.Kind.NULL) {
-      return List.of();
+      return Optional.of(Stream.empty());
     }
     // An index cannot distinguish between long values with the same prefix.
     return isIndexed && !OrderedKey.isTruncated(OrderedKey.of(key))
-        ? collection.find(Filter.in(path.toString(), key)).toList()
-        : table().getOrDefault(key, List.of());
+        ? Optional.of(collection.find(Filter.in(path.toString(), key)).stream())
+        : Optional.empty();
   }
 
   private Map<Value, List<Document>> table() {
@@ -74,9 +110,12 @@ final class JoinedCollection {
       collection.find().stream()
           .forEach(
               document -> {
+                tableMemory.retain(Row.of(document.toValue()));
                 for (Value key :
                     Condition.elements(PathValues.of(path, document.toValue()), equality)) {
-                  byKey.computeIfAbsent(key, first -> new ArrayList<>()).add(document);
+                  List<Document> matches = byKey.computeIfAbsent(key, first -> new ArrayList<>(1));
+                  tableMemory.add(matches.isEmpty() ? 2 * HeapSize.ENTRY : HeapSize.SLOT);
+                  matches.add(document);
                 }
               });
       table = byKey;

@@ -8,6 +8,9 @@ import dev.pleach.docdb.internal.expression.Operand;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.filter.Distinct;
+import dev.pleach.docdb.internal.limit.BufferMemory;
+import dev.pleach.docdb.internal.limit.MemoryUse;
+import dev.pleach.docdb.internal.limit.Reservation;
 import dev.pleach.docdb.internal.value.FieldPath;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +22,9 @@ import java.util.stream.Stream;
 
 /** Executes {@code $lookup}, which joins each document with documents of another collection. */
 public final class LookupStage implements StageExecutor.PerRow {
+  private static final MemoryUse VARIABLES =
+      new MemoryUse("'let' of $lookup", "use smaller variables");
+
   private record EqualFields(FieldPath local, FieldPath foreign) {}
 
   private final String from;
@@ -74,21 +80,46 @@ public final class LookupStage implements StageExecutor.PerRow {
   public Run start(Consumer<Row> output, Sources sources) {
     Sources foreign = sources.withInput(from);
     if (variables.isEmpty() && equalFields.isEmpty()) {
-      Value shared = join(Row.of(Value.NULL), foreign);
+      Value shared = join(Row.of(Value.NULL), foreign, Reservation.current());
       return Run.streaming(row -> output.accept(row.with(as, shared)));
     }
-    return Run.streaming(row -> output.accept(row.with(as, join(row, foreign))));
+    Reservation rows = Reservation.current().rowsInProgress();
+    return Run.streaming(row -> output.accept(row.with(as, join(row, foreign, rows))));
+  }
+
+  /** Joins one row, and adds only the memory of the result to a reservation. */
+  private Value join(Row row, Sources foreign, Reservation owner) {
+    Reservation rows = owner.rowsInProgress();
+    long before = rows.bytes();
+    Value joined;
+    long bytes;
+    try (Reservation temporary = Reservation.open()) {
+      joined = temporary.run(() -> join(row, foreign));
+      bytes = temporary.bytes() + (definitions.isEmpty() ? rows.bytes() - before : 0);
+    }
+    rows.shrinkTo(before);
+    owner.add(bytes, JoinedCollection.MATCHES);
+    return joined;
   }
 
   private Value join(Row row, Sources foreign) {
+    BufferMemory memory = BufferMemory.growing(VARIABLES);
     Map<String, Value> values = new HashMap<>();
-    variables.forEach((name, expression) -> values.put(name, expression.apply(row)));
+    variables.forEach(
+        (name, expression) -> {
+          Value value = expression.apply(row);
+          memory.retain(value);
+          values.put(name, value);
+        });
     QueryContext inner = values.isEmpty() ? context : context.withVariables(values);
     Pipeline pipeline = values.isEmpty() ? template : Pipeline.bind(definitions, inner);
     return candidates(row, inner, foreign)
-        .map(found -> pipeline.run(found, foreign))
-        .orElseGet(() -> pipeline.run(foreign))
-        .toList();
+        .map(
+            found ->
+                definitions.isEmpty()
+                    ? Value.of(found)
+                    : pipeline.run(found, foreign).collecting(JoinedCollection.MATCHES).toList())
+        .orElseGet(() -> pipeline.run(foreign).collecting(JoinedCollection.MATCHES).toList());
   }
 
   /** Returns the input of the pipeline, or empty if the input is the whole collection. */

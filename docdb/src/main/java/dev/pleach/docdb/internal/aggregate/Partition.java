@@ -6,12 +6,14 @@ import dev.pleach.docdb.internal.expression.Evaluator;
 import dev.pleach.docdb.internal.expression.Numbers;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.SortOrder;
+import dev.pleach.docdb.internal.limit.BufferMemory;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The sorted rows of one partition of {@code $setWindowFields}. */
-record Partition(List<SortOrder.KeyedRow> rows, SortOrder order, QueryContext context) {
+record Partition(
+    List<SortOrder.KeyedRow> rows, SortOrder order, QueryContext context, BufferMemory memory) {
   int size() {
     return rows.size();
   }
@@ -20,6 +22,7 @@ record Partition(List<SortOrder.KeyedRow> rows, SortOrder order, QueryContext co
   List<Value> evaluate(Evaluator expression) {
     return rows.stream()
         .map(row -> expression.evaluate(new Evaluation(context, row.row())))
+        .peek(memory::retain)
         .toList();
   }
 

@@ -12,6 +12,7 @@ import dev.pleach.docdb.Stage;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.filter.Condition;
+import dev.pleach.docdb.internal.limit.Reservation;
 import dev.pleach.docdb.internal.value.Counts;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -108,7 +109,8 @@ public record Pipeline(List<StageExecutor> stages) {
    * @param collections returns another collection of the database by its name
    */
   public Stream<Document> stream(Collection input, Function<String, Collection> collections) {
-    Iterator<Row> rows = run(new Sources(input, collections, new HashMap<>()));
+    Iterator<Row> rows =
+        run(new Sources(input, collections, new HashMap<>(), Reservation.current()));
     return StreamSupport.stream(
             Spliterators.spliteratorUnknownSize(rows, Spliterator.ORDERED), false)
         .map(Row::toDocument);

@@ -3,9 +3,14 @@ package dev.pleach.docdb.internal.aggregate;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.internal.expression.Row;
+import dev.pleach.docdb.internal.limit.BufferMemory;
+import dev.pleach.docdb.internal.limit.MemoryUse;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
+import dev.pleach.docdb.internal.limit.Reservation;
 import java.time.DateTimeException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -16,8 +21,22 @@ import java.util.NoSuchElementException;
  * thread-safe.
  */
 final class PipelineRun implements Iterator<Row> {
+  private static final MemoryUse MEMORY_USE =
+      new MemoryUse(
+          "the output of $unwind for one document", "unwind shorter lists, add $limit or $group");
+
   private final List<StageExecutor.Run> runs = new ArrayList<>();
   private final Deque<Row> results = new ArrayDeque<>();
+  private final List<Reservation> stageMemory = new ArrayList<>();
+  private final Reservation rowsInProgress = Reservation.current().rowsInProgress();
+  private BufferMemory resultMemory = BufferMemory.growing(MEMORY_USE);
+  private boolean isCollecting;
+
+  /** The size of {@link #rowsInProgress} when the first of the results arrived. */
+  private long bytesAtFirstResult;
+
+  /** The number of leading stages whose buffers have been discarded. */
+  private int released;
 
   /** The index of the stage that receives {@link #pending}. All earlier stages have ended. */
   private int position;
@@ -26,42 +45,88 @@ final class PipelineRun implements Iterator<Row> {
 
   PipelineRun(List<StageExecutor> stages, Iterator<Row> input, Sources sources) {
     pending = input;
-    runs.add(StageExecutor.Run.streaming(results::add));
+    runs.add(StageExecutor.Run.streaming(this::addResult));
+    stageMemory.add(Reservation.current().child());
     for (int i = stages.size() - 1; i >= 0; i--) {
-      runs.add(0, stages.get(i).start(runs.get(0).input(), sources));
+      StageExecutor stage = stages.get(i);
+      StageExecutor.Run next = runs.get(0);
+      stageMemory.add(0, Reservation.current().child());
+      runs.add(0, stageMemory.get(0).run(() -> stage.start(row -> pass(row, next), sources)));
     }
+  }
+
+  /** Prepares this run for {@link #toList}, which retains all results. */
+  PipelineRun collecting(MemoryUse use) {
+    isCollecting = true;
+    resultMemory = BufferMemory.growing(use);
+    return this;
+  }
+
+  private void pass(Row row, StageExecutor.Run stage) {
+    QueryCancellation.check();
+    long before = rowsInProgress.bytes();
+    stage.input().accept(row);
+    rowsInProgress.shrinkTo(before);
+  }
+
+  private void addResult(Row row) {
+    if (isCollecting || !results.isEmpty()) {
+      resultMemory.retain(row);
+    } else {
+      bytesAtFirstResult = rowsInProgress.bytes(); // A single result needs no measurement.
+    }
+    results.add(row);
   }
 
   /** Adds an input row. This method must not be called after the first result was requested. */
   void push(Row row) {
     skipCompletedStages();
     if (position == 0) {
-      runs.get(0).input().accept(row);
+      pass(row, runs.get(0));
     }
   }
 
   @Override
   public boolean hasNext() {
+    if (results.isEmpty()) {
+      resultMemory.clear();
+      bytesAtFirstResult = 0;
+      advance();
+      resultMemory.add(Math.max(0, bytesAtFirstResult - rowsInProgress.bytes()));
+    }
+    return !results.isEmpty();
+  }
+
+  private void advance() {
     try {
-      while (results.isEmpty() && position < runs.size()) {
+      while ((isCollecting || results.isEmpty()) && position < runs.size()) {
         skipCompletedStages();
         if (pending.hasNext()) {
-          runs.get(position).input().accept(pending.next());
+          pass(pending.next(), runs.get(position));
         } else {
-          pending = runs.get(position++).remaining().get();
+          endInputOf(position);
         }
       }
     } catch (ArithmeticException | DateTimeException e) {
       throw new InvalidQueryException("a stage cannot compute its result: " + e.getMessage());
     }
-    return !results.isEmpty();
+  }
+
+  /** Discards the stages before a stage, and continues with the remaining output of the stage. */
+  private void endInputOf(int stage) {
+    pending = Collections.emptyIterator();
+    for (; released < stage; released++) {
+      runs.set(released, StageExecutor.Run.streaming(row -> {}));
+      stageMemory.get(released).close();
+    }
+    position = stage + 1;
+    pending = stageMemory.get(stage).run(runs.get(stage).remaining());
   }
 
   private void skipCompletedStages() {
     for (int i = position; i < runs.size(); i++) {
       if (runs.get(i).isComplete().getAsBoolean()) {
-        pending = runs.get(i).remaining().get();
-        position = i + 1;
+        endInputOf(i);
       }
     }
   }
@@ -74,10 +139,9 @@ final class PipelineRun implements Iterator<Row> {
     return results.remove();
   }
 
-  /** Returns the remaining results as a list. */
+  /** Returns all results of a {@linkplain #collecting collecting} run as a list. */
   Value toList() {
-    List<Value> values = new ArrayList<>();
-    forEachRemaining(row -> values.add(row.value()));
-    return Value.of(values);
+    advance();
+    return Value.of(results.stream().map(Row::value).toList());
   }
 }

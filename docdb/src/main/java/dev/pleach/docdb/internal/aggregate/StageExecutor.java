@@ -6,6 +6,7 @@ import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.filter.Condition;
+import dev.pleach.docdb.internal.limit.MemoryUse;
 import dev.pleach.docdb.internal.value.SortBuffer;
 import java.util.Collections;
 import java.util.Iterator;
@@ -128,7 +129,8 @@ public interface StageExecutor {
     public Run start(Consumer<Row> output, Sources sources) {
       DoubleSupplier random = context.random().orElseThrow();
       SortBuffer<Map.Entry<Double, Row>> buffer =
-          new SortBuffer<>(Map.Entry.comparingByKey(), size);
+          new SortBuffer<>(
+              Map.Entry.comparingByKey(), size, new MemoryUse("$sample", "take a smaller sample"));
       return Run.blocking(
           row -> buffer.add(Map.entry(random.getAsDouble(), row)),
           () -> buffer.sorted().stream().map(Map.Entry::getValue));

@@ -4,6 +4,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.InvalidJsonException;
 import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.QueryMemoryException;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.Stage;
 import dev.pleach.docdb.internal.expression.Evaluation;
@@ -76,9 +77,26 @@ public final class StageParser {
                     parser),
                 StageExecutor.Sorting.of(ApiBridge.order(Sort.descending("count")), context));
         case "$fill" -> WindowStage.fill(source, parser);
-        default -> List.of(bind(source, parser));
+        default -> List.of(named(source.subject(), bind(source, parser)));
       };
     };
+  }
+
+  /** Adds the name of a stage to the memory failures of the fields that the stage computes. */
+  private static StageExecutor named(String name, StageExecutor stage) {
+    if (!(stage instanceof StageExecutor.Transform transform)) {
+      return stage;
+    }
+    return new StageExecutor.Transform(
+        row -> {
+          try {
+            return transform.function().apply(row);
+          } catch (QueryMemoryException e) {
+            throw new QueryMemoryException(
+                "in the stage " + name + ": " + e.getMessage(), e.isRetryable());
+          }
+        },
+        transform.omitsOtherFields());
   }
 
   private static StageExecutor bind(Operand source, ExpressionParser parser) {
@@ -172,6 +190,7 @@ public final class StageParser {
           if (!PathValues.isObject(root)) {
             throw evaluation.invalid(source.subject(), "a map", root);
           }
+          evaluation.retainOutput(0);
           return row.with(root);
         },
         true);

@@ -11,6 +11,8 @@ import dev.pleach.docdb.internal.expression.ExpressionParser;
 import dev.pleach.docdb.internal.expression.Numbers;
 import dev.pleach.docdb.internal.expression.Operand;
 import dev.pleach.docdb.internal.expression.SortOrder;
+import dev.pleach.docdb.internal.limit.BufferMemory;
+import dev.pleach.docdb.internal.limit.HeapSize;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
 import dev.pleach.docdb.internal.value.TypedValue;
@@ -76,14 +78,18 @@ final class WindowFunctions {
             accumulate(
                 accumulation.states(),
                 partition.evaluate(accumulation.input()),
-                bounds.frames(partition));
+                bounds.frames(partition),
+                partition.memory());
       }
     };
   }
 
   /** Moves one state from frame to frame, and starts again only if the state cannot move. */
   private static List<Value> accumulate(
-      Supplier<AccumulatorState> states, List<Value> inputs, List<WindowBounds.Frame> frames) {
+      Supplier<AccumulatorState> states,
+      List<Value> inputs,
+      List<WindowBounds.Frame> frames,
+      BufferMemory memory) {
     List<Value> results = new ArrayList<>();
     AccumulatorState state = states.get();
     Value result = state.result();
@@ -103,6 +109,8 @@ final class WindowFunctions {
           state.add(inputs.get(to++));
         }
         result = state.result();
+        // The elements of a list are inputs, which are already counted.
+        memory.add(2 * HeapSize.shallow(result));
       }
       results.add(result);
     }

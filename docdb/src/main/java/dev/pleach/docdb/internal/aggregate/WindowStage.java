@@ -7,10 +7,15 @@ import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.Row;
 import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.filter.FieldTree;
+import dev.pleach.docdb.internal.limit.BufferMemory;
+import dev.pleach.docdb.internal.limit.HeapSize;
+import dev.pleach.docdb.internal.limit.MemoryUse;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +27,11 @@ import java.util.function.Function;
  * Executes {@code $setWindowFields}. The output is sorted by the partition and then by the sort.
  */
 final class WindowStage implements StageExecutor {
+  private static final MemoryUse MEMORY_USE =
+      new MemoryUse(
+          "a window stage ($setWindowFields or $fill)",
+          "pass fewer or smaller documents, use narrower windows");
+
   private final Function<Row, Value> partitionBy;
   private final SortOrder order;
   private final Map<FieldPath, Function<Partition, List<Value>>> outputs = new LinkedHashMap<>();
@@ -88,23 +98,48 @@ final class WindowStage implements StageExecutor {
   @Override
   public Run start(Consumer<Row> output, Sources sources) {
     Map<Value, List<SortOrder.KeyedRow>> partitions = new TreeMap<>(context.equality());
+    BufferMemory input = BufferMemory.growing(MEMORY_USE);
+    BufferMemory computed = BufferMemory.growing(MEMORY_USE);
+    BufferMemory temporary = BufferMemory.growing(MEMORY_USE);
     return Run.blocking(
-        row ->
-            partitions
-                .computeIfAbsent(Missing.toNull(partitionBy.apply(row)), key -> new ArrayList<>())
-                .add(order.withKeys(row)),
+        row -> {
+          SortOrder.KeyedRow keyed = order.withKeys(row);
+          input.retain(keyed);
+          partitions
+              .computeIfAbsent(
+                  Missing.toNull(partitionBy.apply(row)),
+                  key -> {
+                    input.add(2L * HeapSize.ENTRY);
+                    input.retain(key);
+                    return new ArrayList<>();
+                  })
+              .add(keyed);
+        },
         () ->
             partitions.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey(context.order()))
-                .flatMap(partition -> compute(partition.getValue()).stream()));
+                .flatMap(partition -> compute(partition.getValue(), computed, temporary).stream()));
   }
 
-  private List<Row> compute(List<SortOrder.KeyedRow> rows) {
-    rows.sort((left, right) -> order.compareKeys(left.keys(), right.keys()));
+  /** Computes one partition. The next stage has received all rows of the previous partition. */
+  private List<Row> compute(
+      List<SortOrder.KeyedRow> rows, BufferMemory computed, BufferMemory temporary) {
+    computed.clear();
+    rows.sort(
+        Comparator.comparing(
+            SortOrder.KeyedRow::keys, QueryCancellation.<List<Value>>checking(order::compareKeys)));
+    rows.forEach(row -> computed.add(HeapSize.OBJECT + HeapSize.shallow(row.row().value())));
     List<Row> results = new ArrayList<>(rows.stream().map(SortOrder.KeyedRow::row).toList());
     outputs.forEach(
         (path, function) -> {
-          List<Value> values = function.apply(new Partition(rows, order, context));
+          temporary.add((long) HeapSize.INTEGER * rows.size());
+          List<Value> values = function.apply(new Partition(rows, order, context, temporary));
+          long resultBytes = temporary.bytes();
+          temporary.clear();
+          computed.add(
+              HeapSize.atMost(Value.of(values), resultBytes)
+                  + rows.size()
+                      * (2L * HeapSize.SLOT + (path.parts().size() - 1) * HeapSize.ofMap(1)));
           for (int i = 0; i < results.size(); i++) {
             results.set(i, results.get(i).with(path, Missing.toNull(values.get(i))));
           }

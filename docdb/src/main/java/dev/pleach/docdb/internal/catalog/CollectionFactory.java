@@ -8,6 +8,7 @@ import dev.pleach.docdb.internal.store.OpenResources;
 import dev.pleach.docdb.internal.store.WriteRules;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.port.Entropy;
+import dev.pleach.port.Ticker;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.Replica;
 import java.util.concurrent.Executor;
@@ -19,6 +20,7 @@ public final class CollectionFactory {
   private final Executor events;
   private final Entropy entropy;
   private final WallClock clock;
+  private final Ticker ticker;
   private final WriteRules rules;
   private final TransactionRunner transactions;
   private final UndoManagers undoManagers;
@@ -29,6 +31,7 @@ public final class CollectionFactory {
       Executor events,
       Entropy entropy,
       WallClock clock,
+      Ticker ticker,
       WriteRules rules,
       TransactionRunner transactions,
       UndoManagers undoManagers) {
@@ -37,6 +40,7 @@ public final class CollectionFactory {
     this.events = events;
     this.entropy = entropy;
     this.clock = clock;
+    this.ticker = ticker;
     this.rules = rules;
     this.transactions = transactions;
     this.undoManagers = undoManagers;
@@ -46,7 +50,16 @@ public final class CollectionFactory {
   LocalCollection create(OpenResources resources, DatabaseSecrets secrets, String name) {
     CollectionScope scope = new CollectionScope(replica, executor, resources, rules, secrets, name);
     return new LocalCollection(
-        scope, resources, replica, executor, entropy, clock, events, transactions, undoManagers);
+        scope,
+        resources,
+        replica,
+        executor,
+        entropy,
+        clock,
+        ticker,
+        events,
+        transactions,
+        undoManagers);
   }
 
   long writeRuleVersion() {

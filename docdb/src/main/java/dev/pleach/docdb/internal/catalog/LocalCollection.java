@@ -12,6 +12,7 @@ import dev.pleach.docdb.internal.history.DocumentArchiver;
 import dev.pleach.docdb.internal.history.DocumentEraser;
 import dev.pleach.docdb.internal.history.DocumentHistory;
 import dev.pleach.docdb.internal.history.TextCursors;
+import dev.pleach.docdb.internal.limit.QueryRun;
 import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.query.OrderedIdGenerator;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
@@ -24,6 +25,7 @@ import dev.pleach.docdb.internal.write.CollectionWriter;
 import dev.pleach.docdb.internal.write.DocumentLocks;
 import dev.pleach.docdb.internal.write.UpdateRunner;
 import dev.pleach.port.Entropy;
+import dev.pleach.port.Ticker;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.Replica;
 import java.nio.ByteBuffer;
@@ -45,6 +47,7 @@ public final class LocalCollection {
   private final EngineInvoker executor;
   private final Entropy entropy;
   private final WallClock clock;
+  private final Ticker ticker;
   private final CollectionIndexes indexes;
   private final CollectionSchema schema;
   private final CollectionObservers observers;
@@ -59,6 +62,7 @@ public final class LocalCollection {
       EngineInvoker executor,
       Entropy entropy,
       WallClock clock,
+      Ticker ticker,
       Executor events,
       TransactionRunner transactions,
       UndoManagers undoManagers) {
@@ -68,6 +72,7 @@ public final class LocalCollection {
     this.executor = executor;
     this.entropy = entropy;
     this.clock = clock;
+    this.ticker = ticker;
     indexes = new CollectionIndexes(scope, replica, clock);
     schema = new CollectionSchema(scope, replica, events);
     observers = new CollectionObservers(scope, replica, executor, events);
@@ -98,6 +103,11 @@ public final class LocalCollection {
   /** Returns the context of a query that starts now. */
   public QueryContext newQueryContext() {
     return QueryContext.at(clock.millis());
+  }
+
+  /** Starts the limits of a query. A time limit of zero means no limit. */
+  public QueryRun newQueryRun(Duration maxTime) {
+    return new QueryRun(ticker, maxTime, executor::isInterruptible);
   }
 
   /** Returns a random number from 0 up to 1. */

@@ -197,6 +197,11 @@ public final class EngineInvoker {
     return tracker.isCurrent();
   }
 
+  /** Returns false inside a write and on the engine thread, where a query ignores interrupts. */
+  public boolean isInterruptible() {
+    return deferred.get() == null && !isOnEngineThread();
+  }
+
   public void close() {
     closed = true;
   }

@@ -1,7 +1,9 @@
 package dev.pleach.docdb.internal.executor;
 
+import dev.pleach.docdb.internal.limit.QueryRun;
 import dev.pleach.port.ForwardingScheduler;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.Scheduler.Cancellation;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +37,7 @@ public final class TrackingScheduler implements ForwardingScheduler {
     current = Thread.currentThread();
     tasksStarted.incrementAndGet();
     try {
-      task.run();
+      QueryRun.runWithoutLimits(task);
     } finally {
       current = null;
     }

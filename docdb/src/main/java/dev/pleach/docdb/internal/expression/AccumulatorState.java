@@ -1,6 +1,8 @@
 package dev.pleach.docdb.internal.expression;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.limit.HeapSize;
+import dev.pleach.docdb.internal.limit.SizeCounter;
 import dev.pleach.docdb.internal.value.Missing;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -9,7 +11,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** Accumulates one result from the values of a group, a window or a list. Not thread-safe. */
-public interface AccumulatorState {
+public interface AccumulatorState extends SizeCounter.Measurable {
   /** Adds the next value, which may be missing. */
   void add(Value value);
 
@@ -24,6 +26,11 @@ public interface AccumulatorState {
 
   /** Returns the result so far. */
   Value result();
+
+  /** Returns false if adding a value cannot enlarge this state by more than a few bytes. */
+  default boolean mayGrowBy(Value value) {
+    return true;
+  }
 
   /** Selects the smallest value other than null. */
   final class Minimum implements AccumulatorState {
@@ -45,6 +52,11 @@ public interface AccumulatorState {
     @Override
     public Value result() {
       return minimum;
+    }
+
+    @Override
+    public long heapBytes(SizeCounter counter) {
+      return HeapSize.OBJECT + counter.count(minimum);
     }
   }
 
@@ -81,6 +93,11 @@ public interface AccumulatorState {
     public Value result() {
       return candidates.isEmpty() ? Value.NULL : candidates.getFirst();
     }
+
+    @Override
+    public long heapBytes(SizeCounter counter) {
+      return HeapSize.OBJECT + counter.count(candidates);
+    }
   }
 
   /** Adds values to a container, and converts the container to the result. */
@@ -94,6 +111,11 @@ public interface AccumulatorState {
     @Override
     public Value result() {
       return finisher.apply(container);
+    }
+
+    @Override
+    public long heapBytes(SizeCounter counter) {
+      return 3 * HeapSize.OBJECT + counter.count(container);
     }
   }
 }

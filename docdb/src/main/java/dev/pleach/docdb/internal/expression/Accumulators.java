@@ -58,7 +58,8 @@ public final class Accumulators {
                 accumulate(
                     percentiles.states(),
                     elements(
-                        ExpressionParser.evaluateAll(List.of(percentiles.input()), evaluation)[0]));
+                        ExpressionParser.evaluateArguments(
+                            List.of(percentiles.input()), evaluation)[0]));
           });
     }
   }

@@ -4,6 +4,8 @@ import static dev.pleach.docdb.internal.expression.OperatorTable.ANY;
 import static dev.pleach.docdb.internal.expression.OperatorTable.nullIfAnyNull;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.limit.HeapSize;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
 import java.util.ArrayList;
@@ -52,6 +54,7 @@ public final class ArrayOperators {
             ? slice(list, Math.min(first, 0), Math.abs(first))
             : slice(list, first, in.get(2).atLeast(1));
     in.evaluation().spend(part.size());
+    in.evaluation().memory().allocate((long) HeapSize.SLOT * part.size());
     return Value.of(part);
   }
 
@@ -96,7 +99,9 @@ public final class ArrayOperators {
     if (step == 0) {
       throw in.get(2).invalid("a step other than 0");
     }
-    in.evaluation().reserve(Math.max(0, (end - start) / step));
+    long count = Math.max(0, (end - start) / step);
+    in.evaluation().reserve(count);
+    in.evaluation().memory().allocate(count * HeapSize.INTEGER);
     List<Value> numbers = new ArrayList<>();
     for (long number = start; step > 0 ? number < end : number > end; number += step) {
       numbers.add(Value.of(number));
@@ -134,6 +139,7 @@ public final class ArrayOperators {
         tuple.add(index < inputs.get(i).size() ? inputs.get(i).get(index) : defaults.get(i));
       }
       tuples.add(Value.of(tuple));
+      in.evaluation().memory().allocate(HeapSize.shallow(tuples.get(index)));
       size = in.evaluation().measure(tuples.get(index), size);
     }
     return Value.of(tuples);
@@ -148,6 +154,11 @@ public final class ArrayOperators {
         parser,
         input,
         "input",
-        nullIfAnyNull(in -> Value.of(in.get("input").list().stream().sorted(order).toList())));
+        nullIfAnyNull(
+            in ->
+                Value.of(
+                    in.get("input").list().stream()
+                        .sorted(QueryCancellation.checking(order))
+                        .toList())));
   }
 }

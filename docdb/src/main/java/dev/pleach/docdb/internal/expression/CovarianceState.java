@@ -1,6 +1,9 @@
 package dev.pleach.docdb.internal.expression;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.limit.HeapSize;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
+import dev.pleach.docdb.internal.limit.SizeCounter;
 import java.math.BigDecimal;
 import java.util.List;
 
@@ -36,6 +39,7 @@ final class CovarianceState implements AccumulatorState {
   }
 
   private void add(Value value, int sign) {
+    QueryCancellation.check();
     List<Value> pair =
         isDeviation
             ? List.of(value, value)
@@ -61,5 +65,15 @@ final class CovarianceState implements AccumulatorState {
             / count
             / divisor;
     return Numbers.of(isDeviation ? Math.sqrt(covariance) : covariance);
+  }
+
+  @Override
+  public boolean mayGrowBy(Value value) {
+    return Numbers.isDecimal(value);
+  }
+
+  @Override
+  public long heapBytes(SizeCounter counter) {
+    return 2 * HeapSize.OBJECT + HeapSize.of(sumX) + HeapSize.of(sumY) + HeapSize.of(sumProducts);
   }
 }

@@ -22,13 +22,14 @@ import java.util.Map;
 public final class Evaluation {
   static final int BYTES_PER_STEP = 16;
 
-  /** The maximum size of a computed value in steps, which corresponds to 64 MiB. */
+  /** The maximum size of a computed value in steps. The memory budget may allow less. */
   static final long SIZE_MAX = 4L << 20;
 
   private static final int DEPTH_MAX = 200;
 
   private final QueryContext context;
   private final Row row;
+  private final ExpressionMemory memory;
   private final List<Value> variables = new ArrayList<>();
   private long steps;
   private long outputSize;
@@ -36,10 +37,15 @@ public final class Evaluation {
   public Evaluation(QueryContext context, Row row) {
     this.context = context;
     this.row = row;
+    this.memory = new ExpressionMemory(context, row);
   }
 
   QueryContext context() {
     return context;
+  }
+
+  ExpressionMemory memory() {
+    return memory;
   }
 
   public Row row() {
@@ -88,6 +94,13 @@ public final class Evaluation {
   /** Measures a computed field. All computed fields of a document share one size limit. */
   public void measureOutput(Value value) {
     outputSize = measure(value, outputSize);
+    retainOutput(0);
+  }
+
+  /** Reserves the computed values and further bytes until the row has passed all later stages. */
+  public void retainOutput(long bytes) {
+    QueryCancellation.check();
+    memory.retainOutput(bytes);
   }
 
   private long addSize(Value value, long sizeSoFar, int depth) {

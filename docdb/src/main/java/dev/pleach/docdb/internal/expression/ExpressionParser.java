@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.expression;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.limit.HeapSize;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
@@ -60,13 +61,17 @@ public final class ExpressionParser {
     }
     if (source instanceof Value.ListValue list) {
       List<Evaluator> elements = list.values().stream().map(this::parse).toList();
-      return evaluation ->
-          Value.of(Arrays.stream(evaluateAll(elements, evaluation)).map(Missing::toNull).toList());
+      return ExpressionMemory.tracked(
+          "a computed list",
+          evaluation ->
+              Value.of(
+                  Arrays.stream(evaluateAll(elements, evaluation)).map(Missing::toNull).toList()));
     }
     if (isOperator(source)) {
       Operand call =
           new Operand("an expression", source).onlyField("one operator and no other field");
-      Evaluator operator = OperatorTable.ALL.compile(this, call);
+      Evaluator operator =
+          ExpressionMemory.tracked(call.subject(), OperatorTable.ALL.compile(this, call));
       return evaluation -> {
         evaluation.spend(STEPS_PER_CALL);
         return operator.evaluate(evaluation);
@@ -78,17 +83,31 @@ public final class ExpressionParser {
     Map<String, Value> fields = Fields.copy((Value.MapValue) source);
     List<String> names = fields.keySet().stream().map(ExpressionParser::requireFieldName).toList();
     List<Evaluator> values = fields.values().stream().map(this::parse).toList();
-    return evaluation -> Fields.of(names, evaluateAll(values, evaluation));
+    return ExpressionMemory.tracked(
+        "a computed map", evaluation -> Fields.of(names, evaluateAll(values, evaluation)));
   }
 
   /** Evaluates expressions whose values will be read or combined, and measures the values. */
   static Value[] evaluateAll(List<Evaluator> evaluators, Evaluation evaluation) {
+    return evaluateAll(evaluators, evaluation, 0);
+  }
+
+  /**
+   * Evaluates arguments, and reserves the memory to copy the arguments or to build a set of them.
+   */
+  static Value[] evaluateArguments(List<Evaluator> evaluators, Evaluation evaluation) {
+    return evaluateAll(evaluators, evaluation, HeapSize.ENTRY);
+  }
+
+  private static Value[] evaluateAll(
+      List<Evaluator> evaluators, Evaluation evaluation, int bytesPerStep) {
     Value[] values = new Value[evaluators.size()];
     long size = 0;
     for (int i = 0; i < values.length; i++) {
       values[i] = evaluators.get(i).evaluate(evaluation);
       size = evaluation.measure(values[i], size);
     }
+    evaluation.memory().allocate(size * bytesPerStep + 2L * HeapSize.SLOT * values.length);
     return values;
   }
 
@@ -164,6 +183,7 @@ public final class ExpressionParser {
       return valueAt(Fields.get(value, path.get(depth)), path, depth + 1, evaluation);
     }
     evaluation.spend(list.values().size());
+    evaluation.memory().allocate(HeapSize.shallow(list));
     List<Value> found = new ArrayList<>();
     for (Value element : list.values()) {
       Value part =

@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.expression;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.limit.HeapSize;
 import dev.pleach.docdb.internal.value.Missing;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ final class IterationOperators {
         parser,
         call,
         (elements, evaluation) -> {
+          evaluation.memory().allocate((long) HeapSize.SLOT * elements.size());
           List<Value> results = new ArrayList<>();
           long size = 0;
           for (Value element : elements) {
@@ -54,8 +56,11 @@ final class IterationOperators {
         (elements, evaluation) -> {
           Argument given = new Argument("$filter", "limit", limit.evaluate(evaluation), evaluation);
           int count = given.isNull() || elements.isEmpty() ? elements.size() : given.atLeast(1);
+          evaluation.memory().allocate((long) HeapSize.SLOT * elements.size());
           List<Value> results = new ArrayList<>();
+          long before = evaluation.memory().bytes();
           for (int i = 0; i < elements.size() && results.size() < count; i++) {
+            evaluation.memory().retainOnly(Value.NULL, before);
             if (LogicOperators.isTrue(evaluation.withVariables(condition, elements.get(i)))) {
               results.add(elements.get(i));
             }
@@ -71,9 +76,17 @@ final class IterationOperators {
         parser,
         call,
         (elements, evaluation) -> {
+          ExpressionMemory memory = evaluation.memory();
+          long before = memory.bytes();
+          long retained = 0;
           Value result = initial.evaluate(evaluation);
           for (Value element : elements) {
             result = evaluation.withVariables(body, result, element);
+            // Measuring the result after each element would take quadratic time.
+            if (memory.bytes() - before > retained + retained / 4) {
+              memory.retainOnly(result, before);
+              retained = memory.bytes() - before;
+            }
           }
           return result;
         });

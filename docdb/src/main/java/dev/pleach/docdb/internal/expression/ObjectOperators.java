@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.expression;
 import static dev.pleach.docdb.internal.expression.OperatorTable.nullIfAnyNull;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.limit.HeapSize;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
 import dev.pleach.docdb.internal.value.PathValues;
@@ -26,6 +27,9 @@ final class ObjectOperators {
   }
 
   private static Value toPairs(Arguments in) {
+    in.evaluation()
+        .memory()
+        .allocate(HeapSize.ofMap(PAIR.size()) * in.get(0).map().entries().size());
     List<Value> pairs = new ArrayList<>();
     Fields.copy(in.get(0).map())
         .forEach((name, value) -> pairs.add(Fields.of(PAIR, Value.of(name), value)));

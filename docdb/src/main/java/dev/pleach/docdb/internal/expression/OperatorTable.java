@@ -116,7 +116,7 @@ final class OperatorTable {
   private static Evaluator invoke(
       String name, List<String> names, List<Evaluator> arguments, Body body) {
     return evaluation -> {
-      List<Value> values = Arrays.asList(ExpressionParser.evaluateAll(arguments, evaluation));
+      List<Value> values = Arrays.asList(ExpressionParser.evaluateArguments(arguments, evaluation));
       try {
         return body.apply(new Arguments(name, names, values, evaluation));
       } catch (ArithmeticException | DateTimeException | InvalidDocumentException e) {

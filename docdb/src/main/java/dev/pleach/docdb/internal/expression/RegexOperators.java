@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.expression;
 import static dev.pleach.docdb.internal.expression.OperatorTable.ANY;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.limit.HeapSize;
 import dev.pleach.docdb.internal.text.TextPattern;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
@@ -100,6 +101,7 @@ final class RegexOperators {
               Value.of(codePoints),
               Value.of(match.captures()));
       size = evaluation.measure(value, size);
+      evaluation.memory().allocate(HeapSize.atMost(value, Long.MAX_VALUE));
       matches.add(value);
       return matches.size();
     }

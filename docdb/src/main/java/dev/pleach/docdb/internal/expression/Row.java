@@ -4,6 +4,8 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.limit.HeapSize;
+import dev.pleach.docdb.internal.limit.SizeCounter;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.TypedValue;
@@ -13,7 +15,7 @@ import dev.pleach.docdb.internal.value.TypedValue;
  *
  * @param score the relevance of the document in a text search, or NaN without a text search
  */
-public record Row(Value value, double score) {
+public record Row(Value value, double score) implements SizeCounter.Measurable {
   public static Row of(Value value) {
     return new Row(value, Double.NaN);
   }
@@ -47,5 +49,10 @@ public record Row(Value value, double score) {
               + " stage; to use the score after a $group, copy the score into a field first");
     }
     return TypedValue.ofDouble(score);
+  }
+
+  @Override
+  public long heapBytes(SizeCounter counter) {
+    return HeapSize.OBJECT + counter.countUnshared(value);
   }
 }

@@ -4,6 +4,9 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.internal.limit.HeapSize;
+import dev.pleach.docdb.internal.limit.MemoryUse;
+import dev.pleach.docdb.internal.limit.SizeCounter;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.JsonText;
@@ -28,6 +31,11 @@ import java.util.function.Function;
 public record SortOrder(List<Key> keys, QueryOrder values, Function<Value, Row> metadata) {
   public static final SortOrder BY_ID = new SortOrder(List.of(), QueryOrder.SIMPLE, Row::of);
 
+  private static final MemoryUse MEMORY_USE =
+      new MemoryUse(
+          "a sort ($sort)",
+          "add a limit, sort fewer or smaller documents, sort in the order of an index");
+
   private static final Value SCORE_DIRECTION = Fields.of("$meta", Value.of("textScore"));
 
   public record Key(FieldPath path, boolean isAscending) {
@@ -36,7 +44,13 @@ public record SortOrder(List<Key> keys, QueryOrder values, Function<Value, Row> 
   }
 
   /** A row with its sort keys, which are computed only once. */
-  public record KeyedRow(List<Value> keys, Row row) {}
+  public record KeyedRow(List<Value> keys, Row row) implements SizeCounter.Measurable {
+
+    @Override
+    public long heapBytes(SizeCounter counter) {
+      return 3 * HeapSize.OBJECT + (long) HeapSize.SLOT * keys.size() + row.heapBytes(counter);
+    }
+  }
 
   /** Parses a map from paths to 1 or -1, or a list of such maps. */
   public static SortOrder parse(Value operand) {
@@ -190,7 +204,8 @@ public record SortOrder(List<Key> keys, QueryOrder values, Function<Value, Row> 
           int order = compareKeys(left.keys(), right.keys());
           return order != 0 ? order : compareIds(left.row().value(), right.row().value());
         },
-        limit);
+        limit,
+        MEMORY_USE);
   }
 
   private int compareIds(Value left, Value right) {

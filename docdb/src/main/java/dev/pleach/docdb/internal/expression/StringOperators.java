@@ -4,6 +4,7 @@ import static dev.pleach.docdb.internal.expression.OperatorTable.ANY;
 import static dev.pleach.docdb.internal.expression.OperatorTable.nullIfAnyNull;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.limit.HeapSize;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -56,14 +57,14 @@ final class StringOperators {
   }
 
   private static Value concat(Arguments in) {
-    StringBuilder result = new StringBuilder();
+    List<String> parts = new ArrayList<>();
     for (int i = 0; i < in.size(); i++) {
       if (in.get(i).isNull()) {
         return Value.NULL;
       }
-      result.append(in.get(i).text());
+      parts.add(in.get(i).text());
     }
-    return Value.of(result.toString());
+    return Value.of(String.join("", parts));
   }
 
   /** Changes only ASCII letters, as MongoDB does. */
@@ -149,6 +150,7 @@ final class StringOperators {
     int start = 0;
     int found = text.indexOf(separator);
     while (found >= 0 && parts.size() < occurrences && parts.size() <= Evaluation.SIZE_MAX) {
+      in.evaluation().memory().allocate(HeapSize.STRING + 2L * HeapSize.SLOT);
       parts.add(text.substring(start, found));
       start = found + separator.length();
       if (separator.isEmpty()) {
@@ -166,6 +168,7 @@ final class StringOperators {
     String replacement = in.get("replacement").text();
     List<String> parts = split(in, in.get("input").text(), in.get("find").text(), occurrences);
     in.evaluation().reserve((parts.size() - 1L) * replacement.length() / Evaluation.BYTES_PER_STEP);
+    in.evaluation().memory().allocate(2 * (parts.size() - 1L) * replacement.length());
     return Value.of(String.join(replacement, parts));
   }
 

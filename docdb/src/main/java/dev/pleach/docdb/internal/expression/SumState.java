@@ -1,7 +1,9 @@
 package dev.pleach.docdb.internal.expression;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.limit.HeapSize;
 import dev.pleach.docdb.internal.limit.QueryCancellation;
+import dev.pleach.docdb.internal.limit.SizeCounter;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -81,5 +83,15 @@ final class SumState implements AccumulatorState {
 
   private static Value decimal(BigDecimal number) {
     return TypedValue.decimal(number.round(MathContext.DECIMAL128));
+  }
+
+  @Override
+  public boolean mayGrowBy(Value value) {
+    return Numbers.isDecimal(value);
+  }
+
+  @Override
+  public long heapBytes(SizeCounter counter) {
+    return 2 * HeapSize.OBJECT + HeapSize.of(exactSum) + HeapSize.of(floatSum);
   }
 }

@@ -1,6 +1,9 @@
 package dev.pleach.docdb.internal.filter;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.limit.BufferMemory;
+import dev.pleach.docdb.internal.limit.HeapSize;
+import dev.pleach.docdb.internal.limit.MemoryUse;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import java.util.List;
 import java.util.TreeSet;
@@ -8,11 +11,22 @@ import java.util.stream.Stream;
 
 /** Collects the distinct values that documents have at a path. */
 public final class Distinct {
+  private static final MemoryUse MEMORY_USE =
+      new MemoryUse("a set of distinct values", "narrow the filter");
+
   private Distinct() {}
 
   public static List<Value> of(Stream<Value> found) {
     TreeSet<Value> values = new TreeSet<>(DocumentOrder.INSTANCE);
-    found.forEach(values::add);
+    BufferMemory memory = BufferMemory.growing(MEMORY_USE);
+    found.forEach(
+        value -> {
+          if (values.add(value)) {
+            memory.add(HeapSize.ENTRY);
+            memory.retain(value);
+          }
+        });
+    memory.clear();
     return List.copyOf(values);
   }
 }

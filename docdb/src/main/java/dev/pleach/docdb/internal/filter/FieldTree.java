@@ -9,6 +9,7 @@ import dev.pleach.docdb.internal.expression.ExpressionParser;
 import dev.pleach.docdb.internal.expression.Operand;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.Row;
+import dev.pleach.docdb.internal.limit.HeapSize;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.Missing;
@@ -110,6 +111,7 @@ public final class FieldTree {
       return result;
     }
     if (value instanceof Value.ListValue list) {
+      evaluation.retainOutput(HeapSize.shallow(list));
       return Value.of(
           list.values().stream()
               .map(element -> apply(element, evaluation))
@@ -141,6 +143,7 @@ public final class FieldTree {
             Fields.put(fields, name, child.apply(Fields.get(map, name), evaluation));
           }
         });
+    evaluation.retainOutput(HeapSize.ofMap(fields.size()));
     return Fields.of(fields);
   }
 }

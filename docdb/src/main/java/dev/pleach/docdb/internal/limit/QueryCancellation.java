@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.limit;
 import dev.pleach.docdb.QueryTimeoutException;
 import dev.pleach.port.Ticker;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * between calls, so the check belongs to the thread and not to the filter. Thread-safe.
  */
 public final class QueryCancellation {
+  private static final int COMPARISONS_PER_CHECK = 64;
   private static final ThreadLocal<@Nullable Runnable> CHECK = new ThreadLocal<>();
 
   private QueryCancellation() {}
@@ -27,13 +29,19 @@ public final class QueryCancellation {
   /** Runs work with a check that throws to stop the work. Checks of enclosing calls also apply. */
   public static <T> T run(Runnable check, Supplier<T> work) {
     Runnable outer = CHECK.get();
-    CHECK.set(
+    return runWith(
         outer == null
             ? check
             : () -> {
               outer.run();
               check.run();
-            });
+            },
+        work);
+  }
+
+  static <T> T runWith(@Nullable Runnable check, Supplier<T> work) {
+    Runnable outer = CHECK.get();
+    CHECK.set(check);
     try {
       return work.get();
     } finally {
@@ -56,5 +64,16 @@ public final class QueryCancellation {
           }
         },
         work);
+  }
+
+  /** Returns an order for one sort, which checks for cancellation. The order is not thread-safe. */
+  public static <T> Comparator<T> checking(Comparator<T> order) {
+    int[] comparisons = {0};
+    return (left, right) -> {
+      if (++comparisons[0] % COMPARISONS_PER_CHECK == 0) {
+        check();
+      }
+      return order.compare(left, right);
+    };
   }
 }

@@ -8,6 +8,7 @@ import dev.pleach.dag.Value;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.util.Base64;
 import java.util.Map;
 
@@ -18,7 +19,11 @@ public final class JsonText {
    * JDK.
    */
   private static final JsonFactory FACTORY =
-      new JsonFactoryBuilder().enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER).build();
+      new JsonFactoryBuilder()
+          .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
+          .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+          .disable(StreamWriteFeature.AUTO_CLOSE_CONTENT)
+          .build();
 
   private static final int ABBREVIATED_CHARS_MAX = 80;
 
@@ -30,17 +35,30 @@ public final class JsonText {
    */
   public static String of(Value value) {
     StringWriter text = new StringWriter();
-    try (JsonGenerator generator = FACTORY.createGenerator(text)) {
-      write(generator, value);
+    try {
+      write(value, text);
     } catch (IOException e) {
       throw new UncheckedIOException("writing to memory failed", e);
     }
     return text.toString();
   }
 
+  /** Writes the JSON of {@link #of} without building a string, and leaves the writer open. */
+  public static void write(Value value, Writer out) throws IOException {
+    try (JsonGenerator generator = FACTORY.createGenerator(out)) {
+      write(generator, value);
+    }
+  }
+
   /** Returns the JSON of a value for use in a message, truncated if the JSON is long. */
   public static String abbreviated(Value value) {
-    String json = of(value);
+    PrefixWriter prefix = new PrefixWriter();
+    try {
+      write(value, prefix);
+    } catch (IOException e) {
+      // The prefix is complete. The rest of a computed value may not fit into memory.
+    }
+    String json = prefix.text.toString();
     return json.length() <= ABBREVIATED_CHARS_MAX
         ? json
         : json.substring(0, ABBREVIATED_CHARS_MAX - 3) + "...";
@@ -91,5 +109,24 @@ public final class JsonText {
     generator.writeStartObject();
     generator.writeStringField(key, text);
     generator.writeEndObject();
+  }
+
+  /** Fails once the text is longer than an abbreviation. */
+  private static final class PrefixWriter extends Writer {
+    private final StringBuilder text = new StringBuilder();
+
+    @Override
+    public void write(char[] characters, int offset, int length) throws IOException {
+      if (text.length() > ABBREVIATED_CHARS_MAX) {
+        throw new IOException("the text is too long");
+      }
+      text.append(characters, offset, length);
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void close() {}
   }
 }

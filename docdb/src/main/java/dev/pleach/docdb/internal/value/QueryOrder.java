@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.value;
 
 import dev.pleach.crdt.ValueOrder;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Optional;
@@ -41,6 +42,9 @@ public record QueryOrder(Optional<Comparator<String>> strings, boolean usesWritt
       return strings.get().compare(one.value(), other.value());
     }
     boolean areObjects = PathValues.isObject(left) && PathValues.isObject(right);
+    if (areObjects) {
+      QueryCancellation.check(); // Values with shared parts can be far larger than the heap.
+    }
     if (areObjects && usesWrittenOrder) {
       return compareFields((Value.MapValue) left, (Value.MapValue) right);
     }

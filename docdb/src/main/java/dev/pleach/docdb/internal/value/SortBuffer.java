@@ -1,17 +1,24 @@
 package dev.pleach.docdb.internal.value;
 
+import dev.pleach.docdb.internal.limit.BufferMemory;
+import dev.pleach.docdb.internal.limit.HeapSize;
+import dev.pleach.docdb.internal.limit.MemoryUse;
+import dev.pleach.docdb.internal.limit.QueryCancellation;
+import dev.pleach.docdb.internal.limit.SizeCounter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the smallest elements in memory proportional to their number. Equal elements stay in the
  * order in which they were added. Not thread-safe.
  */
-public final class SortBuffer<T> {
+public final class SortBuffer<T> implements SizeCounter.Measurable {
   private final Comparator<? super T> order;
   private final long limit;
   private final List<T> elements = new ArrayList<>();
+  private @Nullable BufferMemory memory;
 
   /** Whether the first {@link #limit} elements are sorted, so that the last of them is a bound. */
   private boolean hasBound;
@@ -22,9 +29,21 @@ public final class SortBuffer<T> {
     this.limit = limit;
   }
 
+  /** Creates a buffer whose elements count towards the memory of the thread's query, if any. */
+  public SortBuffer(Comparator<? super T> order, long limit, MemoryUse use) {
+    this(order, limit);
+    memory =
+        limit == Long.MAX_VALUE
+            ? BufferMemory.growing(use)
+            : BufferMemory.recounting(use, elements);
+  }
+
   public void add(T element) {
     if (!hasBound || order.compare(element, elements.get((int) limit - 1)) < 0) {
       elements.add(element);
+      if (memory != null) {
+        memory.retain(element);
+      }
       if (elements.size() / 2 >= limit) {
         sortAndTruncate();
       }
@@ -38,10 +57,15 @@ public final class SortBuffer<T> {
   }
 
   private void sortAndTruncate() {
-    elements.sort(order);
+    elements.sort(QueryCancellation.checking(order));
     while (elements.size() > limit) {
       elements.remove(elements.size() - 1);
     }
     hasBound = elements.size() == limit;
+  }
+
+  @Override
+  public long heapBytes(SizeCounter counter) {
+    return HeapSize.OBJECT + counter.count(elements);
   }
 }

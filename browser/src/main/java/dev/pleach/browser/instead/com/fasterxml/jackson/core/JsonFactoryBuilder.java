@@ -6,6 +6,10 @@ public final class JsonFactoryBuilder extends TSFBuilder {
     return this;
   }
 
+  public TSFBuilder disable(StreamWriteFeature feature) {
+    return this;
+  }
+
   public TSFBuilder enable(StreamReadFeature feature) {
     return this;
   }

@@ -1,0 +1,73 @@
+package dev.pleach.docdb.internal.limit;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reserves the memory of the objects that a sort or a stage retains. A method throws {@link
+ * QueryMemoryException} if the budget is exhausted. Not thread-safe.
+ */
+public final class BufferMemory {
+  private static final long RECOUNT_BYTES_MIN = 256 << 10;
+
+  private final Reservation reservation;
+  private final MemoryUse use;
+  private final @Nullable Object contents;
+  private @Nullable SizeCounter counter;
+  private long bytesAtRecount;
+
+  private BufferMemory(Reservation owner, MemoryUse use, @Nullable Object contents) {
+    this.reservation = owner.child();
+    this.use = use;
+    this.contents = contents;
+  }
+
+  /** Tracks a buffer of the thread's query. The buffer discards no single objects. */
+  public static BufferMemory growing(MemoryUse use) {
+    return new BufferMemory(Reservation.current(), use, null);
+  }
+
+  /**
+   * Tracks a buffer that also discards objects. The contents are counted again whenever the
+   * reservation has doubled, and before a failure, so the buffer need not report removals.
+   */
+  public static BufferMemory recounting(MemoryUse use, Object contents) {
+    return new BufferMemory(Reservation.current(), use, contents);
+  }
+
+  /**
+   * Reserves the memory of an object that the buffer has received. See {@link SizeCounter#count}.
+   */
+  public void retain(Object object) {
+    if (reservation.isClosed()) {
+      return;
+    }
+    if (counter == null) {
+      counter = new SizeCounter();
+    }
+    add(HeapSize.SLOT + counter.count(object));
+  }
+
+  /** Reserves a number of bytes, and checks for cancellation. */
+  public void add(long bytes) {
+    QueryCancellation.check();
+    long growth = reservation.bytes() + bytes - bytesAtRecount;
+    if (contents == null || growth < bytesAtRecount / 8) {
+      reservation.add(bytes, use);
+    } else if (growth > bytesAtRecount + RECOUNT_BYTES_MIN || !reservation.tryAdd(bytes)) {
+      counter = new SizeCounter();
+      bytesAtRecount = counter.count(contents);
+      reservation.add(bytesAtRecount - reservation.bytes(), use);
+    }
+  }
+
+  public long bytes() {
+    return reservation.bytes();
+  }
+
+  /** Releases the memory after the buffer has discarded all objects. */
+  public void clear() {
+    counter = null;
+    bytesAtRecount = 0;
+    reservation.shrinkTo(0);
+  }
+}

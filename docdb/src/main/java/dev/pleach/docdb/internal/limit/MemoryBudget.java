@@ -1,0 +1,53 @@
+package dev.pleach.docdb.internal.limit;
+
+import dev.pleach.docdb.QueryMemoryException;
+
+/** Counts the heap that all running calls have reserved. Thread-safe. */
+public final class MemoryBudget {
+  /** All instances of Pleach in a process share the heap, and therefore share this budget. */
+  public static final MemoryBudget PROCESS = new MemoryBudget(Runtime.getRuntime().maxMemory() / 2);
+
+  private final long capacity;
+  private long used;
+
+  public MemoryBudget(long capacity) {
+    this.capacity = capacity;
+  }
+
+  public synchronized long used() {
+    return used;
+  }
+
+  /** Large calls leave a fifth of the budget, so that a large call cannot make small calls fail. */
+  private long limitFor(long callBytes) {
+    return callBytes <= capacity / 64 ? capacity : capacity / 5 * 4;
+  }
+
+  /** Raises the share of one call, and returns false if the budget is too small. */
+  synchronized boolean tryGrow(long from, long to) {
+    boolean fits = used - from + to <= limitFor(to);
+    if (fits) {
+      used += to - from;
+    }
+    return fits;
+  }
+
+  /** Changes the used bytes regardless of the limit. */
+  synchronized void adjust(long bytes) {
+    used += bytes;
+  }
+
+  QueryMemoryException exceeded(MemoryUse use, long callBytes) {
+    long limit = limitFor(callBytes);
+    boolean isRetryable = callBytes < limit - limit / 16;
+    return new QueryMemoryException(
+        use.subject()
+            + " exceeds the memory budget of "
+            + (limit >> 20)
+            + " MiB"
+            + (isRetryable ? ", which other calls are using; try again, " : "; ")
+            + use.remedy()
+            + ", or give the process a larger heap (-Xmx)",
+        isRetryable);
+  }
+}
