@@ -140,6 +140,8 @@
             </manifest>
             <manifestEntries>
               <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+              <!-- ClientConnection needs the socket of a request. -->
+              <Add-Opens>jdk.httpserver/sun.net.httpserver</Add-Opens>
               <Automatic-Module-Name>dev.pleach.node</Automatic-Module-Name>
             </manifestEntries>
           </archive>

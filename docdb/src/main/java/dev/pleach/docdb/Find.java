@@ -33,7 +33,8 @@ import java.util.stream.Stream;
  *
  * <p>A query that runs concurrently with a commit sees each document in its state either before or
  * after the commit. {@link #toList}, {@link #first} and {@link #count} see each transaction
- * completely or not at all, whereas {@link #stream} may see part of a transaction.
+ * completely or not at all, whereas {@link #stream} may see part of a transaction. A scan of an
+ * index can omit or repeat a document whose indexed value changes during the scan.
  *
  * <p>A query throws {@link IllegalStateException} if its thread is interrupted, and {@link
  * QueryMemoryException} if a sort or an expression exceeds the memory budget.

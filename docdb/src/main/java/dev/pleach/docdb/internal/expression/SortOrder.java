@@ -153,14 +153,6 @@ public record SortOrder(List<Key> keys, QueryOrder values, Function<Value, Row> 
   }
 
   /**
-   * Returns true if index keys can provide this order. Index keys order strings by code point, not
-   * by the rules of a language.
-   */
-  public boolean usesIndexKeyOrder() {
-    return keys.isEmpty() || values.strings().isEmpty();
-  }
-
-  /**
    * Returns the sort paths in order, up to and including {@code last}. The caller passes a path
    * after which further paths cannot affect the order.
    */
@@ -182,11 +174,6 @@ public record SortOrder(List<Key> keys, QueryOrder values, Function<Value, Row> 
   /** Returns true if every path is sorted in ascending order. */
   public boolean isAllAscending() {
     return keys.stream().allMatch(Key::isAscending);
-  }
-
-  /** Returns true if every path is sorted in descending order. */
-  public boolean isAllDescending() {
-    return keys.stream().noneMatch(Key::isAscending);
   }
 
   /** Returns a total order of documents, in which ties are broken by {@code _id}. */

@@ -1,10 +1,13 @@
 package dev.pleach.docdb.internal.filter;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.Document;
 import dev.pleach.docdb.internal.limit.BufferMemory;
 import dev.pleach.docdb.internal.limit.HeapSize;
 import dev.pleach.docdb.internal.limit.MemoryUse;
 import dev.pleach.docdb.internal.value.DocumentOrder;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.PathValues;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -28,5 +31,11 @@ public final class Distinct {
         });
     memory.clear();
     return List.copyOf(values);
+  }
+
+  /** Returns the distinct values at a path. A list contributes its elements. */
+  public static List<Value> of(FieldPath path, Stream<Document> documents) {
+    return of(
+        documents.flatMap(document -> PathValues.of(path, document.toValue()).elements().stream()));
   }
 }

@@ -33,7 +33,7 @@ final class DistinctScan {
   }
 
   /** Returns the values, possibly with repetitions. */
-  static Source<Value> values(Plan plan, FieldPath path, QueryRun query) {
+  static Source<Value> values(Plan plan, FieldPath path, QueryExecution query) {
     return Source.concat(
         Source.of(plan.scans())
             .map(
@@ -43,7 +43,8 @@ final class DistinctScan {
                 }));
   }
 
-  private static @Nullable Source<Value> next(KeyCursor cursor, FieldPath path, QueryRun query) {
+  private static @Nullable Source<Value> next(
+      KeyCursor cursor, FieldPath path, QueryExecution query) {
     ViewRow row = cursor.poll();
     if (row == null) {
       return null;
@@ -71,7 +72,7 @@ final class DistinctScan {
   }
 
   private static List<Value> read(
-      IndexSegment segment, ViewRow row, FieldPath path, QueryRun query) {
+      IndexSegment segment, ViewRow row, FieldPath path, QueryExecution query) {
     Document document = query.read(segment, row);
     return document == null || !query.filter().matches(document)
         ? List.of()

@@ -24,7 +24,7 @@ final class PlanExecutor {
   private static final int KEPT_RESULTS_MAX = 128;
 
   private final Plan plan;
-  private final QueryRun query;
+  private final QueryExecution query;
   private final long limit;
   private final List<KeyCursor> cursors = new ArrayList<>();
   private boolean isPrefetched;
@@ -34,7 +34,7 @@ final class PlanExecutor {
 
   private record FoundRow(IndexSegment segment, ViewRow row) {}
 
-  PlanExecutor(Plan plan, QueryRun query, long limit) {
+  PlanExecutor(Plan plan, QueryExecution query, long limit) {
     this.plan = plan;
     this.query = query;
     this.limit = limit;

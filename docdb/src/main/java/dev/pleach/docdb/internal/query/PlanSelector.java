@@ -23,10 +23,10 @@ final class PlanSelector {
 
   private static final long FIRST_ROUND_KEYS = 32;
 
-  private final QueryRun query;
+  private final QueryExecution query;
   private final boolean isSorted;
 
-  PlanSelector(QueryRun query, boolean isSorted) {
+  PlanSelector(QueryExecution query, boolean isSorted) {
     this.query = query;
     this.isSorted = isSorted;
   }

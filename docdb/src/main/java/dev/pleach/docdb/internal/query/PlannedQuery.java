@@ -38,7 +38,7 @@ public final class PlannedQuery {
   private final Condition condition;
   private final Constraint constraint;
   private final long limit;
-  private final QueryRun query;
+  private final QueryExecution query;
   private boolean isLargeScanReported;
 
   /** The documents that a text index has found, in the order of their {@code _id}. */
@@ -51,7 +51,7 @@ public final class PlannedQuery {
     this.constraint = condition.constraint(false);
     this.limit = limit;
     this.query =
-        new QueryRun(
+        new QueryExecution(
             scope, filter, ApiBridge.order(sort), new QueryStatistics(), this::onLargeScan);
   }
 

@@ -1,9 +1,12 @@
 package dev.pleach.node.internal.http;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.pleach.docdb.QueryMemoryException;
+import dev.pleach.docdb.RequestMemory;
 import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.runtime.Counters.Count;
 import dev.pleach.node.internal.runtime.NodeRuntime;
@@ -11,10 +14,12 @@ import dev.pleach.node.internal.runtime.RequestDatabases;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.HostPort;
 import dev.pleach.node.internal.text.Json;
-import dev.pleach.node.internal.text.TextDecoder;
+import dev.pleach.port.Ticker;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -139,10 +144,25 @@ public final class AdminServer implements AutoCloseable {
         throws IOException;
   }
 
+  /** Writes one JSON value without a line break. */
+  @FunctionalInterface
+  interface Line {
+    void writeTo(Writer out) throws IOException;
+  }
+
   /** Writes a response, one JSON value at a time. */
   interface ResponseWriter {
     /** Sends one value as a line. */
     void send(JsonNode value) throws IOException;
+
+    /** Sends one line of any length without building the line in memory. */
+    void sendLine(Line line) throws IOException;
+
+    /** Returns the share of this request in the memory budget. */
+    RequestMemory memory();
+
+    /** Runs a handler whose queries stop if the client disconnects. */
+    void runQueries(Handler handler, JsonNode arguments) throws IOException;
 
     /**
      * Sends one line for each element without buffering, because there can be millions of elements.
@@ -298,6 +318,15 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
+  /** Ends a query whose client has disconnected. */
+  private static final class DisconnectedException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    DisconnectedException(IOException cause) {
+      super(cause);
+    }
+  }
+
   private record Rejection(int status, String message) {}
 
   private static boolean isStaticFileRequest(HttpExchange exchange) {
@@ -434,19 +463,25 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private void dispatch(HttpExchange exchange, Handler handler) throws IOException {
-    byte[] body = exchange.getRequestBody().readNBytes(BODY_BYTES_MAX + 1);
-    if (body.length > BODY_BYTES_MAX) {
-      error(exchange, 413, "a request must not exceed " + BODY_BYTES_MAX + " bytes");
-      return;
-    }
-    workers.markReceived();
     ExchangeResponseWriter response = new ExchangeResponseWriter(exchange);
     RequestDatabases.beginRequest();
-    try {
-      String text = TextDecoder.decode("the request", body, charset(exchange));
-      handler.handle(text.isBlank() ? Json.node() : Json.parse("the request", text), response);
+    boolean isReceived = false;
+    try (RequestMemory memory = response.memory()) {
+      Optional<String> text =
+          RequestBody.read(exchange.getRequestBody(), BODY_BYTES_MAX, charset(exchange), memory);
+      if (text.isEmpty()) {
+        error(exchange, 413, "a request must not exceed " + BODY_BYTES_MAX + " bytes");
+        return;
+      }
+      isReceived = true;
+      workers.markReceived();
+      String path = exchange.getRequestURI().getPath().substring(PREFIX.length());
+      handler.handle(RequestBody.parse(path, text.get(), memory), response);
       response.end();
     } catch (RuntimeException e) {
+      if (!isReceived) {
+        discardBody(exchange);
+      }
       response.fail(e);
     } finally {
       RequestDatabases.endRequest();
@@ -497,6 +532,7 @@ public final class AdminServer implements AutoCloseable {
    */
   private final class ExchangeResponseWriter implements ResponseWriter {
     private final HttpExchange exchange;
+    private final RequestMemory memory = new RequestMemory();
     private boolean hasStarted;
     private boolean isBinary;
 
@@ -510,6 +546,62 @@ public final class AdminServer implements AutoCloseable {
       OutputStream out = exchange.getResponseBody();
       out.write(AdminServer.bytes(value + "\n"));
       out.flush();
+    }
+
+    @Override
+    public void sendLine(Line line) throws IOException {
+      begin();
+      Writer out = new OutputStreamWriter(exchange.getResponseBody(), StandardCharsets.UTF_8);
+      try {
+        line.writeTo(out);
+      } catch (JsonProcessingException e) {
+        out.append('\n').flush();
+        throw new Failures.BadInputException(
+            "a result cannot be written as JSON: " + e.getOriginalMessage());
+      }
+      out.write('\n');
+      out.flush();
+    }
+
+    @Override
+    public RequestMemory memory() {
+      return memory;
+    }
+
+    @Override
+    public void runQueries(Handler handler, JsonNode arguments) throws IOException {
+      ClientConnection connection = new ClientConnection(exchange, Ticker.system());
+      try {
+        var unused =
+            memory.runQueries(
+                () -> requireConnected(connection),
+                () -> {
+                  try {
+                    handler.handle(arguments, this);
+                    return true;
+                  } catch (IOException e) {
+                    throw new DisconnectedException(e);
+                  }
+                });
+      } catch (DisconnectedException e) {
+        throw new IOException(e.getMessage(), e);
+      }
+    }
+
+    /**
+     * A client that has closed only its output still reads, so only a failed write proves a
+     * disconnection. JSON allows the spaces that such a client receives.
+     */
+    private void requireConnected(ClientConnection connection) {
+      try {
+        if (connection.pollEndOfInput()) {
+          begin();
+          exchange.getResponseBody().write(' ');
+          exchange.getResponseBody().flush();
+        }
+      } catch (IOException e) {
+        throw new DisconnectedException(e);
+      }
     }
 
     @Override
@@ -562,6 +654,8 @@ public final class AdminServer implements AutoCloseable {
       }
       if (hasStarted) {
         send(Json.node(FAILURE, message));
+      } else if (cause instanceof QueryMemoryException exceeded && exceeded.isRetryable()) {
+        error(exchange, 503, message);
       } else {
         error(exchange, Failures.isPermissionDenied(cause) ? 403 : isInput ? 400 : 500, message);
       }

@@ -2,6 +2,7 @@ package dev.pleach.node.internal.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.dag.Value;
 import dev.pleach.docdb.Aggregation;
 import dev.pleach.docdb.Collation;
 import dev.pleach.docdb.Collection;
@@ -9,8 +10,8 @@ import dev.pleach.docdb.DeleteResult;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Find;
-import dev.pleach.docdb.InsertManyResult;
 import dev.pleach.docdb.QueryPlan;
+import dev.pleach.docdb.RequestMemory;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.Stage;
 import dev.pleach.docdb.Update;
@@ -20,14 +21,18 @@ import dev.pleach.files.DocumentFiles;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Implements the HTTP endpoints that read and write the documents of a collection. */
 final class DocumentApi {
+  /** A result of this size in the heap is written without building its JSON in memory. */
+  private static final long STREAMED_BYTES_MIN = 128 << 10;
+
   private final Function<JsonNode, Collection> collections;
   private final DocumentFiles files;
 
@@ -41,19 +46,41 @@ final class DocumentApi {
     return Map.of(
         "doc/insert", this::insert,
         "doc/import", this::importAll,
-        "doc/find", this::find,
-        "doc/aggregate", this::aggregate,
-        "doc/count", (in, out) -> out.send(Json.node("count", query(in).count())),
-        "doc/distinct",
-            (in, out) ->
-                out.sendEach(
-                    collection(in)
-                        .distinct(
-                            AdminApi.requiredString(in, "path"), filter(withoutCollation(in))),
-                    value -> Json.parse("a value", dev.pleach.docdb.Json.write(value))),
+        "doc/find", cancellable(this::find),
+        "doc/aggregate", cancellable(this::aggregate),
+        "doc/count", cancellable((in, out) -> out.send(Json.node("count", query(in).count()))),
+        "doc/distinct", cancellable(this::distinct),
         "doc/update", this::update,
         "doc/replace", this::replace,
         "doc/delete", this::delete);
+  }
+
+  private static AdminServer.Handler cancellable(AdminServer.Handler query) {
+    return (in, out) -> out.runQueries(query, in);
+  }
+
+  private static Duration maxTime(JsonNode in) {
+    return Duration.ofMillis(in.hasNonNull("maxTimeMS") ? integerArgument(in, "maxTimeMS") : 0);
+  }
+
+  private static void sendResults(Iterable<Value> results, AdminServer.ResponseWriter out)
+      throws IOException {
+    for (Value result : results) {
+      if (RequestMemory.heapBytes(result, STREAMED_BYTES_MIN) < STREAMED_BYTES_MIN) {
+        out.send(Json.parse("a result", dev.pleach.docdb.Json.write(result)));
+      } else {
+        out.sendLine(line -> RequestMemory.writeJson(result, line));
+      }
+    }
+  }
+
+  private void distinct(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    List<Value> values =
+        collection(in)
+            .distinct(
+                AdminApi.requiredString(in, "path"), filter(withoutCollation(in)), maxTime(in));
+    out.memory().reserve(RequestMemory.heapBytes(Value.of(values), Long.MAX_VALUE));
+    sendResults(values, out);
   }
 
   private Collection collection(JsonNode in) {
@@ -69,7 +96,7 @@ final class DocumentApi {
   }
 
   private Find query(JsonNode in) {
-    return collection(in).find(filter(in)).collation(collation(in));
+    return collection(in).find(filter(in)).collation(collation(in)).maxTime(maxTime(in));
   }
 
   /** Rejects an option of MongoDB, because ignoring the option would select other documents. */
@@ -96,20 +123,16 @@ final class DocumentApi {
   }
 
   private void insert(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    List<Document> documents = new ArrayList<>();
     JsonNode given = in.path("document");
-    if (given.isArray()) {
-      given.forEach(item -> documents.add(Document.parse(item.toString())));
-    } else {
-      documents.add(document(in, "document"));
-    }
+    Iterable<Document> documents =
+        given.isArray()
+            ? () ->
+                IntStream.range(0, given.size())
+                    .mapToObj(i -> Document.parse(given.get(i).toString()))
+                    .iterator()
+            : List.of(document(in, "document"));
     // An insert must work offline, so it does not wait for the existing documents to be downloaded.
-    InsertManyResult result =
-        collection(((ObjectNode) in).put("partial", true)).insertMany(documents);
-    ObjectNode answer = Json.node("commits", DatabaseApi.toStrings(result.commits()));
-    var ids = answer.putArray("insertedIds");
-    result.insertedIds().forEach(id -> ids.add(DatabaseApi.json(id)));
-    out.send(answer);
+    InsertEndpoint.insert(collection(((ObjectNode) in).put("partial", true)), documents, out);
   }
 
   /**
@@ -123,7 +146,10 @@ final class DocumentApi {
     }
     out.send(
         ImportEndpoint.importBatch(
-            files.target(collection(in)), in.path("existing").asText("refuse"), documents));
+            files.target(collection(in)),
+            in.path("existing").asText("refuse"),
+            documents,
+            out.memory()));
   }
 
   private void find(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
@@ -151,7 +177,7 @@ final class DocumentApi {
       return;
     }
     try (Stream<Document> found = find.stream()) {
-      out.sendEach(found::iterator, DatabaseApi::json);
+      sendResults(found.<Value>map(Document::toValue)::iterator, out);
     }
   }
 
@@ -160,13 +186,13 @@ final class DocumentApi {
       throw new Failures.BadInputException("'stages' is required and must be a JSON array");
     }
     Aggregation plain = collection(in).aggregate(Stage.parseAll(in.path("stages").toString()));
-    Aggregation aggregation = plain.collation(collation(in));
+    Aggregation aggregation = plain.collation(collation(in)).maxTime(maxTime(in));
     if (in.path("explain").asBoolean()) {
       out.send(json(aggregation.explain()));
       return;
     }
     try (Stream<Document> found = aggregation.stream()) {
-      out.sendEach(found::iterator, DatabaseApi::json);
+      sendResults(found.<Value>map(Document::toValue)::iterator, out);
     }
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.RequestMemory;
 import dev.pleach.files.Existing;
 import dev.pleach.files.ImportResult;
 import dev.pleach.files.ImportTarget;
@@ -19,7 +20,21 @@ import java.util.Locale;
 final class ImportEndpoint {
   private static final List<String> CHOICES = List.of("refuse", "skip", "replace");
 
-  private ImportEndpoint() {}
+  /** A larger request is imported in several parts. */
+  private static final long PART_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
+  private static final int REFUSAL_BYTES = 1_024;
+
+  private final ObjectNode counts = Json.node();
+  private final ArrayNode refused = Json.MAPPER.createArrayNode();
+  private final List<Document> documents = new ArrayList<>();
+  private final List<Integer> indexes = new ArrayList<>();
+  private final RequestMemory memory;
+  private long partBytes;
+
+  private ImportEndpoint(RequestMemory memory) {
+    this.memory = memory;
+  }
 
   /**
    * Imports the documents. Returns the counts, and the {@code index} and {@code why} of each
@@ -28,34 +43,56 @@ final class ImportEndpoint {
    * @param existing the action for a document whose {@code _id} already exists with different
    *     fields
    */
-  static ObjectNode importBatch(ImportTarget target, String existing, JsonNode given) {
+  static ObjectNode importBatch(
+      ImportTarget target, String existing, JsonNode given, RequestMemory memory) {
     if (!CHOICES.contains(existing)) {
       throw new Failures.BadInputException(
           "'existing' must be one of " + String.join(", ", CHOICES) + ", got '" + existing + "'");
     }
-    ArrayNode refused = Json.MAPPER.createArrayNode();
-    List<Document> documents = new ArrayList<>();
-    List<Integer> indexes = new ArrayList<>();
+    Existing action = Existing.valueOf(existing.toUpperCase(Locale.ROOT));
+    ImportEndpoint batch = new ImportEndpoint(memory);
     for (int i = 0; i < given.size(); i++) {
-      try {
-        documents.add(Document.parse(given.get(i).toString()));
-        indexes.add(i);
-      } catch (IllegalArgumentException e) {
-        refused.add(Json.node("index", i, "why", String.valueOf(e.getMessage())));
+      if (batch.partBytes > PART_BYTES_MAX) {
+        batch.importPart(target, action);
       }
+      batch.add(i, given.get(i));
     }
-    ImportResult result =
-        target.take(documents, Existing.valueOf(existing.toUpperCase(Locale.ROOT)));
-    for (ImportResult.Refusal one : result.refused()) {
-      refused.add(Json.node("index", indexes.get((int) one.line()), "why", one.why()));
+    batch.importPart(target, action);
+    return batch.counts.set("refused", batch.refused);
+  }
+
+  private void add(int index, JsonNode json) {
+    try {
+      Document document = Document.parse(json.toString());
+      long bytes = RequestMemory.commitBytes(document);
+      memory.reserve(bytes);
+      partBytes += bytes;
+      documents.add(document);
+      indexes.add(index);
+    } catch (IllegalArgumentException e) {
+      refuse(index, String.valueOf(e.getMessage()));
     }
-    ObjectNode answer =
-        Json.node(
-            "inserted", result.inserted(),
-            "unchanged", result.unchanged(),
-            "replaced", result.replaced(),
-            "skipped", result.skipped());
-    answer.set("refused", refused);
-    return answer;
+  }
+
+  private void importPart(ImportTarget target, Existing action) {
+    ImportResult result = target.take(List.copyOf(documents), action);
+    documents.clear();
+    memory.release(partBytes);
+    partBytes = 0;
+    result.refused().forEach(one -> refuse(indexes.get((int) one.line()), one.why()));
+    indexes.clear();
+    count("inserted", result.inserted());
+    count("unchanged", result.unchanged());
+    count("replaced", result.replaced());
+    count("skipped", result.skipped());
+  }
+
+  private void refuse(int index, String reason) {
+    memory.reserve(REFUSAL_BYTES);
+    refused.add(Json.node("index", index, "why", reason));
+  }
+
+  private void count(String name, long added) {
+    counts.put(name, counts.path(name).asLong() + added);
   }
 }

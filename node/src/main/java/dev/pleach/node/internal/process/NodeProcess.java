@@ -79,6 +79,8 @@ public final class NodeProcess implements AutoCloseable {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-Xmx512m");
+    command.add("--add-opens=jdk.httpserver/sun.net.httpserver=ALL-UNNAMED"); // as in the manifest
+
     command.addAll(javaOptions);
     if (Runtime.version().feature() >= 24) {
       command.add("--enable-native-access=ALL-UNNAMED");

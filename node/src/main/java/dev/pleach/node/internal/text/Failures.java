@@ -3,6 +3,8 @@ package dev.pleach.node.internal.text;
 import dev.pleach.crdt.EditException;
 import dev.pleach.docdb.DuplicateIdException;
 import dev.pleach.docdb.NotAMemberException;
+import dev.pleach.docdb.QueryMemoryException;
+import dev.pleach.docdb.QueryTimeoutException;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.docdb.UnknownDatabaseException;
 import dev.pleach.files.InvalidFileException;
@@ -131,6 +133,8 @@ public final class Failures {
         || cause instanceof InvalidFileException
         || cause instanceof WrongPasswordException
         || cause instanceof IllegalArgumentException
+        || cause instanceof QueryTimeoutException
+        || (cause instanceof QueryMemoryException memory && !memory.isRetryable())
         || cause instanceof DuplicateIdException
         || cause instanceof UnknownCollectionException
         || cause instanceof UnknownDatabaseException

@@ -86,8 +86,13 @@ public final class Json {
       }
       return node;
     } catch (JsonProcessingException e) {
-      throw new Failures.BadInputException(
-          description + " is not JSON" + JsonFault.of(text).orElse(""));
+      throw notJson(description, text);
     }
+  }
+
+  /** Returns an exception whose message locates the syntax error in a text. */
+  public static Failures.BadInputException notJson(String description, String text) {
+    return new Failures.BadInputException(
+        description + " is not JSON" + JsonFault.of(text).orElse(""));
   }
 }

@@ -1,10 +1,6 @@
 package dev.pleach.replica.internal.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.AdditionalAnswers.delegatesTo;
-import static org.mockito.Mockito.clearInvocations;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.verifyNoInteractions;
 
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.port.Batch;
@@ -14,6 +10,8 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -86,14 +84,23 @@ class ViewSizesTest {
   @Example
   void size_afterTheFirstCall_readsNothing() {
     Store store = InMemStore.create();
-    IndexStore indexes = mock(IndexStore.class, delegatesTo(store.indexes()));
+    List<String> calls = new ArrayList<>();
+    IndexStore indexes =
+        (IndexStore)
+            Proxy.newProxyInstance(
+                IndexStore.class.getClassLoader(),
+                new Class<?>[] {IndexStore.class},
+                (proxy, method, arguments) -> {
+                  calls.add(method.getName());
+                  return method.invoke(store.indexes(), arguments);
+                });
     ViewSizes sizes = new ViewSizes(indexes);
     for (int count = 1; count <= 2; count++) {
       var unused =
           sizes.commit(store, batch(List.of(IndexRow.put("view", key(count), new byte[1]))));
-      clearInvocations(indexes);
+      calls.clear();
       assertThat(sizes.size(VIEW)).isEqualTo(count);
     }
-    verifyNoInteractions(indexes);
+    assertThat(calls).isEmpty();
   }
 }

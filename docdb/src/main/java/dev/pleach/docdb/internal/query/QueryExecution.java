@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param onLargeScan is called when a plan has examined many documents for few results
  */
-record QueryRun(
+record QueryExecution(
     CollectionScope scope,
     Filter filter,
     SortOrder sort,
