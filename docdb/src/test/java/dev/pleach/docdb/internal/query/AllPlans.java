@@ -24,7 +24,8 @@ public final class AllPlans {
       SortOrder sort,
       long limit,
       List<Document> expected) {
-    QueryRun run = new QueryRun(collection.scope(), filter, sort, new QueryStatistics(), () -> {});
+    QueryExecution run =
+        new QueryExecution(collection.scope(), filter, sort, new QueryStatistics(), () -> {});
     List<Value> ids = expected.stream().map(document -> document.id().orElseThrow()).toList();
     for (Plan plan : plans(collection, filter, Optional.of(sort), true)) {
       for (long keys : List.of(0L, 20L, 100_000L)) {
