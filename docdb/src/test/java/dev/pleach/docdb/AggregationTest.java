@@ -146,6 +146,7 @@ class AggregationTest {
   @Test
   void explain_leadingMatch_usesAnIndexAndSortsOnlyIfOrderMatters() {
     defects.createIndex(Index.ascending("cost"));
+    defects.insertMany(IntStream.range(-200, 10).mapToObj(i -> Document.of("cost", i)).toList());
     Stage expensive = Stage.match(Filter.gt("cost", 5));
     assertThat(defects.aggregate(expensive, Stage.group(List.of("a.b", "c"))).explain())
         .hasToString("reads part of the index on cost, in order");

@@ -106,11 +106,14 @@ class QueryLimitsTest {
     """
       UNWOUND {'$sort':{'_id':-1}},{'$limit':5}
       UNWOUND {'$group':{'_id':'$g','last':{'$last':'$$ROOT'},'set':{'$addToSet':'$s'}}}
-      UNWOUND {'$limit':1500},{'$sort':{'r':1}},{'$sort':{'g':1}},{'$sort':{'r':1}},{'$sort':{'g':1}}
+      UNWOUND {'$limit':1500},{'$sort':{'r':1}},{'$sort':{'g':1}},\
+      {'$sort':{'r':1}},{'$sort':{'g':1}}
       {'$lookup':{'from':'c','localField':'g','foreignField':'g','as':'o'}},{'$sort':{'g':1}}
       {'$lookup':{'from':'c','let':{'a':1},'as':'o','pipeline':[{'$sort':{'g':1}},{'$limit':20}]}}
-      {'$limit':1},{'$set':{'x':{'$map':{'input':{'$range':[0,200]},'in':{'$max':{'$range':[0,500]}}}}}}
-      {'$limit':1},{'$set':{'x':{'$reduce':{'input':{'$range':[0,200]},'initialValue':0,'in':{'$range':[0,500]}}}}}
+      {'$limit':1},{'$set':{'x':{'$map':{'input':{'$range':[0,200]},\
+      'in':{'$max':{'$range':[0,500]}}}}}}
+      {'$limit':1},{'$set':{'x':{'$reduce':{'input':{'$range':[0,200]},\
+      'initialValue':0,'in':{'$range':[0,500]}}}}}
       """
         .lines()
         .forEach(

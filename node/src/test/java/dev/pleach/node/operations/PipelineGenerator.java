@@ -22,7 +22,8 @@ final class PipelineGenerator {
   {'$concat':[<text>,<text>]}
   {'$toUpper':<text>}
   {'$replaceAll':{'input':<text>,'find':'a','replacement':<text>}}
-  {'$reduce':{'input':{'$range':[0,<doublings>]},'initialValue':'a,\u4eac','in':{'$concat':['$$value','$$value']}}}
+  {'$reduce':{'input':{'$range':[0,<doublings>]},'initialValue':'a,\u4eac',\
+  'in':{'$concat':['$$value','$$value']}}}
   """,
           "doublings", "10\n16\n20\n22",
           "list",
@@ -54,7 +55,8 @@ final class PipelineGenerator {
   <grow>,<grow>
   {'$lookup':{'from':'c','localField':'g','foreignField':'g','as':'a'}},{'$unwind':'$a'}
   {'$lookup':{'from':'c','let':{'v':<value>},'pipeline':[<stages>],'as':'a'}}
-  {'$graphLookup':{'from':'c','startWith':'$g','connectFromField':'n','connectToField':'g','as':'a','depthField':'d'}}
+  {'$graphLookup':{'from':'c','startWith':'$g','connectFromField':'n',\
+  'connectToField':'g','as':'a','depthField':'d'}}
   {'$densify':{'field':'n','range':{'step':1,'bounds':[0,<size>]}}}
   {'$unionWith':{'coll':'c','pipeline':[<stages>]}}
   """,
@@ -65,7 +67,8 @@ final class PipelineGenerator {
   {'$group':{'_id':<value>,'n':{'$sum':1},'a':{<accumulator>}}}
   {'$bucketAuto':{'groupBy':'$n','buckets':<size>,'output':{'n':{'$sum':1},'a':{<accumulator>}}}}
   {'$facet':{'a':[],'b':[<stages>]}},{'$set':{'n':1}}
-  {'$setWindowFields':{'sortBy':{'n':1},'output':{'w':{<accumulator>,'window':{'documents':['unbounded',0]}}}}}
+  {'$setWindowFields':{'sortBy':{'n':1},'output':{'w':{<accumulator>,\
+  'window':{'documents':['unbounded',0]}}}}}
   """,
           "stages",
               "<grow>,<retain>\n<grow>,<grow>,<retain>\n{'$limit':3},<stages>\n<stages>,<stages>\n<grow>");

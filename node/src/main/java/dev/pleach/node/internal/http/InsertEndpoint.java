@@ -35,14 +35,18 @@ final class InsertEndpoint {
   }
 
   private void write(Writer line) throws IOException {
-    line.write("{\"commits\":[");
-    for (String part : commits) {
+    line.write('{');
+    writeArray(line, "commits", commits);
+    line.write(',');
+    writeArray(line, "insertedIds", ids);
+    line.write('}');
+  }
+
+  private static void writeArray(Writer line, String name, List<String> parts) throws IOException {
+    line.write("\"" + name + "\":[");
+    for (String part : parts) {
       line.write(part);
     }
-    line.write("],\"insertedIds\":[");
-    for (String part : ids) {
-      line.write(part);
-    }
-    line.write("]}");
+    line.write(']');
   }
 }
