@@ -9,9 +9,7 @@ import java.util.Arrays;
  * @param from the inclusive lower bound
  * @param below the exclusive upper bound
  */
-@SuppressWarnings(
-    "ArrayRecordComponent") // The arrays are never modified, and ranges are never compared with
-                            // equals.
+@SuppressWarnings("ArrayRecordComponent") // Nobody modifies the arrays or calls equals.
 public record KeyRange(byte[] from, byte[] below) {
   /** Returns the range of all keys that have the given prefix. */
   public static KeyRange of(byte[] prefix) {
