@@ -238,4 +238,15 @@ public final class DocumentState {
     causality.transfer(codec);
     root.transfer(codec);
   }
+
+  /**
+   * Returns the number of containers that this instance has created or restored, for estimating its
+   * memory. Each field and list element has a container.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public long containersCreated() {
+    return causality.containersCreated();
+  }
 }

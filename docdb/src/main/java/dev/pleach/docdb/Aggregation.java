@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -151,6 +152,9 @@ public final class Aggregation {
 
   /** Returns the plan of the query that the leading stages use to find their documents. */
   public QueryPlan explain() {
-    return bind().explain(collection);
+    return collection
+        .local()
+        .newQueryRun(maxTime)
+        .collect(Supplier::get, () -> bind().explain(collection));
   }
 }

@@ -341,7 +341,7 @@ public final class Find {
   }
 
   QueryPlan explain(boolean isSorted) {
-    return planned().explain(isSorted);
+    return withinMaxTime(() -> planned().explain(isSorted));
   }
 
   PlannedQuery planned() {

@@ -54,7 +54,7 @@ class SmallHeapTest {
             folder.resolve("log"),
             List.of("--listen", "/ip4/127.0.0.1/tcp/0"));
     node.client().call("database/create", Json.node());
-    for (String name : List.of("c", "large")) {
+    for (String name : List.of("c", "large", "lists")) {
       node.client().call("collection/create", Json.node("collection", name));
     }
     assertThat(insert("c", repeat(2_000, i -> "{'n':" + i + ",'g':" + i % 2 + "}")))
@@ -161,6 +161,28 @@ class SmallHeapTest {
     assertThat(result.path("commits")).hasSize(70);
     assertThat(post("find", "{'collection':'large'}").join())
         .isEqualTo("200 " + documents.replace(" , ", "\n").replace('\'', '"') + "\n");
+  }
+
+  @Test
+  void write_manyDocumentsWithLongLists_succeeds() {
+    String document = "{'list':[" + repeat(20_000, i -> "" + i % 100) + "]}";
+    assertThat(insert("lists", repeat(30, i -> document))).startsWith("200");
+    assertThat(
+            post(
+                    "update",
+                    "{'collection':'lists','filter':{},'update':{'$set':{'x':1}},'many':true}")
+                .join())
+        .startsWith("200");
+  }
+
+  @Test
+  void explain_beyondTheTimeLimit_returns400() {
+    String filter = "{'$expr':{'$min':{'$range':[0,100000]}}}";
+    String start = "{'collection':'c','explain':true,'maxTimeMS':1,";
+    assertThat(post("find", start + "'filter':" + filter + "}").join())
+        .contains("time limit of 1 ms");
+    assertThat(post("aggregate", start + "'stages':[{'$match':" + filter + "}]}").join())
+        .contains("time limit of 1 ms");
   }
 
   private Socket send(String body) throws IOException {

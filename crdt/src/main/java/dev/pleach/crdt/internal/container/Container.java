@@ -48,6 +48,7 @@ public abstract class Container {
     this.type = type;
     this.causality = causality;
     makes = new Antichain<>();
+    causality.onContainerCreated();
   }
 
   /** Copies all state except the parent. */
@@ -55,6 +56,7 @@ public abstract class Container {
     type = original.type;
     this.causality = causality;
     makes = original.makes.copy();
+    causality.onContainerCreated();
     node = original.node;
     greatest = original.greatest;
     clearedBy = original.clearedBy;

@@ -41,6 +41,7 @@ public final class Causality {
   private Events<?> events;
 
   private int recording;
+  private long containersCreated;
 
   /** The event that may still get more ops and another CID, or -1. */
   private int openEvent = -1;
@@ -367,5 +368,13 @@ public final class Causality {
     purges.transfer(codec);
     rules.transfer(codec);
     incarnations = codec.optional(incarnations, Incarnations::new, known -> known.transfer(codec));
+  }
+
+  public void onContainerCreated() {
+    containersCreated++;
+  }
+
+  public long containersCreated() {
+    return containersCreated;
   }
 }

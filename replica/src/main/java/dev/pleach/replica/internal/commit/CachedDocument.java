@@ -59,6 +59,12 @@ public final class CachedDocument {
   /** The memory of a block whose payload is released, in bytes. */
   private static final int RELEASED_BLOCK_WEIGHT = 250;
 
+  /** The memory of a field or list element, in bytes. */
+  private static final int CONTAINER_WEIGHT = 600;
+
+  /** The number of containers that {@link #DOCUMENT_WEIGHT} includes. */
+  private static final int CONTAINERS_INCLUDED = 32;
+
   private static final int NONCE_BYTES = 8;
   private static final long SECONDS_MAX = (1L << Integer.SIZE) - 1;
 
@@ -90,7 +96,10 @@ public final class CachedDocument {
   /** The state that subscribers last received, which excludes edits that are not durable yet. */
   private DocumentSnapshot publishedState;
 
+  /** The weight without the containers. */
   private long weight = DOCUMENT_WEIGHT;
+
+  private long containerWeight;
 
   /** The weight of the payloads that were merged since the last release. */
   private long retainedWeight;
@@ -155,7 +164,7 @@ public final class CachedDocument {
 
   /** Returns the estimated memory use in bytes, for limiting the size of the cache. */
   long weight() {
-    return weight;
+    return weight + containerWeight;
   }
 
   /** Sets the listener that receives each change of the weight, in bytes. */
@@ -286,6 +295,7 @@ public final class CachedDocument {
         new MergedState<>(containerType(), content.merged().events(), content.merged().state());
     parents = restored;
     restoredEvents = merged.events().size();
+    weighContainers();
     return true;
   }
 
@@ -419,6 +429,16 @@ public final class CachedDocument {
       }
     }
     merged.advance();
+    weighContainers();
+  }
+
+  private void weighContainers() {
+    if (ContainerType.of(name.rootType()).isPresent()) {
+      long before = containerWeight;
+      containerWeight =
+          CONTAINER_WEIGHT * Math.max(0, state().containersCreated() - CONTAINERS_INCLUDED);
+      growthListener.accept(containerWeight - before);
+    }
   }
 
   private void trackBlock(Block block, boolean isVisible) {
@@ -534,6 +554,7 @@ public final class CachedDocument {
     document.append(block, type.readBack(plaintext, op));
     trackBlock(block, true);
     document.advance();
+    weighContainers();
     created.add(block);
   }
 

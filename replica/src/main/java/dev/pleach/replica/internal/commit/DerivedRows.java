@@ -31,6 +31,12 @@ import org.slf4j.LoggerFactory;
 public final class DerivedRows {
   private static final Logger LOG = LoggerFactory.getLogger(DerivedRows.class);
 
+  /**
+   * Limits the bytes of the states that wait for their rows, because the states outlive an
+   * eviction.
+   */
+  private static final long PENDING_WEIGHT_MAX = 16 << 20;
+
   private final DocumentCache documents;
   private final HistoryReader histories;
   private final TransactionGate gate;
@@ -60,6 +66,7 @@ public final class DerivedRows {
       List<WriteBatch> writeBatches, Predicate<DocumentId> isVisible, boolean isRemote) {
     List<Batch> batches = new ArrayList<>();
     List<PendingDocument> pending = new ArrayList<>();
+    long[] pendingWeight = {0};
     Map<ScopeId, Boolean> indexed = new HashMap<>();
     List<IndexRow> prepared = new ArrayList<>();
     Set<ScopeId> preparedScopes = new LinkedHashSet<>();
@@ -76,9 +83,13 @@ public final class DerivedRows {
                     preparedScopes.add(write.name().scope());
                   } else {
                     pending(write, isRemote).ifPresent(pending::add);
+                    pendingWeight[0] +=
+                        documents.findCached(id).map(CachedDocument::weight).orElse(0L);
                   }
                 }
-                if (pending.size() == histories.thresholds().derivedDocumentsMax()) {
+                if (pending.size() == histories.thresholds().derivedDocumentsMax()
+                    || pendingWeight[0] > PENDING_WEIGHT_MAX) {
+                  pendingWeight[0] = 0;
                   batches.add(indexes.update(pending));
                   pending.clear();
                 }
