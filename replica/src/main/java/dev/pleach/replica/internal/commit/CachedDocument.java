@@ -167,6 +167,11 @@ public final class CachedDocument {
     return weight + containerWeight;
   }
 
+  /** Returns the part of the weight for the fields and list elements of a large document. */
+  long containerWeight() {
+    return containerWeight;
+  }
+
   /** Sets the listener that receives each change of the weight, in bytes. */
   void onGrowth(LongConsumer listener) {
     growthListener = listener;

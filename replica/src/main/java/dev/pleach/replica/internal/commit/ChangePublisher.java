@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
 public final class ChangePublisher implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(ChangePublisher.class);
 
+  /** Limits the memory of the large documents whose earlier states one commit retains. */
+  private static final long RETAINED_WEIGHT_MAX = 32 << 20;
+
   private final LocalStore local;
   private final HistoryReader histories;
   private final DocumentCache documents;
@@ -37,6 +40,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   private final TransactionGate gate;
   private final Subscriptions subscriptions;
   private final ReplicaEvents events;
+  private long retainedWeight;
 
   public ChangePublisher(
       LocalStore local,
@@ -80,6 +84,14 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
         // The state may reflect a change of rights of which subscribers were not notified yet.
         write.stateBefore().ifPresent(state -> beforeVisibilityChange(name, state));
       }
+      long weight =
+          write.isNew()
+              ? 0
+              : documents.findCached(id).map(CachedDocument::containerWeight).orElse(0L);
+      if (weight > 0 && retainedWeight > RETAINED_WEIGHT_MAX) {
+        write.dropStateBefore();
+      }
+      retainedWeight += weight;
       documents.trimBytes();
     }
   }
@@ -98,7 +110,11 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
 
   void afterNewBlocks(DocumentId id, WriteBatch.DocumentWrite write, boolean isLocal) {
     DocumentName name = write.name();
-    Optional<DocumentSnapshot> before = write.stateBefore();
+    retainedWeight = 0;
+    Optional<DocumentSnapshot> before =
+        write.isStateBeforeDropped()
+            ? Optional.of(gate.mergeUpTo(name, write.headsBefore()).snapshot())
+            : write.stateBefore();
     documents.dropDraft(id); // A suspended request has not seen these blocks.
 
     if (before.isEmpty() && pins.contains(id) && !local.corruption().isCorrupt(id)) {

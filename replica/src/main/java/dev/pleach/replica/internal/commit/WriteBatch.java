@@ -61,6 +61,7 @@ public final class WriteBatch {
     private final Set<Cid> addedTips = new HashSet<>(2);
     private final Set<Cid> continuedTips = new HashSet<>(2);
     private Optional<DocumentSnapshot> stateBefore = Optional.empty();
+    private boolean isStateBeforeDropped;
     private Optional<DocumentSnapshot> storedState = Optional.empty();
     private Optional<DocumentSnapshot> stateAfter = Optional.empty();
     private Optional<PackAppend> packed = Optional.empty();
@@ -100,6 +101,16 @@ public final class WriteBatch {
     /** Records the state that subscribers last received. */
     void stateBefore(DocumentSnapshot before) {
       stateBefore = Optional.of(before);
+    }
+
+    /** Frees the earlier state, which must then be merged again for the subscribers. */
+    void dropStateBefore() {
+      stateBefore = Optional.empty();
+      isStateBeforeDropped = true;
+    }
+
+    boolean isStateBeforeDropped() {
+      return isStateBeforeDropped;
     }
 
     /**
