@@ -576,7 +576,7 @@ export interface Database {
 
 /** Why a database does not sync: see docs/how-to/troubleshooting.md of Pleach. Later releases may add reasons. */
 export type SyncReason = 'removed' | 'invite_expired' | 'invite_used' | 'not_a_member' | 'writes_revoked' | 'offline' |
-  'no_route' | 'quota' | 'older_peer' | 'not_accepted'
+  'no_route' | 'quota' | 'older_peer' | 'not_accepted' | 'relay_needed'
 
 /** The sync state of a database on this device. */
 export interface SyncState {

@@ -22,7 +22,9 @@ import dev.pleach.docdb.internal.history.ValidatedConflictHandler;
 import dev.pleach.docdb.internal.messaging.TopicFactory;
 import dev.pleach.docdb.internal.network.Announcements;
 import dev.pleach.docdb.internal.network.HostRequest;
-import dev.pleach.docdb.internal.network.InviteAddresses;
+import dev.pleach.docdb.internal.network.InviteFactory;
+import dev.pleach.docdb.internal.network.InviteRelays;
+import dev.pleach.docdb.internal.network.ServerAddress;
 import dev.pleach.docdb.internal.network.UnhostRequest;
 import dev.pleach.docdb.internal.revert.WriteReverter;
 import dev.pleach.docdb.internal.store.CollectionName;
@@ -40,7 +42,6 @@ import dev.pleach.replica.Direction;
 import dev.pleach.replica.PeerSyncState;
 import dev.pleach.replica.PurgeProblem;
 import dev.pleach.replica.Replica;
-import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.ScopeMembership;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -88,6 +89,7 @@ public final class Database {
   private final TransactionRunner transactions;
   private final UndoManagers undoManagers;
   private final TopicFactory topics;
+  private final InviteFactory invites;
   private final Entropy entropy;
   private final Function<JoinedDatabase, Members> membersFactory;
   private final Executor listenerExecutor;
@@ -107,6 +109,7 @@ public final class Database {
       TransactionRunner transactions,
       UndoManagers undoManagers,
       TopicFactory topics,
+      InviteFactory invites,
       Entropy entropy,
       Function<JoinedDatabase, Members> membersFactory,
       Executor listenerExecutor,
@@ -120,6 +123,7 @@ public final class Database {
     this.transactions = transactions;
     this.undoManagers = undoManagers;
     this.topics = topics;
+    this.invites = invites;
     this.entropy = entropy;
     this.membersFactory = membersFactory;
     this.databases = databases;
@@ -174,9 +178,26 @@ public final class Database {
     return Waiter.runBlocking(executor, waiter -> hostAt(node, token, waiter));
   }
 
+  /**
+   * Calls {@link #hostAt(String, String)} with the node and the hosting token of a server address.
+   *
+   * @param server the value that {@code pleach start --server} prints
+   * @throws IllegalArgumentException if the value contains no hosting token
+   */
+  public HostedUser hostAt(String server) {
+    ServerAddress address = ServerAddress.parse(server);
+    return hostAt(address.node(), address.hostToken());
+  }
+
   CompletionStage<HostedUser> hostAt(String node, String token, Waiter waiter) {
     return HostRequest.send(
-        replica, executor, waiter, this, new PeerAddress(node), token, Duration.ofSeconds(30));
+        replica,
+        executor,
+        waiter,
+        this,
+        ServerAddress.withoutTokens(node),
+        token,
+        Duration.ofSeconds(30));
   }
 
   /**
@@ -191,7 +212,7 @@ public final class Database {
    * @throws dev.pleach.port.TransportException if the node cannot be reached
    */
   public void stopHostingAt(String node, String token, UnsentChanges unsent) {
-    UnhostRequest.send(replica, executor, this, new PeerAddress(node), token, unsent);
+    UnhostRequest.send(replica, executor, this, ServerAddress.withoutTokens(node), token, unsent);
   }
 
   /** Loads the database into memory, and returns this object. */
@@ -389,11 +410,7 @@ public final class Database {
    * device that has already been invited. Use {@link Members#invite} to add a member.
    */
   public Invite invite() {
-    ReplicaStatus status = executor.await(replica::status);
-    List<PeerAddress> peers =
-        InviteAddresses.select(database().commonScope(), replica.listenAddresses(), status);
-    return new Invite(
-        id, InviteAddresses.withHosts(peers, HostRequest.hosts(replica, executor, id), status));
+    return invites.create(database(), false);
   }
 
   /**
@@ -414,7 +431,8 @@ public final class Database {
     return Announcements.publish(
         topics.unencrypted(replica.peerId().toString()),
         replica.scheduler(),
-        new DatabaseAnnouncement(invite(), List.of(collections)),
+        new DatabaseAnnouncement(
+            new Invite(id, InviteRelays.withoutTokens(invite().peers())), List.of(collections)),
         () -> databases.contains(id));
   }
 

@@ -4,6 +4,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.internal.network.InviteAddresses;
 import dev.pleach.docdb.internal.network.InviteCodec;
+import dev.pleach.docdb.internal.network.InviteRelays;
 import dev.pleach.docdb.internal.network.LegacyInviteParser;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Topic;
@@ -19,7 +20,8 @@ import java.util.Optional;
  * grants full access.
  *
  * @param database the id of the database
- * @param peers the addresses at which members can be dialled; at most {@link #PEERS_MAX}
+ * @param peers the addresses at which members can be dialled, and the addresses of restricted
+ *     relays with their tokens; at most {@link #PEERS_MAX}
  * @param signals the signalling servers on which members can be found for WebRTC connections
  * @param topic the topic that the members use on the signalling servers, or empty if they specify
  *     none
@@ -108,11 +110,11 @@ public record Invite(
   }
 
   /**
-   * Returns the peer addresses and the signalling servers. The database id and the topic are
-   * omitted, because they are secrets.
+   * Returns the peer addresses and the signalling servers. The database id, the topic and relay
+   * tokens are omitted, because they are secrets.
    */
   @Override
   public String toString() {
-    return "Invite" + peers + signals;
+    return "Invite" + InviteRelays.withoutTokens(peers) + signals;
   }
 }

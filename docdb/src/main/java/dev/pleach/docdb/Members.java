@@ -15,20 +15,17 @@ import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.history.MemberNames;
-import dev.pleach.docdb.internal.network.HostRequest;
-import dev.pleach.docdb.internal.network.InviteAddresses;
+import dev.pleach.docdb.internal.network.InviteFactory;
 import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.port.Entropy;
-import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
-import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.ScopeMembership;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,6 +66,7 @@ public final class Members {
   private final Executor listenerExecutor;
   private final Entropy entropy;
   private final WallClock clock;
+  private final InviteFactory invites;
   private final JoinedDatabase database;
   private final MembersHandle members;
 
@@ -78,12 +76,14 @@ public final class Members {
       Executor listenerExecutor,
       Entropy entropy,
       WallClock clock,
+      InviteFactory invites,
       JoinedDatabase database) {
     this.replica = replica;
     this.executor = executor;
     this.listenerExecutor = listenerExecutor;
     this.entropy = entropy;
     this.clock = clock;
+    this.invites = invites;
     this.database = database;
     this.members = database.members().orElseThrow();
   }
@@ -407,19 +407,7 @@ public final class Members {
   }
 
   private Invite createInvite(InviteSecret secret, boolean isForOwnDevice) {
-    ReplicaStatus status = await(() -> replica.status());
-    List<PeerAddress> listenAddresses = replica.listenAddresses();
-    List<PeerAddress> peers =
-        isForOwnDevice
-            ? InviteAddresses.selectWithFallbacks(database.commonScope(), listenAddresses, status)
-            : InviteAddresses.select(database.commonScope(), listenAddresses, status);
-    return new Invite(
-        database.id(),
-        InviteAddresses.withHosts(
-            peers, HostRequest.hosts(replica, executor, database.id()), status),
-        List.of(),
-        Optional.empty(),
-        Optional.of(secret));
+    return invites.create(database, isForOwnDevice).withSecret(secret);
   }
 
   private Set<ScopeId> scopes(List<String> collections) {

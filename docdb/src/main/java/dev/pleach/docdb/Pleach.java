@@ -22,7 +22,10 @@ import dev.pleach.docdb.internal.network.Announcements;
 import dev.pleach.docdb.internal.network.DatabaseDeleter;
 import dev.pleach.docdb.internal.network.DatabaseHost;
 import dev.pleach.docdb.internal.network.DatabaseLeaver;
+import dev.pleach.docdb.internal.network.InviteFactory;
+import dev.pleach.docdb.internal.network.InviteRelays;
 import dev.pleach.docdb.internal.network.PeerDiscovery;
+import dev.pleach.docdb.internal.network.RelaySettings;
 import dev.pleach.docdb.internal.network.RoomSecret;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
 import dev.pleach.docdb.internal.store.MetadataRecords;
@@ -30,6 +33,7 @@ import dev.pleach.docdb.internal.store.WriteRules;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.RelayAddress;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ChunkSets;
@@ -95,6 +99,8 @@ public final class Pleach implements AutoCloseable {
   private final TopicFactory topics;
   private final UndoManagers undoManagers = new UndoManagers();
   private final PeerDiscovery peerDiscovery;
+  private final RelaySettings relays;
+  private final InviteFactory invites;
   private final DatabaseLeaver leaver;
   private final DatabaseDeleter deleter;
   private final Optional<AttachmentPrefetcher> attachmentPrefetcher;
@@ -147,7 +153,9 @@ public final class Pleach implements AutoCloseable {
       databases =
           new DatabaseRegistry(replica, executor, collections, attachmentPrefetcher, options);
       peerDiscovery = new PeerDiscovery(replica);
-      leaver = new DatabaseLeaver(replica, executor, databases, peerDiscovery);
+      relays = new RelaySettings(options.store(), options.transports());
+      invites = new InviteFactory(replica, executor, relays);
+      leaver = new DatabaseLeaver(replica, executor, databases, peerDiscovery, relays);
       deleter = new DatabaseDeleter(replica, executor, options.store(), databases, names, leaver);
     } catch (RuntimeException | Error e) {
       shutDown();
@@ -274,6 +282,7 @@ public final class Pleach implements AutoCloseable {
   static Pleach open(PleachOptions options, Thresholds thresholds, Runnable afterClose) {
     Pleach pleach = new Pleach(options, thresholds, afterClose);
     try {
+      pleach.resumeRelays();
       pleach.databases.resume().forEach(pleach::findPeers);
       for (PendingRemoval removal : pleach.pendingRemovals()) {
         pleach.findPeers(removal.database());
@@ -285,6 +294,26 @@ public final class Pleach implements AutoCloseable {
       pleach.close();
       throw e;
     }
+  }
+
+  private void resumeRelays() {
+    if (relays.load() || options.relay().isPresent()) {
+      updateRelays(
+          () -> {
+            options.relay().ifPresent(relays::set);
+            relays.updateTransports();
+          });
+    }
+  }
+
+  private void updateRelays(Runnable update) {
+    executor.awaitWrite(
+        () ->
+            executor.call(
+                () -> {
+                  update.run();
+                  return true;
+                }));
   }
 
   /**
@@ -475,6 +504,10 @@ public final class Pleach implements AutoCloseable {
    * method throws a {@link dev.pleach.replica.NotAllowedException}, or {@link Members#joinFailure}
    * reports the conflict if the device has not received the invite's entry yet.
    *
+   * <p>Until this node leaves the database, the node also listens at the {@linkplain #setRelay
+   * relays} of the invite, unless {@linkplain PleachOptions.Builder#findsPeers peer discovery} is
+   * disabled.
+   *
    * <p>Addresses that no transport of this node can dial are ignored. The signalling servers and
    * the topic of the invite are ignored too, because they are configured with a transport.
    */
@@ -506,8 +539,11 @@ public final class Pleach implements AutoCloseable {
     executor.await(() -> replica.syncStates().expectData(common));
     Database database = joinDatabase(invite.database());
     invite.secret().ifPresent(secret -> acceptInvite(invite.database(), secret, device));
+    if (options.findsPeers()) {
+      updateRelays(() -> relays.addFrom(invite));
+    }
     String self = "/p2p/" + replica().peerId();
-    for (PeerAddress peer : invite.peers()) {
+    for (PeerAddress peer : InviteRelays.withoutTokens(invite.peers())) {
       if (replica().canDial(peer) && !peer.text().endsWith(self)) {
         executor.await(() -> replica.syncStates().addReplicator(peer, common, true));
       }
@@ -602,6 +638,7 @@ public final class Pleach implements AutoCloseable {
         transactions,
         undoManagers,
         topics,
+        invites,
         options.entropy(),
         this::members,
         this::dispatchToListener,
@@ -617,6 +654,7 @@ public final class Pleach implements AutoCloseable {
         this::dispatchToListener,
         options.entropy(),
         options.wallClock(),
+        invites,
         database);
   }
 
@@ -812,6 +850,37 @@ public final class Pleach implements AutoCloseable {
    */
   public void setOnline(boolean isOnline) {
     executor.await(() -> replica.setOnline(isOnline));
+  }
+
+  /**
+   * Makes this device reachable through a relay, in addition to its listen addresses. The setting
+   * is durable, and replaces the relay of an earlier call. The method works offline, and connects
+   * in the background. Later invites contain the relay and its relay token, so that invited devices
+   * use the relay too. See docs/tutorial/two-phones.md.
+   *
+   * @param address the value that {@code pleach start --server} prints, or the address of any
+   *     libp2p relay, such as {@code /dns/relay.example.org/tcp/4001/p2p/ID}
+   * @throws IllegalArgumentException if the string is not the address of a relay
+   */
+  public void setRelay(String address) {
+    RelayAddress relay = RelayAddress.parse(address);
+    updateRelays(() -> relays.set(relay));
+  }
+
+  /**
+   * Returns up to four relays that this device uses: first the relay of {@link #setRelay}, and then
+   * the relays of invites. A listed relay may be unreachable.
+   */
+  public List<RelayAddress> relays() {
+    return executor.await(() -> executor.call(relays::active));
+  }
+
+  /**
+   * Durably removes the relay of {@link #setRelay} and the relays of all invites. Open connections
+   * to peers remain.
+   */
+  public void clearRelays() {
+    updateRelays(relays::clear);
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.RelayAddress;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.RemoteStorageProvider;
 import dev.pleach.port.Scheduler;
@@ -63,6 +64,7 @@ import java.util.stream.Stream;
  * @param keeps selects, by name, the collections that are synced automatically; see {@link
  *     Builder#keeps(Predicate)}
  * @param storages opens the remote storage at an address, for {@link Pleach#syncThrough}
+ * @param relay the relay that replaces the stored relay of this device; see {@link Builder#relay}
  */
 public record PleachOptions(
     Store store,
@@ -80,7 +82,8 @@ public record PleachOptions(
     BooleanSupplier roomForAttachments,
     OptionalLong roomBytesMax,
     Predicate<String> keeps,
-    Function<String, RemoteStorage> storages) {
+    Function<String, RemoteStorage> storages,
+    Optional<RelayAddress> relay) {
   private static final int COLLECTIONS_MAX = 4_096;
 
   /**
@@ -98,6 +101,44 @@ public record PleachOptions(
       throw new IllegalArgumentException(
           "roomBytesMax must be positive: " + roomBytesMax.orElse(1));
     }
+  }
+
+  /** Creates options that leave the stored relay unchanged. */
+  public PleachOptions(
+      Store store,
+      KeyStore keys,
+      List<Transport> transports,
+      Optional<Scheduler> scheduler,
+      Ticker ticker,
+      WallClock wallClock,
+      Entropy entropy,
+      ReplicaOptions replica,
+      int collectionsMax,
+      boolean findsPeers,
+      Optional<WriteRule> rule,
+      boolean keepsAttachments,
+      BooleanSupplier roomForAttachments,
+      OptionalLong roomBytesMax,
+      Predicate<String> keeps,
+      Function<String, RemoteStorage> storages) {
+    this(
+        store,
+        keys,
+        transports,
+        scheduler,
+        ticker,
+        wallClock,
+        entropy,
+        replica,
+        collectionsMax,
+        findsPeers,
+        rule,
+        keepsAttachments,
+        roomForAttachments,
+        roomBytesMax,
+        keeps,
+        storages,
+        Optional.empty());
   }
 
   /** Creates options that open storages through the installed providers. */
@@ -303,6 +344,7 @@ public record PleachOptions(
     private Supplier<KeyStore> keys;
     private UnaryOperator<KeyStore> signing = keyStore -> keyStore;
     private Optional<List<PeerAddress>> listen = Optional.empty();
+    private Optional<RelayAddress> relay = Optional.empty();
     private boolean isOffline;
     private UnaryOperator<Transport> admission = transport -> transport;
     private final List<Function<SigningKey, ? extends Transport>> transports = new ArrayList<>();
@@ -360,12 +402,23 @@ public record PleachOptions(
      * Enables the libp2p transport, in addition to any added transports, and sets its listen
      * addresses. This option requires the artifact {@code dev.pleach:pleach}.
      *
-     * @param addresses the listen addresses, such as {@code /ip4/0.0.0.0/tcp/4001}, or the address
-     *     of a relay followed by {@code /p2p-circuit}. Without addresses, this device makes only
-     *     outgoing connections, and cannot be discovered on the local network
+     * @param addresses the listen addresses, such as {@code /ip4/0.0.0.0/tcp/4001}, which replace
+     *     the default addresses. Without addresses, this device accepts connections only through a
+     *     {@linkplain #relay relay}, and cannot be discovered on the local network
      */
     public Builder listen(String... addresses) {
       listen = Optional.of(Stream.of(addresses).map(PeerAddress::new).toList());
+      return this;
+    }
+
+    /**
+     * Makes this device reachable through a relay, in addition to its listen addresses. The option
+     * has the effect of {@link Pleach#setRelay} at each start.
+     *
+     * @throws IllegalArgumentException if the string is not the address of a relay
+     */
+    public Builder relay(String address) {
+      relay = Optional.of(RelayAddress.parse(address));
       return this;
     }
 
@@ -547,7 +600,8 @@ public record PleachOptions(
           roomForAttachments,
           roomBytesMax,
           keeps,
-          storages);
+          storages,
+          relay);
     }
 
     private List<Transport> transports(KeyStore keyStore) {

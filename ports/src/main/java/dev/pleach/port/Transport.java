@@ -100,6 +100,13 @@ public interface Transport extends AutoCloseable {
    */
   default void setOnline(boolean isOnline) {}
 
+  /**
+   * Makes this peer reachable through the given relays, in addition to its configured listen
+   * addresses. The list replaces the list of the previous call. The method does not block, and
+   * ignores the relays that this transport cannot use. The default ignores all relays.
+   */
+  default void setRelays(List<RelayAddress> relays) {}
+
   /** Closes all connections and stops listening. The method is idempotent. */
   @Override
   void close();

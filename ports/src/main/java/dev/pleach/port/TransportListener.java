@@ -19,4 +19,9 @@ public interface TransportListener {
    * changes.
    */
   default void networkChanged() {}
+
+  /**
+   * Reports that this peer has become reachable at another address, for example through a relay.
+   */
+  default void addressesChanged() {}
 }

@@ -6,6 +6,7 @@ import dev.pleach.port.ConnectionListener;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerDiscovery;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.RelayAddress;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportException;
@@ -105,6 +106,11 @@ public final class Admission implements Transport {
           public void networkChanged() {
             listener.networkChanged();
           }
+
+          @Override
+          public void addressesChanged() {
+            listener.addressesChanged();
+          }
         });
   }
 
@@ -146,6 +152,11 @@ public final class Admission implements Transport {
   @Override
   public void setOnline(boolean isOnline) {
     inner.setOnline(isOnline);
+  }
+
+  @Override
+  public void setRelays(List<RelayAddress> relays) {
+    inner.setRelays(relays);
   }
 
   @Override

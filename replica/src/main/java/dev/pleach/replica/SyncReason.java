@@ -21,14 +21,21 @@ public enum SyncReason {
   OFFLINE("This device is set to offline. Set the device online to sync."),
   /** No connected peer and no working remote storage has the database. */
   NO_ROUTE(
-      "No device with this database is reachable. Check the network, start another device, or add a relay."),
+      "No device with this database is reachable. Check the network, or start another device. Devices in different networks need a relay."),
   /** A host refuses the unsent documents. */
   QUOTA("The host's quota is used up. Erase or purge data, or ask the operator for more space."),
   /** The connected peers run a release that cannot serve or confirm some data. */
   OLDER_PEER("The connected peers run an older release. Upgrade the peers."),
   /** No connected peer accepts and keeps a collection that has unsent documents. */
   NOT_ACCEPTED(
-      "No connected peer accepts some changes. Connect to a device with the whole collection, and check the replicators and filters.");
+      "No connected peer accepts some changes. Connect to a device with the whole collection, and check the replicators and filters."),
+
+  /**
+   * The invite contains only addresses behind a router, and none of the addresses has ever
+   * answered.
+   */
+  RELAY_NEEDED(
+      "The inviting device is not reachable. Devices in different networks need a relay: set a relay on the inviting device, and join with a new invite.");
 
   private final String remedy;
 

@@ -1,13 +1,18 @@
 package dev.pleach.adapter.libp2p;
 
 import dev.pleach.adapter.libp2p.internal.address.AnnouncedAddressParser;
+import dev.pleach.dag.Digest;
 import dev.pleach.port.PeerAddress;
+import dev.pleach.port.RelayAddress;
 import dev.pleach.port.WebOrigin;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The configuration of the libp2p transport.
@@ -27,6 +32,8 @@ import java.util.Optional;
  *     all origins. Programs other than browsers may always connect.
  * @param announce the addresses at which peers reach this node, if they differ from the listen
  *     addresses; see {@link #withAnnounce}
+ * @param relayTokenHashes the SHA-256 hashes of the tokens that a relay accepts, or an empty set to
+ *     accept all peers; see {@link #withRelayTokens}
  */
 public record Libp2pOptions(
     List<PeerAddress> listen,
@@ -37,7 +44,8 @@ public record Libp2pOptions(
     boolean gossip,
     boolean mdns,
     List<WebOrigin> origins,
-    List<PeerAddress> announce) {
+    List<PeerAddress> announce,
+    Set<Digest> relayTokenHashes) {
 
   /**
    * The paths of the PEM files for TLS.
@@ -210,6 +218,7 @@ public record Libp2pOptions(
     listen = List.copyOf(listen);
     limits = Map.copyOf(limits);
     origins = List.copyOf(origins);
+    relayTokenHashes = Set.copyOf(relayTokenHashes);
     announce = announce.stream().map(Libp2pOptions::asMultiaddr).distinct().toList();
     if (agentVersion.length() > AGENT_CHARS_MAX) {
       throw new IllegalArgumentException("agentVersion must have at most 128 characters");
@@ -220,6 +229,20 @@ public record Libp2pOptions(
             throw new IllegalArgumentException(limit + " must be positive, got " + value);
           }
         });
+  }
+
+  /** Creates options without relay tokens. */
+  public Libp2pOptions(
+      List<PeerAddress> listen,
+      String agentVersion,
+      Map<Limit, Integer> limits,
+      Optional<TlsFiles> tls,
+      boolean relay,
+      boolean gossip,
+      boolean mdns,
+      List<WebOrigin> origins,
+      List<PeerAddress> announce) {
+    this(listen, agentVersion, limits, tls, relay, gossip, mdns, origins, announce, Set.of());
   }
 
   /** Creates options that announce the listen addresses. */
@@ -281,12 +304,22 @@ public record Libp2pOptions(
   /** Returns a copy of these options with the given listen addresses. */
   public Libp2pOptions withListen(PeerAddress... addresses) {
     return new Libp2pOptions(
-        List.of(addresses), agentVersion, limits, tls, relay, gossip, mdns, origins, announce);
+        List.of(addresses),
+        agentVersion,
+        limits,
+        tls,
+        relay,
+        gossip,
+        mdns,
+        origins,
+        announce,
+        relayTokenHashes);
   }
 
   /** Returns a copy of these options with the given agent name. */
   public Libp2pOptions withAgentVersion(String version) {
-    return new Libp2pOptions(listen, version, limits, tls, relay, gossip, mdns, origins, announce);
+    return new Libp2pOptions(
+        listen, version, limits, tls, relay, gossip, mdns, origins, announce, relayTokenHashes);
   }
 
   /** Returns a copy of these options with one limit changed. */
@@ -295,13 +328,31 @@ public record Libp2pOptions(
     changed.putAll(limits);
     changed.put(limit, value);
     return new Libp2pOptions(
-        listen, agentVersion, changed, tls, relay, gossip, mdns, origins, announce);
+        listen,
+        agentVersion,
+        changed,
+        tls,
+        relay,
+        gossip,
+        mdns,
+        origins,
+        announce,
+        relayTokenHashes);
   }
 
   /** Returns a copy of these options with a certificate and key for listening on {@code /wss}. */
   public Libp2pOptions withTls(TlsFiles files) {
     return new Libp2pOptions(
-        listen, agentVersion, limits, Optional.of(files), relay, gossip, mdns, origins, announce);
+        listen,
+        agentVersion,
+        limits,
+        Optional.of(files),
+        relay,
+        gossip,
+        mdns,
+        origins,
+        announce,
+        relayTokenHashes);
   }
 
   /**
@@ -310,7 +361,7 @@ public record Libp2pOptions(
    */
   public Libp2pOptions asRelay() {
     return new Libp2pOptions(
-        listen, agentVersion, limits, tls, true, gossip, mdns, origins, announce);
+        listen, agentVersion, limits, tls, true, gossip, mdns, origins, announce, relayTokenHashes);
   }
 
   /**
@@ -319,7 +370,7 @@ public record Libp2pOptions(
    */
   public Libp2pOptions withoutGossip() {
     return new Libp2pOptions(
-        listen, agentVersion, limits, tls, relay, false, mdns, origins, announce);
+        listen, agentVersion, limits, tls, relay, false, mdns, origins, announce, relayTokenHashes);
   }
 
   /**
@@ -328,7 +379,16 @@ public record Libp2pOptions(
    */
   public Libp2pOptions withoutMdns() {
     return new Libp2pOptions(
-        listen, agentVersion, limits, tls, relay, gossip, false, origins, announce);
+        listen,
+        agentVersion,
+        limits,
+        tls,
+        relay,
+        gossip,
+        false,
+        origins,
+        announce,
+        relayTokenHashes);
   }
 
   /**
@@ -337,7 +397,16 @@ public record Libp2pOptions(
    */
   public Libp2pOptions withOrigins(WebOrigin... allowed) {
     return new Libp2pOptions(
-        listen, agentVersion, limits, tls, relay, gossip, mdns, List.of(allowed), announce);
+        listen,
+        agentVersion,
+        limits,
+        tls,
+        relay,
+        gossip,
+        mdns,
+        List.of(allowed),
+        announce,
+        relayTokenHashes);
   }
 
   /**
@@ -354,7 +423,32 @@ public record Libp2pOptions(
    */
   public Libp2pOptions withAnnounce(PeerAddress... addresses) {
     return new Libp2pOptions(
-        listen, agentVersion, limits, tls, relay, gossip, mdns, origins, List.of(addresses));
+        listen,
+        agentVersion,
+        limits,
+        tls,
+        relay,
+        gossip,
+        mdns,
+        origins,
+        List.of(addresses),
+        relayTokenHashes);
+  }
+
+  /**
+   * Returns a copy of these options with which a {@linkplain #asRelay relay} lets only the holders
+   * of a token listen. Any peer may dial those holders. If no token is given, all peers may listen.
+   *
+   * @throws IllegalArgumentException if a token is {@linkplain RelayAddress#validateToken invalid}
+   */
+  public Libp2pOptions withRelayTokens(String... tokens) {
+    Set<Digest> hashes = new HashSet<>();
+    for (String token : tokens) {
+      RelayAddress.validateToken(token);
+      hashes.add(Digest.sha256(token.getBytes(StandardCharsets.UTF_8)));
+    }
+    return new Libp2pOptions(
+        listen, agentVersion, limits, tls, relay, gossip, mdns, origins, announce, hashes);
   }
 
   private static PeerAddress asMultiaddr(PeerAddress given) {

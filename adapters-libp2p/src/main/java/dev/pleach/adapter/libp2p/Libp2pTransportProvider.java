@@ -18,13 +18,14 @@ import java.util.stream.Stream;
  * on {@code /wss}. {@code RELAY=true} makes the transport a relay. With {@code GOSSIP=false} the
  * transport has no {@link Transport#broadcaster}. {@code MDNS=false} disables discovery on the
  * local network. {@code ORIGIN} lists the {@link WebOrigin}s whose pages may connect, and {@code
- * ANNOUNCE} lists the addresses for {@link Libp2pOptions#withAnnounce}. Both lists use {@code |} as
- * the separator.
+ * ANNOUNCE} lists the addresses for {@link Libp2pOptions#withAnnounce}. {@code RELAY_TOKENS} lists
+ * the tokens for {@link Libp2pOptions#withRelayTokens}. All lists use {@code |} as the separator.
  */
 public final class Libp2pTransportProvider implements TransportProvider {
   private static final String CERTIFICATE = "TLS_CERTIFICATE";
   private static final String KEY = "TLS_KEY";
   private static final String RELAY = "RELAY";
+  private static final String RELAY_TOKENS = "RELAY_TOKENS";
   private static final String GOSSIP = "GOSSIP";
   private static final String MDNS = "MDNS";
   private static final String ORIGIN = "ORIGIN";
@@ -56,7 +57,9 @@ public final class Libp2pTransportProvider implements TransportProvider {
   private static Libp2pOptions applySettings(Libp2pOptions preset, Settings settings) {
     Stream<String> limits = Arrays.stream(Libp2pOptions.Limit.values()).map(Enum::name);
     settings.allowOnly(
-        Stream.concat(limits, Stream.of(CERTIFICATE, KEY, RELAY, GOSSIP, MDNS, ORIGIN, ANNOUNCE))
+        Stream.concat(
+                limits,
+                Stream.of(CERTIFICATE, KEY, RELAY, RELAY_TOKENS, GOSSIP, MDNS, ORIGIN, ANNOUNCE))
             .toArray(String[]::new));
     Libp2pOptions withLimits = preset;
     for (Libp2pOptions.Limit limit : Libp2pOptions.Limit.values()) {
@@ -67,6 +70,7 @@ public final class Libp2pTransportProvider implements TransportProvider {
     Libp2pOptions withMdns = settings.isOn(MDNS, true) ? withGossip : withGossip.withoutMdns();
     Libp2pOptions options =
         withMdns
+            .withRelayTokens(splitSetting(settings, RELAY_TOKENS).toArray(String[]::new))
             .withOrigins(
                 splitSetting(settings, ORIGIN).map(WebOrigin::new).toArray(WebOrigin[]::new))
             .withAnnounce(

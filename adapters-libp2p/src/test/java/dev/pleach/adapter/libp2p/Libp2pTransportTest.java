@@ -451,7 +451,8 @@ class Libp2pTransportTest {
       assertThat(identify.protocols())
           .containsAll(GossipBroadcaster.PROTOCOLS)
           .contains(Ping.ID, Identify.ID, Identify.PUSH_ID, SyncStream.ID)
-          .hasSize(6);
+          .contains("/libp2p/circuit/relay/0.2.0/stop")
+          .hasSize(7);
       assertThat(identify.agentVersion()).contains("pleach");
       await().until(() -> bob.host.identified(alice.id()).isPresent());
       assertThat(bob.host.identified(alice.id()).orElseThrow().protocols())

@@ -10,10 +10,12 @@ import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.RelayAddress;
 import dev.pleach.port.Route;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -347,6 +349,29 @@ class RelayTest {
         TestNode alice = TestNode.started(3)) {
       TestNode.await(alice.dial(bob).closed);
       assertThat(bob.host.isReserved()).isTrue();
+    }
+  }
+
+  @Test
+  void restrictedRelay_acceptsReservationsOnlyWithAToken() throws Exception {
+    String token = "0123456789abcdef0123";
+    try (TestNode relay = relay(DEFAULTS.withRelayTokens("an-earlier-token-of-the-relay", token));
+        TestNode bob = startBehindRelay(2, relay);
+        TestNode alice = TestNode.started(3)) {
+      assertThat(bob.faults).anyMatch(line -> line.contains("token is missing or wrong"));
+      alice.transport.setRelays(
+          List.of(new RelayAddress(relay.address(), Optional.of(token + "4"))));
+      await()
+          .until(
+              () ->
+                  alice.faults.stream()
+                      .anyMatch(line -> line.contains("token is missing or wrong")));
+      assertThat(bob.host.isReserved() || alice.host.isReserved()).isFalse();
+
+      bob.transport.setRelays(List.of(new RelayAddress(relay.address(), Optional.of(token))));
+
+      await().until(bob.host::isReserved);
+      assertThat(alice.dial(bob).connection.remote()).isEqualTo(bob.id());
     }
   }
 }

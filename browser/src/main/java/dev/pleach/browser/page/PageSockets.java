@@ -40,6 +40,11 @@ public final class PageSockets implements Sockets {
   }
 
   @Override
+  public boolean listensAtRelays() {
+    return false;
+  }
+
+  @Override
   public boolean canDial(TcpTarget target) {
     return target.webSocket().isPresent();
   }

@@ -6,6 +6,7 @@ import dev.pleach.port.ConnectionListener;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerDiscovery;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.RelayAddress;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportListener;
 import java.util.ArrayList;
@@ -88,6 +89,11 @@ public final class AssertingTransport implements Transport {
           public void networkChanged() {
             listener.networkChanged();
           }
+
+          @Override
+          public void addressesChanged() {
+            listener.addressesChanged();
+          }
         });
   }
 
@@ -99,6 +105,11 @@ public final class AssertingTransport implements Transport {
   @Override
   public void setOnline(boolean isOnline) {
     transport.setOnline(isOnline);
+  }
+
+  @Override
+  public void setRelays(List<RelayAddress> relays) {
+    transport.setRelays(relays);
   }
 
   @Override

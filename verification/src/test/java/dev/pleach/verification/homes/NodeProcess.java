@@ -77,6 +77,11 @@ final class NodeProcess implements AutoCloseable {
     return address.substring(address.lastIndexOf('/') + 1);
   }
 
+  /** Ends the process, and waits until the process has released its files. */
+  void kill() throws InterruptedException {
+    process.destroyForcibly().waitFor();
+  }
+
   String log() throws IOException {
     return Files.readString(log);
   }

@@ -87,6 +87,16 @@ final class VirtualInternet implements AutoCloseable {
     run(command);
   }
 
+  /**
+   * Limits the internet link of a home network in both directions, to a rate such as {@code
+   * 100kbit}.
+   */
+  void limitRate(String home, String rate) throws IOException, InterruptedException {
+    String queue = " root tbf burst 4kb latency 1s rate " + rate;
+    run(commandOn("home-" + home, List.of(("tc qdisc add dev wan0" + queue).split(" "))));
+    run(commandOn("internet", List.of(("tc qdisc add dev i-home-" + home + queue).split(" "))));
+  }
+
   private static void run(List<String> command) throws IOException, InterruptedException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

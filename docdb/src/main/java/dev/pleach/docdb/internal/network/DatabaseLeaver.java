@@ -22,17 +22,20 @@ public final class DatabaseLeaver {
   private final EngineInvoker executor;
   private final DatabaseRegistry databases;
   private final PeerDiscovery discovery;
+  private final RelaySettings relays;
   private final PendingRemovals removals;
 
   public DatabaseLeaver(
       Replica replica,
       EngineInvoker executor,
       DatabaseRegistry databases,
-      PeerDiscovery discovery) {
+      PeerDiscovery discovery,
+      RelaySettings relays) {
     this.replica = replica;
     this.executor = executor;
     this.databases = databases;
     this.discovery = discovery;
+    this.relays = relays;
     this.removals = new PendingRemovals(replica);
   }
 
@@ -105,7 +108,19 @@ public final class DatabaseLeaver {
                 () -> {
                   if (!databases.contains(database)) {
                     discovery.leave(database);
+                    removeRelays(database);
                   }
                 });
+  }
+
+  private void removeRelays(DatabaseId database) {
+    var unused =
+        executor.call(
+            () -> {
+              if (!databases.contains(database)) {
+                relays.remove(database);
+              }
+              return true;
+            });
   }
 }

@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.network;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.RelayAddress;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.Replicator;
@@ -41,7 +42,11 @@ public final class InviteAddresses {
   public static List<PeerAddress> select(
       ScopeId catalogue, List<PeerAddress> own, ReplicaStatus status) {
     List<PeerAddress> others = memberAddresses(catalogue, status);
-    return Stream.of(nonLoopback(own), nonLoopback(others), own, others)
+    return Stream.of(
+            withPublicMembers(nonLoopback(own), nonLoopback(others)),
+            nonLoopback(others),
+            own,
+            others)
         .filter(addresses -> !addresses.isEmpty())
         .findFirst()
         .orElse(List.of())
@@ -79,6 +84,23 @@ public final class InviteAddresses {
                 replicator ->
                     replicator.peer().isPresent() ? withPeerId(replicator) : replicator.address());
     return Stream.concat(first, others.stream()).distinct().limit(ADDRESSES_MAX).toList();
+  }
+
+  /**
+   * Adds the members that other networks can reach, if this node is reachable only in its own
+   * network.
+   */
+  private static List<PeerAddress> withPublicMembers(
+      List<PeerAddress> own, List<PeerAddress> members) {
+    if (own.isEmpty() || !own.stream().allMatch(RelayAddress::isNeededFor)) {
+      return own;
+    }
+    List<PeerAddress> added =
+        members.stream()
+            .filter(member -> !RelayAddress.isNeededFor(member))
+            .limit(ADDRESSES_MAX / 2)
+            .toList();
+    return Stream.concat(own.stream().limit(ADDRESSES_MAX - added.size()), added.stream()).toList();
   }
 
   private static List<PeerAddress> nonLoopback(List<PeerAddress> addresses) {

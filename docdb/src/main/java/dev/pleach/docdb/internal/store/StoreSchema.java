@@ -43,6 +43,9 @@ public final class StoreSchema {
   /** The nodes that host each database. */
   public static final String HOSTS = "docdb/hosts/";
 
+  /** The relay of this device, and the relays from the invites of each database. */
+  public static final String RELAYS = "docdb/relays/";
+
   /** The databases that this node hosts, with their users and sizes. */
   public static final String HOSTED_DATABASES = "docdb/hosted/";
 

@@ -110,4 +110,11 @@ class InviteAddressesTest {
         .hasSize(6)
         .contains(RELAYED.text());
   }
+
+  @Test
+  void addresses_onlyPrivateAddresses_includePublicMembers() {
+    String bob = "/ip4/51.0.0.1/tcp/1/p2p/" + BOB;
+    assertThat(inviteAddresses(true, bob, LAN)).containsExactly(LAN.text(), bob);
+    assertThat(inviteAddresses(true, "/ip4/10.0.0.1/tcp/1", LAN)).containsExactly(LAN.text());
+  }
 }

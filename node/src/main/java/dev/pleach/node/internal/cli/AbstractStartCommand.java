@@ -1,5 +1,6 @@
 package dev.pleach.node.internal.cli;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.PleachOptions;
@@ -93,7 +94,7 @@ abstract class AbstractStartCommand implements Callable<Integer> {
     invite.filter(link -> !link.signals().isEmpty()).ifPresent(network::addDiscoveryFromInvite);
     network.check();
     http.check();
-    var unused = hosting.terms(); // validates the options before any resource is opened
+    hosting.check(network.isServer());
     DataDirectory directory = encryption.open(folder());
     List<Topic> topics = network.topics();
     CompletableFuture<StopReason> stopRequest = new CompletableFuture<>();
@@ -124,7 +125,7 @@ abstract class AbstractStartCommand implements Callable<Integer> {
           folder() + " does not exist: check --data, or join a database first with 'pleach join'");
     }
     network.check();
-    var terms = hosting.terms();
+    hosting.check(network.isServer());
     try (NodeRuntime node =
         NodeRuntime.open(
             encryption.open(folder()),
@@ -133,7 +134,7 @@ abstract class AbstractStartCommand implements Callable<Integer> {
             network.topics(),
             this::applyOptions,
             counters)) {
-      terms.ifPresent(node.pleach()::hostFor);
+      configure(node);
       storeOptions.storages().forEach(node::syncThrough);
       task.accept(node);
     }
@@ -189,7 +190,7 @@ abstract class AbstractStartCommand implements Callable<Integer> {
               });
       node.diskSpaceRecovered().thenRun(() -> stopReason.complete(StopReason.DISK_SPACE_RECOVERED));
       node.storeReleased().thenRun(() -> stopReason.complete(StopReason.STORE_RELEASED));
-      hosting.terms().ifPresent(node.pleach()::hostFor);
+      configure(node);
       invite.ifPresent(link -> join(node, link));
       storeOptions.storages().forEach(node::syncThrough);
       StopReason reason;
@@ -260,8 +261,14 @@ abstract class AbstractStartCommand implements Callable<Integer> {
     return storeOptions.applyTo(network.applyTo(options));
   }
 
+  private void configure(NodeRuntime node) {
+    hosting.terms(network.isServer(), node.peerKey()).ifPresent(node.pleach()::hostFor);
+    network.applyRelay(node.pleach());
+  }
+
   private NodeAdapters parts() {
-    return new NodeAdapters(storeOptions.store(), network.transports(), network.listen());
+    return new NodeAdapters(
+        storeOptions.store(), network.transports(), network.listen(), network::relayTokens);
   }
 
   private Path folder() {
@@ -330,10 +337,18 @@ abstract class AbstractStartCommand implements Callable<Integer> {
             addresses.isEmpty() ? "" : ", peers dial " + String.join(" ", addresses),
             http.address().map(at -> ", HTTP at " + at).orElse(""),
             metrics.address().map(at -> ", metrics at " + at).orElse(""));
-    Json.print(
-        Json.object(
-            "peerId", node.replica().peerId().toString(),
-            "listen", addresses,
-            "http", http.address().map(HostPort::toString)));
+    ObjectNode startup =
+        Json.node(
+            "peerId",
+            node.replica().peerId().toString(),
+            "listen",
+            addresses,
+            "http",
+            http.address().map(HostPort::toString));
+    network
+        .serverRelay(node.peerKey())
+        .map(relay -> relay.text() + "/host-token/" + hosting.serverToken(node.peerKey()))
+        .ifPresent(server -> startup.put("server", server));
+    Json.print(startup);
   }
 }

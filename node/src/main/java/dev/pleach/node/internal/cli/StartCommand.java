@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
     name = "start",
     description = {
       "Runs a node until it gets SIGTERM or SIGINT.",
-      "The first line of standard output is {\"peerId\", \"listen\": [...]," + " \"http\"}."
+      "The first line of standard output is {\"peerId\", \"listen\": [...],"
+          + " \"http\"}. With --server, the line also contains \"server\"."
     })
 public final class StartCommand extends AbstractStartCommand {}

@@ -167,13 +167,20 @@ final class DatabaseApi {
     out.send(json);
   }
 
-  private void unhost(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    PeerAddress host =
+  /** Returns the validated address of a host, which may end with tokens. */
+  private String hostAddress(JsonNode in) {
+    String address = AdminApi.requiredString(in, "address");
+    PeerAddress unused =
         NodeRuntime.dialable(
-            node.replica(), new PeerAddress(AdminApi.requiredString(in, "address")));
+            node.replica(), new PeerAddress(address.split("/(relay|host)-token/", 2)[0]));
+    return address;
+  }
+
+  private void unhost(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    String address = hostAddress(in);
     try {
       database(in)
-          .stopHostingAt(host.text(), AdminApi.requiredString(in, "hostToken"), unsentChanges(in));
+          .stopHostingAt(address, AdminApi.requiredString(in, "hostToken"), unsentChanges(in));
     } catch (NotHostedException e) {
       throw new Failures.FailedException(String.valueOf(e.getMessage()));
     }
@@ -198,12 +205,14 @@ final class DatabaseApi {
   }
 
   private void host(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    PeerAddress host =
-        NodeRuntime.dialable(
-            node.replica(), new PeerAddress(AdminApi.requiredString(in, "address")));
+    String address = hostAddress(in);
+    boolean hasTokenInAddress = !in.hasNonNull("hostToken") && address.contains("/host-token/");
     try {
       out.send(
-          userJson(database(in).hostAt(host.text(), AdminApi.requiredString(in, "hostToken"))));
+          userJson(
+              hasTokenInAddress
+                  ? database(in).hostAt(address)
+                  : database(in).hostAt(address, AdminApi.requiredString(in, "hostToken"))));
     } catch (NotHostedException e) {
       throw new Failures.FailedException(String.valueOf(e.getMessage()));
     }

@@ -121,6 +121,11 @@ public final class NodeProcess implements AutoCloseable {
     return firstLine.path("listen").path(0).asText();
   }
 
+  /** Returns the address that a node with {@code --server} has printed. */
+  public String server() {
+    return firstLine.path("server").asText();
+  }
+
   /** Returns the HOST:PORT of the node's HTTP API. */
   public String http() {
     return firstLine.path("http").asText();

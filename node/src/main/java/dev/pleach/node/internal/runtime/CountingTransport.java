@@ -7,6 +7,7 @@ import dev.pleach.port.ConnectionListener;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerDiscovery;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.RelayAddress;
 import dev.pleach.port.Route;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportListener;
@@ -37,6 +38,11 @@ record CountingTransport(Transport inner, Counters counters) implements Transpor
   @Override
   public void setOnline(boolean isOnline) {
     inner.setOnline(isOnline);
+  }
+
+  @Override
+  public void setRelays(List<RelayAddress> relays) {
+    inner.setRelays(relays);
   }
 
   @Override
@@ -81,6 +87,11 @@ record CountingTransport(Transport inner, Counters counters) implements Transpor
     @Override
     public void networkChanged() {
       inner.networkChanged();
+    }
+
+    @Override
+    public void addressesChanged() {
+      inner.addressesChanged();
     }
   }
 

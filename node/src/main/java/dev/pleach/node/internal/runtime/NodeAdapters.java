@@ -1,6 +1,7 @@
 package dev.pleach.node.internal.runtime;
 
 import dev.pleach.adapter.inmem.SystemPorts;
+import dev.pleach.dag.SigningKey;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerAddress;
@@ -11,6 +12,7 @@ import dev.pleach.port.StoreProvider;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportProvider;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -19,9 +21,13 @@ import java.util.stream.Stream;
  * @param store the store for documents
  * @param transports the transports for peer connections; empty for a node without peers
  * @param listen the addresses that peers can dial, each in the format of one of the transports
+ * @param relayTokens returns the tokens that the relay accepts, given the peer key of the node
  */
 public record NodeAdapters(
-    AdapterSpec store, List<AdapterSpec> transports, List<PeerAddress> listen) {
+    AdapterSpec store,
+    List<AdapterSpec> transports,
+    List<PeerAddress> listen,
+    Function<SigningKey, List<String>> relayTokens) {
   public static final String STORE = "rocksdb";
   public static final String TRANSPORT = "libp2p";
   public static final String WEBRTC = "webrtc";
@@ -31,6 +37,11 @@ public record NodeAdapters(
   public NodeAdapters {
     transports = List.copyOf(transports);
     listen = List.copyOf(listen);
+  }
+
+  /** Creates adapters without relay tokens. */
+  public NodeAdapters(AdapterSpec store, List<AdapterSpec> transports, List<PeerAddress> listen) {
+    this(store, transports, listen, key -> List.of());
   }
 
   /** Returns the default adapters, which are RocksDB and libp2p. */
@@ -116,7 +127,14 @@ public record NodeAdapters(
   }
 
   List<Transport> transports(KeyStore keys) {
-    return transports.stream().map(spec -> transport(spec, keys)).toList();
+    return transports.stream().map(spec -> transport(withRelayTokens(spec, keys), keys)).toList();
+  }
+
+  private AdapterSpec withRelayTokens(AdapterSpec spec, KeyStore keys) {
+    List<String> tokens = relayTokens.apply(keys.peerKey());
+    return spec.name().equals(TRANSPORT) && !tokens.isEmpty()
+        ? spec.with("RELAY_TOKENS", String.join("|", tokens))
+        : spec;
   }
 
   private Transport transport(AdapterSpec spec, KeyStore keys) {

@@ -2,6 +2,7 @@ package dev.pleach.node.internal.runtime;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.SigningKey;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Pleach;
@@ -322,6 +323,10 @@ public final class NodeRuntime implements AutoCloseable {
   /** Returns the data directory. */
   public Path folder() {
     return folder;
+  }
+
+  public SigningKey peerKey() {
+    return options.keys().peerKey();
   }
 
   public Counters counters() {

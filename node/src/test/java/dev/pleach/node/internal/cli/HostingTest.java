@@ -7,12 +7,18 @@ import dev.pleach.node.CommandRun;
 import dev.pleach.node.internal.process.NodeProcess;
 import dev.pleach.node.internal.runtime.HostTokens;
 import dev.pleach.port.PeerId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests hosting with {@code --host-for} from the command line. */
 @Tag("integration")
@@ -88,5 +94,65 @@ class HostingTest {
                   .output())
           .contains("\"deleted\":true");
     }
+  }
+
+  @Test
+  @Tag("long")
+  void server_printedAddress_relaysAndHostsAfterRestart() {
+    List<String> options =
+        List.of("--server", "127.0.0.1", "--listen", "/ip4/127.0.0.1/tcp/0", "--host-quota", "5MB");
+    String first;
+    try (NodeProcess server =
+        NodeProcess.start(folder.resolve("server"), folder.resolve("server.log"), options)) {
+      first = server.server();
+    }
+    String port = String.valueOf(freePort());
+    List<String> reachable =
+        List.of("--server", "127.0.0.1:" + port, "--listen", "/ip4/127.0.0.1/tcp/" + port);
+    try (NodeProcess server =
+            NodeProcess.start(folder.resolve("server"), folder.resolve("server.log"), reachable);
+        NodeProcess alice =
+            NodeProcess.start(
+                folder.resolve("alice"),
+                folder.resolve("alice.log"),
+                List.of("--use-relay", server.server()))) {
+      assertThat(server.server()).isEqualTo(first.replace("/4001/", "/" + port + "/"));
+      assertThat(alice.address()).startsWith(server.address() + "/p2p-circuit/");
+      assertThat(run(alice, "database", "create").exitCode()).isZero();
+      assertThat(run(alice, "database", "host", server.address()).messages()).contains("hostToken");
+      assertThat(run(alice, "database", "host", server.server()).output())
+          .contains("\"user\":\"default\"");
+      assertThat(folder.resolve("server.log")).content().doesNotContain("-token/");
+    }
+  }
+
+  private static int freePort() {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--server 0.0.0.0, 0.0.0.0",
+    "--server wss://localhost, --listen",
+    "--server localhost --no-p2p, --server",
+    "--server localhost --relay-token short, openssl rand",
+    "--relay-token 0123456789abcdef0123, needs --relay",
+    "--use-relay localhost, /dns/NAME"
+  })
+  void start_invalidRelayOptions_failsBeforeCreatingDataDirectory(String options, String message) {
+    CommandRun start =
+        CommandRun.of(
+            Stream.concat(
+                    Stream.of("start", "--data", folder.resolve("data").toString()),
+                    Stream.of(options.split(" ")))
+                .toArray(String[]::new));
+
+    assertThat(start.exitCode()).isEqualTo(2);
+    assertThat(start.messages()).contains(message);
+    assertThat(folder.resolve("data")).doesNotExist();
   }
 }

@@ -5,6 +5,7 @@ import dev.pleach.dag.codec.CborWriter;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.port.PeerAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,6 +27,13 @@ record Announcement(List<PeerAddress> addresses, boolean requestsReply) {
   private static final int NESTING_MAX = 8;
 
   Announcement {
+    if (addresses.size() > ADDRESSES_MAX) {
+      // A device with many interfaces must still announce its addresses at relays.
+      addresses =
+          addresses.stream()
+              .sorted(Comparator.comparing(address -> !address.text().contains("/p2p-circuit")))
+              .toList();
+    }
     addresses = addresses.stream().limit(ADDRESSES_MAX).toList();
   }
 

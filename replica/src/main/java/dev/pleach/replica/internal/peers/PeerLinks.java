@@ -659,6 +659,11 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     }
 
     @Override
+    public void addressesChanged() {
+      ports.scheduler().run(pools::announceAddresses);
+    }
+
+    @Override
     public void networkChanged() {
       ports
           .scheduler()

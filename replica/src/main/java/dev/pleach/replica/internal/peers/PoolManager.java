@@ -163,6 +163,11 @@ public final class PoolManager implements PoolLinks {
     link(peer).ifPresent(link -> link.requestDocumentState(document));
   }
 
+  /** Announces the listen addresses soon, instead of at the next interval. */
+  void announceAddresses() {
+    broadcastDiscoveries.values().forEach(BroadcastDiscovery::onConnected);
+  }
+
   void networkChanged() {
     all().forEach(PeerPool::networkChanged);
     knownPeerDialer.ifPresent(KnownPeerDialer::networkChanged);

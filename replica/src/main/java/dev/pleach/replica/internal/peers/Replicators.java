@@ -4,6 +4,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.RelayAddress;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Transport;
@@ -222,6 +223,24 @@ public final class Replicators {
     return task != null
         && task.settings.isHint()
         && task.settings.owners().stream().allMatch(commonScopes);
+  }
+
+  /**
+   * Returns true if the invites of a database contain only addresses behind a router, and every
+   * dial of these addresses has failed.
+   */
+  public boolean needsRelay(List<ScopeId> database) {
+    List<ReplicatorTask> owned =
+        tasks.values().stream()
+            .filter(task -> database.stream().anyMatch(task.settings.owners()::contains))
+            .toList();
+    return !owned.isEmpty()
+        && owned.stream()
+            .allMatch(
+                task ->
+                    task.failures > 0
+                        && task.settings.peer().isEmpty()
+                        && RelayAddress.isNeededFor(task.address));
   }
 
   /** Pauses or resumes a replicator. Returns false if the address has no replicator. */

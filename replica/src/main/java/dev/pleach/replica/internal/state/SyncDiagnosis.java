@@ -101,7 +101,12 @@ public final class SyncDiagnosis {
                               Optional.of(SyncReason.WRITES_REVOKED)
                                   .filter(
                                       any -> !revoked.values().stream().allMatch(List::isEmpty)))
-                      .or(() -> networkReason(joined, hasStorage));
+                      .or(() -> networkReason(joined, hasStorage))
+                      .map(
+                          found ->
+                              needsRelay(found, joined, hasStorage)
+                                  ? SyncReason.RELAY_NEEDED
+                                  : found);
               Optional<Instant> lastSync =
                   joined.stream()
                       .filter(scope -> !stored.isMemberLog(scope))
@@ -148,6 +153,13 @@ public final class SyncDiagnosis {
         .filter(ScopeMembership::isMemberLog)
         .flatMap(ScopeMembership::closedDatabase)
         .flatMap(database -> scopes.logs().log(database).exclusion());
+  }
+
+  /** A missing relay also explains why no member has accepted this device. */
+  private boolean needsRelay(SyncReason reason, List<ScopeId> all, boolean hasStorage) {
+    return (reason == SyncReason.NO_ROUTE || reason == SyncReason.NOT_A_MEMBER)
+        && replicators.needsRelay(all)
+        && networkReason(all, hasStorage).equals(Optional.of(SyncReason.NO_ROUTE));
   }
 
   private Optional<SyncReason> networkReason(List<ScopeId> all, boolean hasStorage) {

@@ -15,6 +15,7 @@ import dev.pleach.port.Broadcaster;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerDiscovery;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.RelayAddress;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportException;
 import dev.pleach.port.TransportListener;
@@ -170,6 +171,11 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
   @Override
   public void setOnline(boolean isOnline) {
     host.setOnline(isOnline);
+  }
+
+  @Override
+  public void setRelays(List<RelayAddress> relays) {
+    host.setRelays(relays);
   }
 
   @Override
@@ -443,6 +449,14 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
     TransportListener transportListener = listener.get();
     if (transportListener != null) {
       transportListener.networkChanged();
+    }
+  }
+
+  @Override
+  public void onReserved() {
+    TransportListener transportListener = listener.get();
+    if (transportListener != null) {
+      transportListener.addressesChanged();
     }
   }
 

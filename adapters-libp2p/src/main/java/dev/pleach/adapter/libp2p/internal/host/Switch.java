@@ -32,6 +32,7 @@ import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.Value;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.RelayAddress;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.TransportException;
 import dev.pleach.port.support.FaultLog;
@@ -39,6 +40,7 @@ import dev.pleach.port.support.FutureBackports;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -81,6 +83,9 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
 
     /** Reports that the device has moved to another network. */
     default void networkChanged() {}
+
+    /** Reports that peers can now dial this node through a relay. */
+    default void onReserved() {}
   }
 
   private final SigningKey identity;
@@ -106,7 +111,15 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   private volatile Listener listener = NO_OP_LISTENER;
   private volatile BiConsumer<Link, Identify> identifyListener = (link, identify) -> {};
   private final NetworkMonitor networkMonitor;
+  private volatile List<Multiaddr> configuredRelays = List.of();
   private volatile List<Multiaddr> relayAddresses = List.of();
+
+  /**
+   * The running dials by address. A server that relays and hosts is dialled for both purposes at
+   * once.
+   */
+  private final Map<Multiaddr, CompletableFuture<Link>> runningDials = new ConcurrentHashMap<>();
+
   private final OfflineGate offlineGate = new OfflineGate();
   private volatile boolean closed;
 
@@ -193,7 +206,8 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   /** Registers the circuit relay protocols. A circuit is never relayed through another circuit. */
   private void registerRelayProtocols() {
     int streams = options.limit(Limit.INBOUND_STREAMS_MAX);
-    protocols.add(link -> link.isRelayed() ? Optional.empty() : relays.protocol(link, streams));
+    protocols.add(
+        link -> link.isRelayed() ? Optional.empty() : Optional.of(relays.protocol(link, streams)));
     protocols.add(upgrader::protocol);
     if (options.relay()) {
       RelayServer server =
@@ -273,15 +287,40 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     List<Multiaddr> atRelays = wanted.stream().filter(a -> a.relay().isPresent()).toList();
     List<Multiaddr> own = wanted.stream().filter(a -> a.relay().isEmpty()).toList();
     sockets.listen(own, carrier -> accepted(carrier, Optional.empty()));
-    relayAddresses = atRelays;
+    configuredRelays = atRelays;
     if (sockets.changesNetworks()) {
       networkMonitor.start();
     }
-    relays.listen(atRelays.stream().flatMap(a -> a.relay().stream()).toList());
+    setRelays(List.of());
+  }
+
+  /** Listens at the given relays and at the relays of the options, and at no other relay. */
+  void setRelays(List<RelayAddress> added) {
+    Set<Multiaddr> circuits = new LinkedHashSet<>(configuredRelays);
+    Map<PeerId, String> tokens = new HashMap<>();
+    for (RelayAddress relay : added) {
+      circuitAt(relay).ifPresent(circuits::add);
+      relay.token().ifPresent(token -> tokens.put(relay.peer(), token));
+    }
+    relayAddresses = List.copyOf(circuits);
+    relays.listen(circuits.stream().flatMap(a -> a.relay().stream()).toList(), tokens);
+  }
+
+  /** Returns the listen address at a relay, or empty if this host cannot use the relay. */
+  private Optional<Multiaddr> circuitAt(RelayAddress relay) {
+    try {
+      return Optional.of(Multiaddr.parse(relay.address() + "/p2p-circuit"))
+          .filter(
+              circuit ->
+                  sockets.listensAtRelays() && circuit.relay().filter(this::canDial).isPresent());
+    } catch (WireFault e) {
+      return Optional.empty();
+    }
   }
 
   /** Reports a network change, so that retry delays from the previous network are cancelled. */
   void networkChanged() {
+    runningDials.clear();
     relays.networkChanged();
     listener.networkChanged();
   }
@@ -301,6 +340,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   @Override
   public void onReserved() {
     networkMonitor.redialPeers();
+    listener.onReserved();
   }
 
   /** Returns whether this node dialled the peer to use it as a relay, possibly only for that. */
@@ -422,6 +462,14 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
       return failed(OFFLINE);
     }
     CompletableFuture<Link> dialled = new CompletableFuture<>();
+    if (expected.isPresent() && address.peerMultihash().isPresent()) {
+      CompletableFuture<Link> running =
+          runningDials.merge(address, dialled, (old, next) -> old.isDone() ? next : old);
+      if (running != dialled) {
+        return running;
+      }
+      var unused = dialled.whenComplete((link, e) -> runningDials.remove(address, dialled));
+    }
     sockets.connect(
         target.get(),
         carrier -> dialled(carrier, expected, dialled),
@@ -598,6 +646,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     if (isOnline) {
       relays.networkChanged();
     } else {
+      runningDials.clear();
       links.forEach(link -> link.close(OFFLINE));
     }
   }

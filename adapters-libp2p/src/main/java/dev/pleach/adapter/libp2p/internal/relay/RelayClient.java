@@ -14,6 +14,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.TransportException;
 import dev.pleach.port.support.FutureBackports;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,6 +83,7 @@ public final class RelayClient {
   private static final class ReservationState {
     final Multiaddr relay;
     final PeerId id;
+    final Optional<String> token;
     Optional<Link> reserved = Optional.empty();
     long renewMillis;
     long backoffMillis = CHECK_MILLIS;
@@ -89,7 +91,8 @@ public final class RelayClient {
     boolean isRequestPending;
     String lastFailure = "";
 
-    ReservationState(Multiaddr relay) {
+    ReservationState(Multiaddr relay, Optional<String> token) {
+      this.token = token;
       this.relay = relay;
       this.id = idOf(relay);
     }
@@ -120,12 +123,26 @@ public final class RelayClient {
 
   // ---- reservations and inbound connections
 
-  /** Starts to maintain a reservation at each of the given relays. */
-  public void listen(List<Multiaddr> relayAddresses) {
-    relayAddresses.forEach(relay -> reservations.put(idOf(relay), new ReservationState(relay)));
-    if (!reservations.isEmpty()) {
-      startChecks();
+  /** Maintains a reservation at each of the given relays, and at no other relay. */
+  public void listen(List<Multiaddr> relayAddresses, Map<PeerId, String> tokens) {
+    Map<PeerId, Multiaddr> wanted = new HashMap<>();
+    relayAddresses.forEach(relay -> wanted.putIfAbsent(idOf(relay), relay));
+    for (PeerId id : List.copyOf(reservations.keySet())) {
+      if (!wanted.containsKey(id)) {
+        reservations.remove(id);
+      }
     }
+    wanted.forEach(
+        (id, relay) -> {
+          Optional<String> token = Optional.ofNullable(tokens.get(id));
+          ReservationState old = reservations.get(id);
+          if (old == null || !old.relay.equals(relay) || !old.token.equals(token)) {
+            ReservationState state = new ReservationState(relay, token);
+            reservations.put(id, state);
+            startChecks();
+            check(state);
+          }
+        });
   }
 
   private void startChecks() {
@@ -212,7 +229,7 @@ public final class RelayClient {
 
     @Override
     public void opened() {
-      send(RelayMessage.reserve());
+      send(state.token.map(RelayMessage::reserveWithToken).orElseGet(RelayMessage::reserve));
     }
 
     @Override
@@ -262,15 +279,13 @@ public final class RelayClient {
   }
 
   /**
-   * Returns the inbound stop protocol if this node listens on any relay. The relay's claim about
-   * the dialling peer need not be trusted, because the peer authenticates itself.
+   * Returns the inbound stop protocol. Every direct link has the protocol, because a connected peer
+   * may become a relay of this node later. The relay's claim about the dialling peer need not be
+   * trusted, because the peer authenticates itself.
    */
-  public Optional<StreamProtocol> protocol(Link link, int streamsMax) {
-    return reservations.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new StreamProtocol(
-                RelayMessage.STOP, streamsMax, 0, stream -> new StopHandler(stream, link)));
+  public StreamProtocol protocol(Link link, int streamsMax) {
+    return new StreamProtocol(
+        RelayMessage.STOP, streamsMax, 0, stream -> new StopHandler(stream, link));
   }
 
   /** Handles a relay's notice that a peer is dialling this node. */
@@ -287,6 +302,11 @@ public final class RelayClient {
       RelayMessage message = RelayMessage.decodeStop(bytes);
       if (message.type() != RelayMessage.STOP_CONNECT || message.peer().isEmpty()) {
         send(RelayMessage.stopStatus(RelayMessage.MALFORMED_MESSAGE));
+        stream.closeWrite();
+        return;
+      }
+      if (!reservations.containsKey(link.remote())) {
+        send(RelayMessage.stopStatus(RelayMessage.PERMISSION_DENIED));
         stream.closeWrite();
         return;
       }

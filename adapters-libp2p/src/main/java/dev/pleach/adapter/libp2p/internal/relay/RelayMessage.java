@@ -37,10 +37,16 @@ public record RelayMessage(int type, Optional<PeerId> peer, long expires, int st
   static final int OK = 100;
   static final int RESERVATION_REFUSED = 200;
   static final int RESOURCE_LIMIT_EXCEEDED = 201;
+  static final int PERMISSION_DENIED = 202;
   static final int CONNECTION_FAILED = 203;
   static final int NO_RESERVATION = 204;
   static final int MALFORMED_MESSAGE = 400;
   static final int UNEXPECTED_MESSAGE = 401;
+
+  /**
+   * The field of a reservation request that Pleach adds for a token. Other relays skip the field.
+   */
+  private static final int TOKEN_FIELD = 1_000;
 
   /**
    * The limits that a relay applies to one connection. A value of {@link #UNLIMITED} means
@@ -71,6 +77,26 @@ public record RelayMessage(int type, Optional<PeerId> peer, long expires, int st
 
   static byte[] reserve() {
     return Protobuf.write(out -> out.number(1, HOP_RESERVE));
+  }
+
+  static byte[] reserveWithToken(String token) {
+    return Protobuf.write(
+        out ->
+            out.number(1, HOP_RESERVE).bytes(TOKEN_FIELD, token.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /** Returns the token of a reservation request, or an empty array if the request has no token. */
+  static byte[] decodeToken(byte[] message) throws WireFault {
+    byte[][] token = {new byte[0]};
+    Protobuf.read(
+        message,
+        (number, field) -> {
+          if (number == TOKEN_FIELD) {
+            token[0] = field.bytes("relay token", SingleMessageHandler.BYTES_MAX);
+          }
+          return number == TOKEN_FIELD;
+        });
+    return token[0];
   }
 
   static byte[] hopConnect(PeerId target) {
@@ -203,6 +229,7 @@ public record RelayMessage(int type, Optional<PeerId> peer, long expires, int st
     return switch (status) {
       case RESERVATION_REFUSED -> "the relay accepts no more reservations";
       case RESOURCE_LIMIT_EXCEEDED -> "the relay has too many connections";
+      case PERMISSION_DENIED -> "the relay denies access: the relay token is missing or wrong";
       case CONNECTION_FAILED -> "the relay could not reach the peer";
       case NO_RESERVATION -> "the peer has no reservation at the relay";
       default -> "status " + status;

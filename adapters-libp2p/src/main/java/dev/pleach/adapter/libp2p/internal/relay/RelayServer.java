@@ -8,6 +8,7 @@ import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
 import dev.pleach.adapter.libp2p.internal.stream.SingleMessageHandler;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.PeerId;
 import java.nio.ByteBuffer;
@@ -72,6 +73,11 @@ public final class RelayServer {
   }
 
   // ---- reservations
+
+  private boolean mayReserve(byte[] request) throws WireFault {
+    return options.relayTokenHashes().isEmpty()
+        || options.relayTokenHashes().contains(Digest.sha256(RelayMessage.decodeToken(request)));
+  }
 
   private synchronized boolean reserve(Link link, long expires) {
     reservations.entrySet().removeIf(entry -> !isAlive(entry.getKey(), entry.getValue()));
@@ -142,7 +148,9 @@ public final class RelayServer {
     @Override
     protected void onMessage(byte[] bytes) throws WireFault {
       RelayMessage message = RelayMessage.decodeHop(bytes);
-      if (message.type() == RelayMessage.HOP_RESERVE) {
+      if (message.type() == RelayMessage.HOP_RESERVE && !mayReserve(bytes)) {
+        refuse(RelayMessage.PERMISSION_DENIED);
+      } else if (message.type() == RelayMessage.HOP_RESERVE) {
         long expires = unixSeconds.getAsLong() + options.limit(Limit.RELAY_RESERVATION_SECONDS_MAX);
         respond(
             reserve(link, expires)

@@ -63,4 +63,9 @@ public interface Sockets {
    * until all resources are released.
    */
   void close();
+
+  /** Returns whether the host accepts connections through the relays of invites. */
+  default boolean listensAtRelays() {
+    return true;
+  }
 }

@@ -178,9 +178,13 @@ final class DatabaseCommands extends CommandGroup {
           String address,
       @Parameters(
               paramLabel = "TOKEN",
-              description = "The token from the operator of the hosting node.")
-          String token) {
-    call("database/host", Json.node("address", address, "hostToken", token));
+              arity = "0..1",
+              description =
+                  "The token from the operator of the hosting node. Not needed with the address"
+                      + " that 'start --server' prints.")
+          @Nullable String token) {
+    ObjectNode request = Json.node("address", address);
+    call("database/host", token == null ? request : request.put("hostToken", token));
   }
 
   @Command(

@@ -1,7 +1,9 @@
 package dev.pleach.node.internal.cli.options;
 
+import dev.pleach.dag.SigningKey;
 import dev.pleach.docdb.HostTerms;
 import dev.pleach.node.internal.runtime.HostTokens;
+import dev.pleach.node.internal.runtime.ServerSecrets;
 import dev.pleach.node.internal.text.Failures;
 import java.util.List;
 import java.util.Objects;
@@ -14,6 +16,9 @@ import picocli.CommandLine.Option;
 public final class HostOptions {
   private static final long DEFAULT_QUOTA_BYTES = 1_000_000_000;
   private static final int DEFAULT_DATABASES_MAX = 100;
+
+  /** The user of the token that {@code --server} prints. */
+  private static final String SERVER_USER = "default";
 
   @Option(
       names = "--host-for",
@@ -30,7 +35,7 @@ public final class HostOptions {
       paramLabel = "SIZE",
       parameterConsumer = SizeOptionParser.class,
       description =
-          "With --host-for: the storage quota for the databases of each user. Edits"
+          "With --host-for or --server: the storage quota for the databases of each user. Edits"
               + " beyond the quota stay on the user's devices. Default: 1GB.")
   private @Nullable Long quotaBytes;
 
@@ -38,28 +43,49 @@ public final class HostOptions {
       names = "--host-databases",
       paramLabel = "COUNT",
       description =
-          "With --host-for: the maximum number of databases per user (default: "
+          "With --host-for or --server: the maximum number of databases per user (default: "
               + DEFAULT_DATABASES_MAX
               + ").")
   private @Nullable Integer databasesMax;
 
-  /** Validates the options and returns the hosting terms, or empty if hosting is not enabled. */
-  public Optional<HostTerms> terms() {
-    if (secrets == null || secrets.isEmpty()) {
-      if (quotaBytes != null || databasesMax != null) {
-        throw new Failures.BadInputException("--host-quota and --host-databases need --host-for");
-      }
-      return Optional.empty();
+  /** Rejects invalid and inconsistent options. */
+  public void check(boolean isServer) {
+    if (givenTokens().isEmpty() && !isServer && (quotaBytes != null || databasesMax != null)) {
+      throw new Failures.BadInputException(
+          "--host-quota and --host-databases need --host-for or --server");
     }
     if (databasesMax != null && databasesMax < 1) {
       throw new Failures.BadInputException(
           "--host-databases must be 1 or more, got " + databasesMax);
     }
-    HostTokens tokens = new HostTokens(secrets);
+  }
+
+  /** Returns the hosting terms, or empty if hosting is not enabled. */
+  public Optional<HostTerms> terms(boolean isServer, SigningKey peerKey) {
+    if (!isServer && givenTokens().isEmpty()) {
+      return Optional.empty();
+    }
+    HostTokens tokens = tokens(peerKey);
     return Optional.of(
         new HostTerms(
             (peer, token) -> CompletableFuture.completedFuture(tokens.user(peer, token)),
             Objects.requireNonNullElse(quotaBytes, DEFAULT_QUOTA_BYTES),
             Objects.requireNonNullElse(databasesMax, DEFAULT_DATABASES_MAX)));
+  }
+
+  /** Returns the hosting token that {@code --server} prints. */
+  public String serverToken(SigningKey peerKey) {
+    return tokens(peerKey).issue(SERVER_USER);
+  }
+
+  private HostTokens tokens(SigningKey peerKey) {
+    return givenTokens()
+        .orElseGet(() -> new HostTokens(List.of(ServerSecrets.hostSecret(peerKey))));
+  }
+
+  private Optional<HostTokens> givenTokens() {
+    return secrets == null || secrets.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new HostTokens(secrets));
   }
 }

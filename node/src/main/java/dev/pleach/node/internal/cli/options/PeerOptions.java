@@ -1,20 +1,27 @@
 package dev.pleach.node.internal.cli.options;
 
 import dev.pleach.adapter.libp2p.Libp2pOptions;
+import dev.pleach.dag.SigningKey;
 import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.node.internal.log.Log;
 import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.node.internal.runtime.ServerSecrets;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.RelayAddress;
 import dev.pleach.port.Settings;
 import dev.pleach.port.Topic;
 import dev.pleach.port.WebOrigin;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -22,6 +29,20 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Defines the options of {@code start} that control how the node finds and connects to peers. */
 public final class PeerOptions {
+  private static final String SERVER_PORT = "4001";
+  private static final String NO_RELAY = "none";
+
+  @Option(
+      names = "--server",
+      paramLabel = "NAME",
+      converter = ServerNameConverter.class,
+      description =
+          "Relays and hosts for the devices of an application, and prints the address"
+              + " that the application needs as \"server\". That address contains secret tokens."
+              + " NAME is the public name or IP address of this machine, with an optional :PORT"
+              + " (default: 4001), or an address as for --announce.")
+  private @Nullable PeerAddress server;
+
   @Option(
       names = "--listen",
       paramLabel = "MULTIADDR",
@@ -29,7 +50,7 @@ public final class PeerOptions {
       description =
           "The addresses on which peers can connect, such as /ip4/0.0.0.0/tcp/4001. Port"
               + " 0 selects a free port. Append /ws for WebSocket. To be reachable through a"
-              + " relay, pass the address of the relay followed by /p2p-circuit.")
+              + " relay, add --use-relay.")
   private List<String> listen = new ArrayList<>();
 
   @Option(
@@ -64,9 +85,26 @@ public final class PeerOptions {
       names = "--relay",
       description =
           "Makes this node a relay for peers that cannot be reached directly, such as"
-              + " peers behind routers. Such peers pass the address of this node, followed by"
-              + " /p2p-circuit, to --listen.")
+              + " peers behind routers. Such peers pass the address of this node to"
+              + " --use-relay.")
   private boolean relay;
+
+  @Option(
+      names = "--relay-token",
+      paramLabel = "TOKEN",
+      description =
+          "With --relay or --server: only peers that append /relay-token/TOKEN to the"
+              + " address of this node may listen at the relay. Can be repeated. Use the settings"
+              + " file to hide the token from other users of the machine.")
+  private List<String> relayTokens = new ArrayList<>();
+
+  @Option(
+      names = "--use-relay",
+      paramLabel = "ADDRESS",
+      description =
+          "Makes this node reachable through a relay, in addition to --listen. The relay"
+              + " is stored, and invites contain the relay. 'none' removes all stored relays.")
+  private @Nullable String usedRelay;
 
   @Option(
       names = "--no-p2p",
@@ -122,8 +160,57 @@ public final class PeerOptions {
     }
   }
 
-  /** Rejects inconsistent options, and warns about options that have no effect. */
+  /** Converts the value of {@code --server} to the address that the node announces. */
+  static final class ServerNameConverter implements ITypeConverter<PeerAddress> {
+    @Override
+    public PeerAddress convert(String text) {
+      String port = text.matches(".*:[0-9]+") ? "" : ":" + SERVER_PORT;
+      return new AnnouncedAddressConverter()
+          .convert(text.contains("/") ? text : "tcp://" + text + port);
+    }
+  }
+
+  /** Sets the options that {@code --server} implies. */
+  private void applyServerDefaults(PeerAddress address) {
+    if (listen.isEmpty()) {
+      if (isSecure(address.text())) {
+        throw new Failures.BadInputException(
+            "--server with TLS needs a --listen address, such as /ip4/127.0.0.1/tcp/4002/ws"
+                + " behind a proxy");
+      }
+      listen = List.of(address.text().replaceFirst(".*?(/tcp/[0-9]+(/ws)?).*", "/ip4/0.0.0.0$1"));
+    }
+    announced = Stream.concat(Stream.of(address), announced.stream()).distinct().toList();
+    relay = true;
+  }
+
+  private void checkRelayOptions() {
+    if (noP2p && (server != null || usedRelay != null)) {
+      throw new Failures.BadInputException(
+          "--no-p2p cannot be combined with --server or --use-relay");
+    }
+    if (!relayTokens.isEmpty() && !relay && server == null) {
+      throw new Failures.BadInputException("--relay-token needs --relay or --server");
+    }
+    try {
+      relayTokens.forEach(RelayAddress::validateToken);
+      if (usedRelay != null && !usedRelay.equals(NO_RELAY)) {
+        RelayAddress unused = RelayAddress.parse(usedRelay);
+      }
+    } catch (IllegalArgumentException e) {
+      throw new Failures.BadInputException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * Completes the options, rejects inconsistent options, and warns about options that have no
+   * effect.
+   */
   public void check() {
+    checkRelayOptions();
+    if (server != null) {
+      applyServerDefaults(server);
+    }
     boolean hasPeerOptions =
         Stream.of(listen, peers, transports, topics, signals).anyMatch(list -> !list.isEmpty());
     if (noP2p && (hasPeerOptions || relay)) {
@@ -171,6 +258,37 @@ public final class PeerOptions {
         Stream.concat(topics.stream(), Stream.of(NodeRuntime.topic(invite).text()))
             .distinct()
             .toList();
+  }
+
+  public boolean isServer() {
+    return server != null;
+  }
+
+  /**
+   * Returns the tokens that the relay accepts. Returns an empty list if the relay accepts all
+   * peers.
+   */
+  public List<String> relayTokens(SigningKey peerKey) {
+    return isServer() && relayTokens.isEmpty()
+        ? List.of(ServerSecrets.relayToken(peerKey))
+        : relayTokens;
+  }
+
+  /** Returns the address and the relay token of {@code --server}, or empty without that option. */
+  public Optional<RelayAddress> serverRelay(SigningKey peerKey) {
+    String id = "/p2p/" + new PeerId(peerKey.publicKey());
+    return Optional.ofNullable(server)
+        .map(address -> new PeerAddress(address.text().replace(id, "") + id))
+        .map(address -> new RelayAddress(address, Optional.of(relayTokens(peerKey).get(0))));
+  }
+
+  /** Applies {@code --use-relay} to an open node. */
+  public void applyRelay(Pleach pleach) {
+    if (NO_RELAY.equals(usedRelay)) {
+      pleach.clearRelays();
+    } else if (usedRelay != null) {
+      pleach.setRelay(usedRelay);
+    }
   }
 
   public List<PeerAddress> listen() {

@@ -1,0 +1,77 @@
+package dev.pleach.docdb.internal.network;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.internal.catalog.JoinedDatabase;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.RelayAddress;
+import dev.pleach.replica.Replica;
+import dev.pleach.replica.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Creates invites with the current addresses, hosts and relays of a database. Thread-safe. */
+public final class InviteFactory {
+  private final Replica replica;
+  private final EngineInvoker executor;
+  private final RelaySettings relays;
+
+  public InviteFactory(Replica replica, EngineInvoker executor, RelaySettings relays) {
+    this.replica = replica;
+    this.executor = executor;
+    this.relays = relays;
+  }
+
+  /**
+   * Creates an invite that grants no membership.
+   *
+   * @param hasFallbacks whether the invite must also work after this device is lost
+   */
+  public Invite create(JoinedDatabase database, boolean hasFallbacks) {
+    ReplicaStatus status = executor.await(replica::status);
+    List<RelayAddress> shared = read(() -> relays.sharedWith(database.id()));
+    List<PeerAddress> own = ownAddresses(shared);
+    List<PeerAddress> peers =
+        hasFallbacks
+            ? InviteAddresses.selectWithFallbacks(database.commonScope(), own, status)
+            : InviteAddresses.select(database.commonScope(), own, status);
+    List<PeerAddress> entries =
+        new ArrayList<>(InviteAddresses.withHosts(peers, possibleHosts(database.id()), status));
+    shared.stream()
+        .filter(relay -> relay.token().isPresent())
+        .forEach(relay -> entries.add(new PeerAddress(relay.text())));
+    return new Invite(database.id(), entries);
+  }
+
+  /** Omits the relays of other databases, unless this database has no relay in use. */
+  private List<PeerAddress> ownAddresses(List<RelayAddress> shared) {
+    Set<PeerId> others =
+        new HashSet<>(read(relays::active).stream().map(RelayAddress::peer).toList());
+    boolean hasRelay = others.removeAll(shared.stream().map(RelayAddress::peer).toList());
+    return replica.listenAddresses().stream()
+        .filter(
+            address ->
+                !hasRelay
+                    || InviteRelays.relayOf(address)
+                        .map(RelayAddress::peer)
+                        .filter(others::contains)
+                        .isEmpty())
+        .toList();
+  }
+
+  /** Includes the relays of received invites, because one server often relays and hosts. */
+  private Set<PeerAddress> possibleHosts(DatabaseId database) {
+    Set<PeerAddress> hosts = new HashSet<>(HostRequest.hosts(replica, executor, database));
+    read(() -> relays.receivedFor(database)).forEach(relay -> hosts.add(relay.address()));
+    return hosts;
+  }
+
+  private List<RelayAddress> read(Supplier<List<RelayAddress>> query) {
+    return executor.await(() -> executor.call(query));
+  }
+}
