@@ -10,9 +10,11 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Value;
 import dev.pleach.replica.ReplicaRoots;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -317,5 +319,22 @@ class TwoPeersTest {
     alice.replicateWith(bob); // An in-memory address changes with each restart.
     bobTodos = bob.pleach().databases().get(0).collection("todos");
     Eventually.contains(bobTodos, json("{'_id':'late'}"));
+  }
+
+  @Test
+  void watch_oneUpdateOfLargeDocuments_reportsEachEarlierState() {
+    List<Integer> list = Collections.nCopies(20_000, 1);
+    aliceTodos.insertMany(
+        IntStream.range(0, 5)
+            .mapToObj(i -> Document.of("_id", i, "large", 1, "list", list))
+            .toList());
+    Eventually.RecordingListener events = new Eventually.RecordingListener();
+    aliceTodos.watch(events);
+    aliceTodos.updateMany(json("{'large':1}"), json("{'$inc':{'large':1}}"));
+    for (int i = 0; i < 5; i++) {
+      ChangeEvent event = events.next();
+      assertThat(event.before().orElseThrow().int64("large")).hasValue(1);
+      assertThat(event.after().orElseThrow().int64("large")).hasValue(2);
+    }
   }
 }
