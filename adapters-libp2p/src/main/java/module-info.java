@@ -12,6 +12,7 @@ module dev.pleach.adapter.libp2p {
   requires io.netty.codec.http;
   requires io.netty.common;
   requires io.netty.handler;
+  requires io.netty.handler.proxy;
   requires io.netty.transport;
   requires org.slf4j;
 

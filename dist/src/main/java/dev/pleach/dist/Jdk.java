@@ -13,8 +13,8 @@ import java.util.spi.ToolProvider;
 record Jdk(Path home, Platform platform) {
   /**
    * The modules that the node's classes refer to, and the modules that are only looked up at run
-   * time: elliptic curves for TLS, file encodings, collation rules, and Kerberos and certificate
-   * names for PostgreSQL.
+   * time: elliptic curves for TLS, file encodings, collation rules, TXT records, and Kerberos and
+   * certificate names for PostgreSQL.
    */
   static final List<String> MODULES =
       List.of(
@@ -31,6 +31,7 @@ record Jdk(Path home, Platform platform) {
           "jdk.httpserver",
           "jdk.localedata",
           "jdk.management",
+          "jdk.naming.dns",
           "jdk.net",
           "jdk.unsupported");
 

@@ -9,6 +9,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Topic;
 import dev.pleach.port.Transport;
 import java.io.IOException;
+import java.util.stream.Stream;
 
 /**
  * Runs a peer that joins a discovery topic in its own process: {@code DiscoveryPeer LISTEN TOPIC}.
@@ -21,7 +22,12 @@ final class DiscoveryPeer {
   public static void main(String[] arguments) throws IOException {
     byte[] seed = new byte[32];
     Entropy.system().fill(seed);
-    Libp2pOptions options = Libp2pOptions.defaults().withListen(new PeerAddress(arguments[0]));
+    Libp2pOptions options =
+        Libp2pOptions.defaults()
+            .withListen(
+                Stream.of(arguments[0].split(",", -1))
+                    .map(PeerAddress::new)
+                    .toArray(PeerAddress[]::new));
     try (Transport transport = Libp2pTransports.create(SigningKey.ofSeed(seed), options)) {
       transport.start(connection -> new NoOpListener());
       printLine(transport.self().toString());

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.adapter.libp2p.internal.socket.NameResolver;
 import dev.pleach.port.PeerAddress;
 import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,6 +64,62 @@ class HostNameDialTest {
           .hasMessageContaining("refused")
           .hasMessageNotContaining("127.0.0.1");
       assertThat(alice.host.connections()).isZero();
+    }
+  }
+
+  private static TestNode nodeWithRecords(
+      int seed, Libp2pOptions options, Map<String, List<String>> records) {
+    TestNode node =
+        new TestNode(
+            seed,
+            options,
+            new NameResolver() {
+              @Override
+              public InetAddress[] lookUp(String name) {
+                return BOTH.clone();
+              }
+
+              @Override
+              public List<String> lookUpText(String name) {
+                return records.getOrDefault(name, List.of());
+              }
+            });
+    node.transport.start(node);
+    return node;
+  }
+
+  @Test
+  void dial_relayAtDnsAddr_followsNestedRecordsOfThePeer() throws Exception {
+    try (TestNode relay =
+        TestNode.listening(3, Libp2pOptions.defaults().asRelay(), "/ip4/127.0.0.1/tcp/0")) {
+      String id = "/p2p/" + relay.id();
+      String circuit = "/dnsaddr/a.test" + id + "/p2p-circuit";
+      Map<String, List<String>> records =
+          Map.of(
+              "_dnsaddr.a.test",
+              List.of(
+                  "other",
+                  "dnsaddr=/unknown",
+                  "dnsaddr=/dnsaddr/a.test" + id,
+                  "dnsaddr=/dnsaddr/b.test" + id),
+              "_dnsaddr.b.test",
+              List.of(
+                  "dnsaddr=" + relay.address().text().replace("/ip4/127.0.0.1", "/ip6/::1"),
+                  "dnsaddr=" + relay.address().text()));
+      try (TestNode alice = nodeWithRecords(1, Libp2pOptions.defaults(), records);
+          TestNode bob =
+              nodeWithRecords(
+                  2, Libp2pOptions.defaults().withListen(new PeerAddress(circuit)), records)) {
+        await().until(bob.host::isReserved);
+        assertThatThrownBy(
+                () ->
+                    TestNode.get(
+                        alice.transport.dial(new PeerAddress("/dnsaddr/a.test/p2p/" + bob.id()))))
+            .hasMessageContaining("no TXT record");
+        assertThat(
+                TestNode.get(alice.transport.dial(new PeerAddress(circuit + "/p2p/" + bob.id()))))
+            .isEqualTo(bob.id());
+      }
     }
   }
 }

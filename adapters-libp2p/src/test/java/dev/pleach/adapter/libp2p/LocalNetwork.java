@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Creates three hosts on one isolated local network, 10.9.0.1 to 10.9.0.3, from network namespaces.
- * No traffic leaves the network, and closing this object removes the network.
+ * Creates five hosts on one isolated local network from network namespaces: 10.9.0.1 to 10.9.0.3,
+ * and fd09::4 and fd09::5 without IPv4. No traffic leaves the network, and closing this object
+ * removes the network.
  */
 final class LocalNetwork implements AutoCloseable {
   private static final String SETUP_SCRIPT =
@@ -29,6 +30,14 @@ final class LocalNetwork implements AutoCloseable {
         ip -n host$host link set eth0 up
         ip -n host$host link set lo up
         ip -n host$host route add default dev eth0
+      done
+      for host in 4 5; do
+        ip netns add host$host
+        ip link add port$host type veth peer name eth0 netns host$host
+        ip link set port$host master bridge0 up
+        ip -n host$host addr add fd09::$host/64 dev eth0 nodad
+        ip -n host$host link set eth0 up
+        ip -n host$host link set lo up
       done
       """;
 

@@ -3,6 +3,7 @@ package dev.pleach.adapter.libp2p;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -54,6 +55,23 @@ class LocalNetworkTest {
             .as("no peer was found earlier")
             .startsWith("found " + third.name());
       }
+    }
+  }
+
+  @Test
+  void discovery_withoutIpv4_findsReachablePeers() throws Exception {
+    String both = "/ip4/0.0.0.0/tcp/4001,/ip6/::/tcp/4001";
+    try (HostProcess alice = startPeer(4, both, "six");
+        HostProcess bob = startPeer(5, both, "six")) {
+      assertThat(alice.readLine()).isEqualTo("reachable true");
+      assertThat(alice.readLine())
+          .isEqualTo("found " + bob.name() + " /ip6/fd09::5/tcp/4001/p2p/" + bob.name());
+      assertThat(
+              new ProcessBuilder(
+                      network.commandOnHost(4, List.of("bash", "-c", ": >/dev/tcp/fd09::5/4001")))
+                  .start()
+                  .waitFor())
+          .isZero();
     }
   }
 }

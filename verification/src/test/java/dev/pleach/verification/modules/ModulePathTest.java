@@ -52,7 +52,7 @@ class ModulePathTest {
       Pattern.compile(
           "(guava|failureaccess|jackson-(core|annotations|databind|dataformat-cbor)|bcprov-jdk18on"
               + "|slf4j-api|jspecify|junit-(jupiter-api|platform-commons)|opentest4j|apiguardian-api"
-              + "|netty-(buffer|codec-(base|compression|http)|common|handler|resolver"
+              + "|netty-(buffer|codec-(base|compression|http|socks)|common|handler(-proxy)?|resolver"
               + "|transport|transport-native-unix-common)"
               + "|jqwik-api|assertj-core|byte-buddy)-[0-9].*\\.jar");
 

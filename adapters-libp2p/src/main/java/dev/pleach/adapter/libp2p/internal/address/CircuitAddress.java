@@ -25,7 +25,9 @@ public record CircuitAddress(Optional<PeerId> relayId, Optional<Multiaddr> relay
       return Optional.of(new CircuitAddress(Optional.empty(), Optional.empty()));
     }
     return parsePeer(halves[0])
-        .map(relay -> new CircuitAddress(idOf(relay), relay.tcpTarget().map(target -> relay)));
+        .map(
+            relay ->
+                new CircuitAddress(idOf(relay), Optional.of(relay).filter(Multiaddr::isDirect)));
   }
 
   /** Parses a peer id that may follow a TCP address. */
@@ -33,7 +35,7 @@ public record CircuitAddress(Optional<PeerId> relayId, Optional<Multiaddr> relay
     try {
       return Optional.of(Multiaddr.parse(text))
           .filter(peer -> idOf(peer).isPresent())
-          .filter(peer -> peer.tcpTarget().isPresent() || text.matches("/p2p/[^/]+"));
+          .filter(peer -> peer.isDirect() || text.matches("/p2p/[^/]+"));
     } catch (WireFault e) {
       return Optional.empty();
     }

@@ -177,7 +177,7 @@ public final class Multiaddr {
     try {
       Multiaddr relay = of(parts.subList(0, circuit));
       boolean hasPeerKey = relay.peerMultihash().flatMap(PeerIds::keyOf).isPresent();
-      return hasPeerKey && relay.tcpTarget().isPresent() ? Optional.of(relay) : Optional.empty();
+      return hasPeerKey && relay.isDirect() ? Optional.of(relay) : Optional.empty();
     } catch (WireFault impossible) {
       throw new IllegalStateException("a prefix of a valid address must be valid", impossible);
     }
@@ -218,6 +218,21 @@ public final class Multiaddr {
     String zone = text(MultiaddrProtocol.IP6ZONE).map(id -> "%" + id).orElse("");
     int port = Integer.parseInt(text(MultiaddrProtocol.TCP).orElseThrow());
     return Optional.of(new TcpTarget(name + zone, family(host.kind), port, webSocket(name)));
+  }
+
+  /** Returns the name of a {@code /dnsaddr/} address, unless the address leads through a relay. */
+  public Optional<String> dnsAddrName() {
+    return parts.get(0).kind == MultiaddrProtocol.DNSADDR
+            && part(MultiaddrProtocol.P2P_CIRCUIT).isEmpty()
+        ? text(MultiaddrProtocol.DNSADDR)
+        : Optional.empty();
+  }
+
+  /**
+   * Returns whether this address leads to a TCP socket without a relay, possibly after a lookup.
+   */
+  public boolean isDirect() {
+    return tcpTarget().isPresent() || dnsAddrName().isPresent();
   }
 
   private static TcpTarget.Family family(MultiaddrProtocol host) {

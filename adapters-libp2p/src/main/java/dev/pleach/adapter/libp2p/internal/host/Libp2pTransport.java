@@ -235,7 +235,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
 
   private static boolean isPeerAddress(Multiaddr address) {
     boolean isCircuit = CircuitAddress.of(address).isPresent();
-    return (isCircuit || address.tcpTarget().isPresent()) && hasSupportedKeyType(address);
+    return (isCircuit || address.isDirect()) && hasSupportedKeyType(address);
   }
 
   /**

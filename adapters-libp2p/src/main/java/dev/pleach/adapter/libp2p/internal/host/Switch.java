@@ -412,7 +412,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   @Override
   public CompletableFuture<Link> connect(Multiaddr address, Optional<PeerId> expected) {
     Optional<TcpTarget> target = address.tcpTarget();
-    if (target.isEmpty()) {
+    if (!address.isDirect()) {
       return failed("TCP cannot dial this address");
     }
     if (closed) {
@@ -420,6 +420,9 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     }
     if (!offlineGate.isOnline()) {
       return failed(OFFLINE);
+    }
+    if (target.isEmpty()) {
+      return DnsAddrDial.connect(sockets, address, expected, this::connect);
     }
     CompletableFuture<Link> dialled = new CompletableFuture<>();
     sockets.connect(

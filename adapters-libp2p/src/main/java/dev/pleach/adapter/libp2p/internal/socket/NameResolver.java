@@ -21,6 +21,11 @@ public interface NameResolver {
   /** Returns all addresses of a name, in order of preference. May block. */
   InetAddress[] lookUp(String name) throws UnknownHostException;
 
+  /** Returns the TXT records of a name. May block. */
+  default List<String> lookUpText(String name) throws UnknownHostException {
+    return TextRecords.lookUp(TextRecords.SYSTEM_SERVERS, name);
+  }
+
   /**
    * Returns the socket addresses of a target in the order in which to try them: IPv6 first, then
    * alternating between the two families (RFC 8305, section 4).

@@ -4,43 +4,32 @@ import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
 import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
-import dev.pleach.adapter.libp2p.internal.address.ReusePort;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.stream.Carrier;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.port.TransportException;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -51,21 +40,6 @@ import java.util.function.Function;
 public final class NettySockets implements Sockets {
   private static final int THREADS_MAX = 4;
   private static final int CLOSE_MILLIS_MAX = 2_000;
-  private static final int QUEUED_LOOKUPS_MAX = 64;
-
-  /**
-   * The number of concurrent DNS lookups, so that one unresponsive name server delays few other
-   * lookups.
-   */
-  private static final int LOOKUP_THREADS = 4;
-
-  /**
-   * The buffer sizes above which a socket stops accepting bytes and below which it accepts bytes
-   * again.
-   */
-  private static final WriteBufferWaterMark WATER_MARK =
-      new WriteBufferWaterMark(128 * 1024, 256 * 1024);
-
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private final ThreadFactory threadFactory = new DefaultThreadFactory("pleach-libp2p-io", true);
 
@@ -75,37 +49,32 @@ public final class NettySockets implements Sockets {
           Math.min(THREADS_MAX, Math.max(2, Runtime.getRuntime().availableProcessors())),
           (ThreadFactory) this::thread);
 
-  /** Runs DNS lookups. The JDK blocks during a lookup, so lookups must not run on an event loop. */
-  private final ThreadPoolExecutor lookupExecutor =
-      new ThreadPoolExecutor(
-          LOOKUP_THREADS,
-          LOOKUP_THREADS,
-          5,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(QUEUED_LOOKUPS_MAX),
-          new DefaultThreadFactory("pleach-libp2p-names", true));
-
   private final List<Channel> servers = new CopyOnWriteArrayList<>();
 
   /** The bound addresses, with the actual ports. A wildcard address represents every interface. */
   private final List<Multiaddr> bound = new CopyOnWriteArrayList<>();
 
-  private final int connectMillisMax;
   private final PipelineConfigurer pipelineConfigurer;
-  private final NameResolver resolver;
+  private final NettyDialer dialer;
 
   public NettySockets(Libp2pOptions options, NameResolver resolver) {
-    this.connectMillisMax = options.limit(Limit.DIAL_ADDRESS_MILLIS_MAX);
+
     this.pipelineConfigurer = new PipelineConfigurer(options.tls(), options.origins());
-    this.resolver = resolver;
-    lookupExecutor.allowCoreThreadTimeOut(true);
+    this.dialer =
+        new NettyDialer(
+            group, options.limit(Limit.DIAL_ADDRESS_MILLIS_MAX), pipelineConfigurer, resolver);
   }
 
   @Override
   public void listen(List<Multiaddr> addresses, Function<Carrier, Link> accepted) {
     try {
       for (Multiaddr address : addresses) {
-        bound.add(address.withoutPeer().withHostAndPort(bind(address, accepted)));
+        InetSocketAddress socket =
+            address
+                .tcpTarget()
+                .flatMap(this::sharedSocket)
+                .orElseGet(() -> bind(address, accepted));
+        bound.add(address.withoutPeer().withHostAndPort(socket));
       }
     } catch (WireFault e) {
       throw new IllegalStateException("a bound address must be valid", e);
@@ -138,6 +107,30 @@ public final class NettySockets implements Sockets {
     return OpenFileLimit.socketsMax();
   }
 
+  /**
+   * Returns the address of a wildcard target if the wildcard of the other IP version is bound. Such
+   * a socket accepts both versions, so a second socket would find the port in use.
+   */
+  private Optional<InetSocketAddress> sharedSocket(TcpTarget target) {
+    return bound.stream()
+        .map(address -> address.tcpTarget().orElseThrow())
+        .filter(
+            other -> isWildcard(target) && isWildcard(other) && !other.host().equals(target.host()))
+        .filter(other -> target.port() == 0 || target.port() == other.port())
+        .filter(
+            other ->
+                other
+                    .webSocket()
+                    .map(TcpTarget.WebSocket::secure)
+                    .equals(target.webSocket().map(TcpTarget.WebSocket::secure)))
+        .findFirst()
+        .map(other -> new InetSocketAddress(target.host(), other.port()));
+  }
+
+  private static boolean isWildcard(TcpTarget target) {
+    return target.ip().filter(InetAddress::isAnyLocalAddress).isPresent();
+  }
+
   private InetSocketAddress bind(Multiaddr address, Function<Carrier, Link> accepted) {
     TcpTarget target =
         address
@@ -157,7 +150,7 @@ public final class NettySockets implements Sockets {
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
-            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, SocketCarrier.WATER_MARK)
             .childHandler(
                 new ChannelInitializer<Channel>() {
                   @Override
@@ -218,7 +211,13 @@ public final class NettySockets implements Sockets {
   @Override
   public void connect(
       TcpTarget target, Function<Carrier, Link> connected, Consumer<String> failed) {
-    connect(Optional.empty(), target, connected, failed);
+    dialer.connect(target, connected, failed);
+  }
+
+  @Override
+  public void resolveDnsAddr(
+      Multiaddr address, Consumer<List<Multiaddr>> resolved, Consumer<String> failed) {
+    dialer.resolveDnsAddr(address, resolved, failed);
   }
 
   @Override
@@ -227,117 +226,7 @@ public final class NettySockets implements Sockets {
       TcpTarget target,
       Function<Carrier, Link> connected,
       Consumer<String> failed) {
-    connect(Optional.of(local), target, connected, failed);
-  }
-
-  private void connect(
-      Optional<InetSocketAddress> local,
-      TcpTarget target,
-      Function<Carrier, Link> connected,
-      Consumer<String> failed) {
-    DialRace.Connector connector =
-        new DialRace.Connector() {
-          @Override
-          public void connect(InetSocketAddress to, DialRace race) {
-            NettySockets.this.connect(local, to, new ConnectAttempt(race, target, connected), race);
-          }
-
-          @Override
-          public void schedule(long millis, Runnable task) {
-            NettySockets.this.schedule(millis, task);
-          }
-        };
-    if (target.isLiteral()) {
-      InetSocketAddress only = new InetSocketAddress(target.host(), target.port());
-      new DialRace(List.of(only), connector, failed).tryNext();
-      return;
-    }
-    try {
-      lookupExecutor.execute(
-          () -> {
-            try {
-              new DialRace(resolver.resolve(target), connector, failed).tryNext();
-            } catch (UnknownHostException e) {
-              failed.accept(String.valueOf(e.getMessage()));
-            }
-          });
-    } catch (RejectedExecutionException e) {
-      failed.accept("too many names are being looked up");
-    }
-  }
-
-  /**
-   * One connection attempt of a {@link DialRace}. The first attempt to connect receives the
-   * protocol handlers.
-   */
-  private final class ConnectAttempt extends ChannelInboundHandlerAdapter {
-    private final DialRace race;
-    private final TcpTarget target;
-    private final Function<Carrier, Link> connected;
-
-    ConnectAttempt(DialRace race, TcpTarget target, Function<Carrier, Link> connected) {
-      this.race = race;
-      this.target = target;
-      this.connected = connected;
-    }
-
-    /** Enables port sharing before the socket is bound. */
-    @Override
-    public void handlerAdded(ChannelHandlerContext context) {
-      boolean unused = sharePort(context.channel()); // Needed to bind the same port twice.
-    }
-
-    @Override
-    public void channelActive(ChannelHandlerContext context) {
-      if (!race.claim()) {
-        ChannelFuture unused = context.close();
-        return;
-      }
-      pipelineConfigurer.configureOutbound(context.pipeline(), target);
-      context.pipeline().addLast(new SocketCarrier(context.channel(), connected));
-      context.fireChannelActive();
-      context.pipeline().remove(this);
-    }
-  }
-
-  /**
-   * Allows sockets with different remote addresses to share a local port. Returns false if the
-   * platform does not support this.
-   */
-  private static boolean sharePort(Channel channel) {
-    return channel.config().setOption(ChannelOption.SO_REUSEADDR, true)
-        && ReusePort.option()
-            .map(option -> channel.config().setOption(NioChannelOption.of(option), true))
-            .orElse(false);
-  }
-
-  private void connect(
-      Optional<InetSocketAddress> local,
-      InetSocketAddress socket,
-      ConnectAttempt attempt,
-      DialRace race) {
-    Bootstrap bootstrap =
-        new Bootstrap()
-            .group(group)
-            .channel(NioSocketChannel.class)
-            .option(ChannelOption.TCP_NODELAY, true)
-            .option(ChannelOption.SO_KEEPALIVE, true)
-            .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillisMax)
-            .handler(attempt);
-    try {
-      ChannelFuture unused =
-          bootstrap
-              .connect(socket, local.orElse(null))
-              .addListener(
-                  (Future<Void> done) -> {
-                    if (!done.isSuccess()) {
-                      race.failed(String.valueOf(done.cause().getMessage()));
-                    }
-                  });
-    } catch (IllegalStateException | RejectedExecutionException e) {
-      race.failed("the transport is closed");
-    }
+    dialer.connectDirectly(Optional.of(local), target, connected, failed);
   }
 
   private Thread thread(Runnable task) {
@@ -360,11 +249,7 @@ public final class NettySockets implements Sockets {
 
   @Override
   public void schedule(long millis, Runnable task) {
-    try {
-      var unused = group.schedule(task, millis, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException closed) {
-      // The transport is closed, so the task is no longer needed.
-    }
+    dialer.schedule(millis, task);
   }
 
   @Override
@@ -387,7 +272,7 @@ public final class NettySockets implements Sockets {
    */
   @Override
   public void close() {
-    lookupExecutor.shutdownNow();
+    dialer.close();
     Future<?> ended = group.shutdownGracefully(50, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
     if (!isOwnThread()) {
       ended.awaitUninterruptibly(2L * CLOSE_MILLIS_MAX);

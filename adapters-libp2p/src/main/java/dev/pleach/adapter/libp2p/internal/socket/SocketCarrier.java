@@ -10,6 +10,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.io.IOException;
@@ -27,6 +28,12 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
 
   /** The maximum time for sending the final bytes before the socket is closed regardless. */
   private static final int FINAL_FLUSH_MILLIS_MAX = 1_000;
+
+  /**
+   * The buffer sizes above which a socket stops accepting bytes and below which it accepts bytes
+   * again.
+   */
+  static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(128 * 1024, 256 * 1024);
 
   private static final int READ_BYTES = 65_536;
 
@@ -51,8 +58,12 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
 
   /** Creates a carrier on a connected socket, and calls the function to create its link. */
   public SocketCarrier(Channel channel, Function<Carrier, Link> linkFactory) {
+    this(channel, orUnknown(channel.remoteAddress()), linkFactory);
+  }
+
+  SocketCarrier(Channel channel, InetSocketAddress remote, Function<Carrier, Link> linkFactory) {
     this.channel = channel;
-    this.remote = orUnknown(channel.remoteAddress());
+    this.remote = remote;
     this.local = orUnknown(channel.localAddress());
     this.link = linkFactory.apply(this);
   }

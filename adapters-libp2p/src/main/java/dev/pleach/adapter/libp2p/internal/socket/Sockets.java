@@ -15,6 +15,8 @@ import java.util.function.Function;
  * a function from the caller creates the link.
  */
 public interface Sockets {
+  String NO_DNSADDR = "this platform cannot resolve /dnsaddr/; use a /dns/ address";
+
   /** Listens on all of the addresses, or on none if one of them fails. */
   void listen(List<Multiaddr> addresses, Function<Carrier, Link> accepted);
 
@@ -55,6 +57,15 @@ public interface Sockets {
 
   /** Runs a task after a delay. The task never runs after {@link #close}. */
   void schedule(long millis, Runnable task);
+
+  /**
+   * Looks up the TCP addresses of a {@code /dnsaddr/} address. A successful lookup has at least one
+   * result.
+   */
+  default void resolveDnsAddr(
+      Multiaddr address, Consumer<List<Multiaddr>> resolved, Consumer<String> failed) {
+    failed.accept(NO_DNSADDR);
+  }
 
   void stopListening();
 
