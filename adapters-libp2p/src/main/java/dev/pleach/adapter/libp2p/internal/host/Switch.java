@@ -452,7 +452,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   @Override
   public CompletableFuture<Link> connect(Multiaddr address, Optional<PeerId> expected) {
     Optional<TcpTarget> target = address.tcpTarget();
-    if (target.isEmpty()) {
+    if (!address.isDirect()) {
       return failed("TCP cannot dial this address");
     }
     if (closed) {
@@ -460,6 +460,9 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     }
     if (!offlineGate.isOnline()) {
       return failed(OFFLINE);
+    }
+    if (target.isEmpty()) {
+      return DnsAddrDial.connect(sockets, address, expected, this::connect);
     }
     CompletableFuture<Link> dialled = new CompletableFuture<>();
     if (expected.isPresent() && address.peerMultihash().isPresent()) {
