@@ -101,12 +101,7 @@ public final class SyncDiagnosis {
                               Optional.of(SyncReason.WRITES_REVOKED)
                                   .filter(
                                       any -> !revoked.values().stream().allMatch(List::isEmpty)))
-                      .or(() -> networkReason(joined, hasStorage))
-                      .map(
-                          found ->
-                              needsRelay(found, joined, hasStorage)
-                                  ? SyncReason.RELAY_NEEDED
-                                  : found);
+                      .or(() -> networkReason(joined, hasStorage));
               Optional<Instant> lastSync =
                   joined.stream()
                       .filter(scope -> !stored.isMemberLog(scope))
@@ -155,18 +150,15 @@ public final class SyncDiagnosis {
         .flatMap(database -> scopes.logs().log(database).exclusion());
   }
 
-  /** A missing relay also explains why no member has accepted this device. */
-  private boolean needsRelay(SyncReason reason, List<ScopeId> all, boolean hasStorage) {
-    return (reason == SyncReason.NO_ROUTE || reason == SyncReason.NOT_A_MEMBER)
-        && replicators.needsRelay(all)
-        && networkReason(all, hasStorage).equals(Optional.of(SyncReason.NO_ROUTE));
-  }
-
   private Optional<SyncReason> networkReason(List<ScopeId> all, boolean hasStorage) {
     if (!hasStorage
         && all.stream()
             .allMatch(scope -> links.peersSharing(scope).stream().allMatch(links::isExcluded))) {
-      return Optional.of(links.pools().isOnline() ? SyncReason.NO_ROUTE : SyncReason.OFFLINE);
+      if (!links.pools().isOnline()) {
+        return Optional.of(SyncReason.OFFLINE);
+      }
+      return Optional.of(
+          replicators.needsRelay(all) ? SyncReason.RELAY_NEEDED : SyncReason.NO_ROUTE);
     }
     return all.stream()
         .filter(scope -> !hasStorage || partial.isPartial(scope))
