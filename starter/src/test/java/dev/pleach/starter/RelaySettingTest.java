@@ -9,6 +9,7 @@ import dev.pleach.adapter.libp2p.Libp2pTransports;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.docdb.Database;
+import dev.pleach.docdb.DatabaseAnnouncement;
 import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Pleach;
@@ -175,6 +176,20 @@ class RelaySettingTest {
     alice.join(new Invite(DatabaseId.of(new byte[32]), entries));
 
     assertThat(alice.relays()).hasSize(4).startsWith(RelayAddress.parse(relay));
+  }
+
+  @Test
+  @Tag("long")
+  void announce_restrictedRelay_omitsTheToken() {
+    Pleach alice = openWithRelay("alice");
+    CompletableFuture<DatabaseAnnouncement> received = new CompletableFuture<>();
+    server.watchAnnouncements(alice.replica().peerId(), received::complete);
+    alice.createDatabase().announce();
+
+    await().until(received::isDone);
+    assertThat(received.join().invite().peers().toString())
+        .contains("/p2p-circuit")
+        .doesNotContain(TOKEN);
   }
 
   @Test
