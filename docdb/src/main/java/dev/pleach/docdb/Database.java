@@ -155,18 +155,19 @@ public final class Database {
    * Asks a {@linkplain Pleach#hostFor hosting node} to store this database, and keeps that node up
    * to date from now on, also after restarts. Invites that this device creates include the address
    * of the node. The method returns when the node has stored the collections that are on this
-   * device, with their attachments if the node fetches attachments, or when the quota is
-   * {@linkplain HostedUser#isFull exhausted}. It is safe to call the method again, for example to
-   * learn how much of the quota is left.
+   * device, with their attachments, or when the quota is {@linkplain HostedUser#isFull exhausted}.
+   * It is safe to call the method again, for example to learn how much of the quota is left.
    *
-   * <p>The hosting node can read and write a public database. In a private database, the node
-   * becomes a relay, which cannot read the data; adding the relay requires admin rights.
+   * <p>The hosting node can read and write a public database, and fetches its attachments only with
+   * the option {@code keepsAttachments}. In a private database, the node becomes a relay, which
+   * cannot read the data; adding the relay requires admin rights.
    *
    * @param node the address of the hosting node; if the address includes {@code /p2p/} and the peer
    *     id, no other node can obtain the token or the database
    * @param token the access token from the operator of the hosting node
    * @return the usage and quota of the user who first registered the database with the node
-   * @throws NotHostedException if the node refuses, or if the node does not respond or the upload
+   * @throws NotHostedException if the node refuses, if the node stores the documents of a private
+   *     database but cannot store their attachments, or if the node does not respond or the upload
    *     makes no progress for 30 seconds
    * @throws dev.pleach.port.TransportException if the node cannot be reached
    */

@@ -8,7 +8,7 @@ package dev.pleach.docdb;
  * @param bytes the total size of the edits and attachments in those databases, before packing
  * @param bytesMax the quota in bytes; edits that exceed the quota stay on the devices until space
  *     is freed
- * @param isFull whether the node has refused an edit since it started or since space was last
- *     freed, whichever is later
+ * @param isFull whether the node has refused an edit or an attachment since it started or since
+ *     space was last freed, whichever is later
  */
 public record HostedUser(String name, int databases, long bytes, long bytesMax, boolean isFull) {}

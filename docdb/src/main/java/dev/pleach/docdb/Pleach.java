@@ -661,7 +661,14 @@ public final class Pleach implements AutoCloseable {
   public synchronized void hostFor(HostTerms terms) {
     DatabaseHost newHost =
         new DatabaseHost(
-            replica, executor, options.store(), databases, deleter, attachmentPrefetcher, terms);
+            replica,
+            executor,
+            options.store(),
+            databases,
+            deleter,
+            attachmentPrefetcher,
+            options.roomForAttachments(),
+            terms);
     if (host.isPresent()) {
       throw new IllegalStateException("this node hosts databases already");
     }

@@ -22,7 +22,7 @@ public enum SyncReason {
   /** No connected peer and no working remote storage has the database. */
   NO_ROUTE(
       "No device with this database is reachable. Check the network, start another device, or add a relay."),
-  /** A host refuses the unsent documents. */
+  /** A host refuses the unsent documents or attachments. */
   QUOTA("The host's quota is used up. Erase or purge data, or ask the operator for more space."),
   /** The connected peers run a release that cannot serve or confirm some data. */
   OLDER_PEER("The connected peers run an older release. Upgrade the peers."),

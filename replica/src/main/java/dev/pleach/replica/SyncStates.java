@@ -250,6 +250,23 @@ public final class SyncStates {
         });
   }
 
+  /**
+   * Uploads the attachments of a private database to a connected host. Does nothing for a public
+   * database.
+   */
+  public CompletionStage<UploadOutcome> uploadAttachments(PeerId host, ScopeId commonScope) {
+    return executor.composeWait(
+        () -> engine.syncState().attachments().uploader().upload(host, commonScope));
+  }
+
+  /**
+   * Returns the size of the attachments that this node hosts for a private database. Must be called
+   * on the engine thread.
+   */
+  public long hostedAttachmentBytes(DatabaseId database) {
+    return engine.hostedChunks().chargedBytes(ScopeMembership.memberLog(database).scopeId());
+  }
+
   private Subscription listen(ReplicaEvents.Listener listener) {
     engine.events().addListener(listener);
     return () -> engine.events().removeListener(listener);

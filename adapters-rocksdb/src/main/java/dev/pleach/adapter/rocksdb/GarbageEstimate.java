@@ -60,7 +60,7 @@ record GarbageEstimate(long sinceMillis, long bytes) {
     for (IndexRow row : batch.indexRows()) {
       if (row.value().isEmpty()) {
         switch (row.index()) {
-          case "chunk" -> chunks += IndexRow.VALUE_BYTES_MAX;
+          case "chunk", "hosted-chunk" -> chunks += IndexRow.VALUE_BYTES_MAX;
           case "pack" -> others += PACK_BYTES;
           default -> others += RECORD_BYTES;
         }

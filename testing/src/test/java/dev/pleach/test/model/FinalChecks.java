@@ -3,6 +3,7 @@ package dev.pleach.test.model;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Member;
 import dev.pleach.port.PeerId;
 import dev.pleach.test.ScenarioFailure;
@@ -55,8 +56,11 @@ final class FinalChecks {
     }
 
     run.log("a fresh device joins");
-    run.join(FRESH, Role.WRITE, "*");
+    Peer fresh = run.join(FRESH, Role.WRITE, "*");
     run.network.settle();
+    if (run.isPrivate() && run.has(Feature.HOSTING) && run.has(Feature.ATTACHMENTS)) {
+      checkHostedAttachments(fresh);
+    }
     checkState(writers(), true);
     if (run.has(Feature.CONFLICT_HANDLER)) {
       ConflictHandlers.check(run, run.peers.get(run.peers.size() - 1));
@@ -208,6 +212,18 @@ final class FinalChecks {
           !peer.device.diskContains(write.token()),
           Invariant.ERASED_IS_GONE,
           () -> "the erased " + write + " is on the disk of " + peer);
+    }
+  }
+
+  /** A host with free quota must serve all attachments without the help of another device. */
+  private void checkHostedAttachments(Peer fresh) {
+    if (run.host().pleach().hostedUsers().stream().noneMatch(HostedUser::isFull)) {
+      run.log(fresh + " reads the attachments from the host");
+      run.network.partition(fresh.device, run.host());
+      run.network.settle();
+      checkAttachments(fresh);
+      run.network.heal();
+      run.network.settle();
     }
   }
 

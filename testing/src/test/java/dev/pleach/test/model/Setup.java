@@ -16,6 +16,9 @@ final class Setup {
   /** A quota that is small enough for the host to become full during a scenario. */
   private static final long HOST_QUOTA_BYTES = 4_000;
 
+  /** A quota for a private database that has space for only one large attachment. */
+  private static final long ATTACHMENT_QUOTA_BYTES = 500_000;
+
   private Setup() {}
 
   static void perform(Run run) {
@@ -42,7 +45,11 @@ final class Setup {
     }
     if (run.has(Feature.HOSTING)) {
       // A full host that is always connected would only make each step wait for its retries.
-      long quota = run.staysConnected() ? Integer.MAX_VALUE : HOST_QUOTA_BYTES;
+      long limited =
+          run.isPrivate() && run.has(Feature.ATTACHMENTS)
+              ? ATTACHMENT_QUOTA_BYTES
+              : HOST_QUOTA_BYTES;
+      long quota = run.staysConnected() ? Integer.MAX_VALUE : limited;
       HostTerms terms =
           new HostTerms(
               (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)), quota, 1);

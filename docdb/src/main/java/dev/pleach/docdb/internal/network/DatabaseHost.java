@@ -24,6 +24,7 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.AttachmentQuota;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.Purges;
 import dev.pleach.replica.Quota;
@@ -41,6 +42,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,6 +77,7 @@ public final class DatabaseHost {
   private final DatabaseRegistry databases;
   private final DatabaseDeleter deleter;
   private final Optional<AttachmentPrefetcher> prefetcher;
+  private final BooleanSupplier hasDiskSpace;
   private final HostTerms terms;
   private final Scheduler authenticator;
   private final Map<String, User> users = new TreeMap<>();
@@ -99,7 +102,9 @@ public final class DatabaseHost {
       DatabaseRegistry databases,
       DatabaseDeleter deleter,
       Optional<AttachmentPrefetcher> prefetcher,
+      BooleanSupplier hasDiskSpace,
       HostTerms terms) {
+    this.hasDiskSpace = hasDiskSpace;
     this.prefetcher = prefetcher;
     this.replica = replica;
     this.executor = executor;
@@ -139,6 +144,9 @@ public final class DatabaseHost {
     HostedDatabase entry =
         new HostedDatabase(id, users.computeIfAbsent(name, User::new), isDeletable);
     entry.user.databases++;
+    if (id.isPrivate()) {
+      entry.updateAttachmentBytes(replica.syncStates().hostedAttachmentBytes(id));
+    }
     hosted.put(id, entry);
     return entry;
   }
@@ -152,6 +160,7 @@ public final class DatabaseHost {
     if (entry != null) {
       dirty.remove(entry);
       entry.addBytes(-entry.bytes);
+      entry.updateAttachmentBytes(0);
       entry.user.isFull = false;
       if (--entry.user.databases == 0) {
         users.remove(entry.user.name);
@@ -370,6 +379,15 @@ public final class DatabaseHost {
     /** False if the data was on this node before the user's request, or if that is unknown. */
     private final boolean isDeletable;
 
+    /** The size of the attachments of a private database, which the record omits. */
+    private long attachmentBytes;
+
+    /**
+     * Edits may exceed the quota by this size, because attachments are freed only after a complete
+     * sync.
+     */
+    private long releasableBytes;
+
     HostedDatabase(DatabaseId id, User user, boolean isDeletable) {
       this.isDeletable = isDeletable;
       this.id = id;
@@ -380,6 +398,12 @@ public final class DatabaseHost {
       long change = Math.max(delta, -bytes);
       bytes += change;
       user.bytes += change;
+    }
+
+    private void updateAttachmentBytes(long total) {
+      user.isFull &= total >= attachmentBytes;
+      user.bytes += total - attachmentBytes;
+      attachmentBytes = total;
     }
 
     private void addBytesAndScheduleFlush(long delta) {
@@ -397,8 +421,11 @@ public final class DatabaseHost {
               || blocks.stream().allMatch(entry -> entry.payloadType() == Block.TYPE_ERASURE);
       // The attachments that a purge record refers to are already counted for its originals.
       long bytes = isPurge ? blocks.stream().mapToLong(Block::length).sum() : estimateBytes(blocks);
-      boolean hasCapacity =
-          user.bytes + bytes - (mayUseReserve ? RESERVE_BYTES : 0) <= terms.bytesMax();
+      return hasCapacity(bytes, mayUseReserve ? RESERVE_BYTES : releasableBytes);
+    }
+
+    private boolean hasCapacity(long added, long reserve) {
+      boolean hasCapacity = user.bytes + added - reserve <= terms.bytesMax();
       if (!hasCapacity && !user.isFull) {
         user.isFull = true;
         LOG.warn(
@@ -407,13 +434,28 @@ public final class DatabaseHost {
             user.name,
             user.bytes,
             terms.bytesMax(),
-            estimateBytes(blocks));
+            added);
       }
       return hasCapacity;
     }
 
     Quota quotaFor(ScopeMembership scope) {
-      return new Quota() {
+      return new AttachmentQuota() {
+        @Override
+        public boolean admitsAttachment(long size) {
+          return hasCapacity(size, 0) && hasDiskSpace.getAsBoolean();
+        }
+
+        @Override
+        public void setAttachmentBytes(long total) {
+          updateAttachmentBytes(total);
+        }
+
+        @Override
+        public void setReleasableBytes(long size) {
+          releasableBytes = Math.min(size, RESERVE_BYTES);
+        }
+
         @Override
         public boolean admits(List<Block> blocks) {
           return hasCapacity(blocks, scope.isMemberLog());

@@ -74,7 +74,8 @@ public record HostRequest(String token, Invite invite) {
                   .thenCompose(
                       accepted -> {
                         addHost(replica, executor, database, node);
-                        return new HostUpload(replica, executor, waiter, peer, ask, timeout)
+                        return new HostUpload(
+                                replica, executor, waiter, peer, database.id(), ask, timeout)
                             .start(database.scopes(), accepted.user());
                       });
             });

@@ -1,17 +1,21 @@
 package dev.pleach.docdb.internal.network;
 
+import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.NotHostedException;
+import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.executor.Waiter;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.Replica;
+import dev.pleach.replica.UploadOutcome;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,6 +35,7 @@ final class HostUpload {
   private final Replica replica;
   private final EngineInvoker executor;
   private final PeerId node;
+  private final DatabaseId database;
   private final Waiter waiter;
   private final Supplier<CompletionStage<HostRequest.Response>> repeatRequest;
   private final Duration timeout;
@@ -39,18 +44,22 @@ final class HostUpload {
   private Duration idle = Duration.ZERO;
   private long bytesAtProgress;
   private int polls;
+  private boolean hasUploadEnded;
+  private Optional<CompletableFuture<UploadOutcome>> attachments = Optional.empty();
 
   HostUpload(
       Replica replica,
       EngineInvoker executor,
       Waiter waiter,
       PeerId node,
+      DatabaseId database,
       Supplier<CompletionStage<HostRequest.Response>> repeatRequest,
       Duration timeout) {
     this.replica = replica;
     this.executor = executor;
     this.waiter = waiter;
     this.node = node;
+    this.database = database;
     this.repeatRequest = repeatRequest;
     this.timeout = timeout;
   }
@@ -76,12 +85,16 @@ final class HostUpload {
     polls++;
     boolean hasSynced =
         pending.removeAll(executor.await(() -> replica.syncedScopes(node, Set.copyOf(pending))));
-    if (((hasSynced || polls == 1) && pending.isEmpty()) || polls % POLLS_PER_REQUEST == 0) {
+    UploadOutcome outcome = pending.isEmpty() ? pollAttachments() : UploadOutcome.INTERRUPTED;
+    boolean hasEnded = outcome != UploadOutcome.INTERRUPTED;
+    boolean hasJustEnded = hasEnded && !hasUploadEnded;
+    hasUploadEnded = hasEnded;
+    if (hasJustEnded || polls % POLLS_PER_REQUEST == 0) {
       continueAfter(
           refresh(usage),
           latest -> {
-            if (pending.isEmpty() && !latest.isFetchingAttachments()) {
-              result.complete(latest.user());
+            if (hasEnded && !latest.isFetchingAttachments()) {
+              finish(latest.user(), outcome);
             } else {
               pollLater(latest.user(), hasSynced || latest.user().bytes() != usage.bytes());
             }
@@ -89,6 +102,36 @@ final class HostUpload {
     } else {
       pollLater(usage, hasSynced);
     }
+  }
+
+  /**
+   * Starts or repeats the upload of a private database's attachments. Returns {@code INTERRUPTED}
+   * until the upload has ended.
+   */
+  private UploadOutcome pollAttachments() {
+    if (!database.isPrivate()) {
+      return UploadOutcome.STORED;
+    }
+    if (attachments
+        .filter(upload -> !upload.isDone() || upload.join() != UploadOutcome.INTERRUPTED)
+        .isEmpty()) {
+      attachments =
+          Optional.of(
+              replica
+                  .syncStates()
+                  .uploadAttachments(node, JoinedDatabase.commonScopeOf(database))
+                  .toCompletableFuture());
+    }
+    CompletableFuture<UploadOutcome> upload = attachments.orElseThrow();
+    return upload.isDone() ? upload.join() : UploadOutcome.INTERRUPTED;
+  }
+
+  private void finish(HostedUser usage, UploadOutcome outcome) {
+    if (outcome != UploadOutcome.STORED && !usage.isFull()) {
+      throw ApiBridge.newNotHostedException(
+          "the node " + node + " has accepted the database, but " + outcome.explanation());
+    }
+    result.complete(usage);
   }
 
   private void pollLater(HostedUser usage, boolean hasProgressed) {

@@ -65,6 +65,7 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   private final ChunkReferrers referrers;
   private final LocalAttachments attachments;
   private final AttachmentSweeper sweeper;
+  private final AttachmentInventory inventory;
   private final boolean hasLimit;
   private final Set<ChunkLease> leases = ConcurrentHashMap.newKeySet();
   private final Deque<Job> jobs = new ArrayDeque<>();
@@ -103,6 +104,18 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
         new ChunkReferrers(
             refCounts, chunkSets, attachments, local, scopes, histories, states, finder);
     sweeper = new AttachmentSweeper(ports.store(), refCounts, chunkSets, leases, limit);
+    inventory =
+        new AttachmentInventory(
+            local,
+            refCounts,
+            chunkSets,
+            referrers,
+            attachments,
+            document ->
+                states
+                    .apply(document)
+                    .map(state -> finder.in(state.canonicalBytes()))
+                    .orElse(List.of()));
     hasLimit = limit.isPresent();
     runner = jobRunner.register(JobRunner.Policy.CONTINUOUS, this::step);
     nextSweep = scheduler.runAfter(FIRST_SWEEP_DELAY, () -> sweep(true));
@@ -207,6 +220,10 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
       LOG.debug("the references of attachments are updated later", e);
     }
     return attachments;
+  }
+
+  public AttachmentInventory inventory() {
+    return inventory;
   }
 
   public boolean hasCapacityFor(long bytes) {

@@ -92,6 +92,7 @@ final class ChunkReferrers {
   private Optional<byte[]> scanCursor;
 
   private long scannedUpTo;
+  private long version;
   private boolean hasRows;
   private boolean hasChunks;
 
@@ -120,6 +121,11 @@ final class ChunkReferrers {
         scannedUpTo == commitSequence() ? Optional.empty() : Optional.of(ChunkRefCounts.EMPTY_KEY);
     hasRows = refCounts.hasAny(REFERENCES_TABLE);
     hasChunks = refCounts.hasAny(ChunkTable.CHUNK);
+  }
+
+  /** Returns the number of references that were written since the start. */
+  long version() {
+    return version;
   }
 
   private long commitSequence() {
@@ -338,6 +344,7 @@ final class ChunkReferrers {
       ChunkRefCounts.Edit edit) {
     ChunkSetRow set = edit.rowFor(id);
     set.setFlags(ChunkSetRow.WAS_REFERENCED);
+    version++;
     if (newReference.isPresent()) {
       attachments.onReferenced(document, id, oldReference.isEmpty(), edit);
     }

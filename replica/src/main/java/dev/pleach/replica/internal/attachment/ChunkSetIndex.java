@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -177,5 +178,20 @@ final class ChunkSetIndex {
     }
     edit.write();
     return isDone;
+  }
+
+  boolean contains(Digest id, Digest hash) {
+    return refCounts.get(TABLE, ChunkRefCounts.key(id.bytes(), hash.bytes())).isPresent();
+  }
+
+  /** Returns some chunks of a set, in the order of their hashes. */
+  List<Digest> page(Digest id, Optional<Digest> after, int max) {
+    byte[] from =
+        after
+            .map(hash -> ChunkRefCounts.key(hash.bytes(), new byte[1]))
+            .orElse(ChunkRefCounts.EMPTY_KEY);
+    return refCounts.page(TABLE, id.bytes(), ChunkRefCounts.key(id.bytes(), from), max).stream()
+        .map(row -> ChunkRefCounts.secondId(row.key()))
+        .toList();
   }
 }

@@ -214,4 +214,24 @@ public final class LocalAttachments {
     retentions(id).forEach(name -> edit.add(StateRecord.delete(name)));
     edit.write();
   }
+
+  /** Returns the references of the evicted documents whose attachments are retained. */
+  List<AttachmentInventory.Reference> retainedReferences() {
+    List<AttachmentInventory.Reference> found = new ArrayList<>();
+    local
+        .store()
+        .states()
+        .forEach(
+            RETAINED,
+            (name, scope) -> {
+              int slash = name.lastIndexOf('/');
+              found.add(
+                  new AttachmentInventory.Reference(
+                      Digest.of(Hex.parse(name.substring(RETAINED.length(), slash))),
+                      ScopeId.of(scope),
+                      DocumentId.of(Hex.parse(name.substring(slash + 1))),
+                      true));
+            });
+    return found;
+  }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Sends and answers chunk requests over one connection. Any peer that knows the hash of a chunk may
@@ -22,7 +23,7 @@ public final class ChunkExchange {
 
   private record PendingResponse(Digest chunk, int offset) {}
 
-  private final ChunkTable table;
+  private final Function<Digest, Optional<byte[]>> served;
   private final ChunkFetcher fetcher;
   private final int partBytesMax;
   private final Deque<byte[]> outgoing = new ArrayDeque<>();
@@ -35,14 +36,14 @@ public final class ChunkExchange {
   private final Consumer<byte[]> onOtherFrame;
 
   ChunkExchange(
-      ChunkTable table,
+      Function<Digest, Optional<byte[]>> served,
       ChunkFetcher fetcher,
       int frameBytesMax,
       Runnable onFrameQueued,
       Consumer<byte[]> onOtherFrame) {
     this.onFrameQueued = onFrameQueued;
     this.onOtherFrame = onOtherFrame;
-    this.table = table;
+    this.served = served;
     this.fetcher = fetcher;
     this.partBytesMax = frameBytesMax - ChunkFrame.PART_HEADER_BYTES;
   }
@@ -117,7 +118,7 @@ public final class ChunkExchange {
 
   private Deque<byte[]> responseFrames(PendingResponse response) {
     Deque<byte[]> frames = new ArrayDeque<>();
-    Optional<byte[]> found = table.find(response.chunk());
+    Optional<byte[]> found = served.apply(response.chunk());
     if (found.isEmpty()) {
       frames.add(ChunkFrame.lack(response.chunk()));
       return frames;

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.chunk;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ChunkUnavailableException;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +63,7 @@ public final class ChunkFetcher {
 
   private static final class Fetch {
     private final Digest name;
+    private @Nullable ChunkExchange onlySource;
 
     /** The position of this fetch in the order in which chunks were requested. */
     private final long number;
@@ -80,6 +83,7 @@ public final class ChunkFetcher {
 
   private final Scheduler scheduler;
   private final ChunkTable table;
+  private final BiFunction<PeerId, Digest, Optional<byte[]>> restricted;
   private final Map<Digest, Fetch> fetches = new LinkedHashMap<>();
 
   /**
@@ -99,6 +103,15 @@ public final class ChunkFetcher {
   private boolean isRoundScheduled;
 
   public ChunkFetcher(Scheduler scheduler, ChunkTable table) {
+    this(scheduler, table, (peer, name) -> Optional.empty());
+  }
+
+  /** Creates a fetcher whose exchanges also serve the chunks that only some peers may download. */
+  public ChunkFetcher(
+      Scheduler scheduler,
+      ChunkTable table,
+      BiFunction<PeerId, Digest, Optional<byte[]>> restricted) {
+    this.restricted = restricted;
     this.scheduler = scheduler;
     this.table = table;
   }
@@ -111,7 +124,40 @@ public final class ChunkFetcher {
    */
   public ChunkExchange newExchange(
       int frameBytesMax, Runnable onFrameQueued, Consumer<byte[]> onOtherFrame) {
-    return new ChunkExchange(table, this, frameBytesMax, onFrameQueued, onOtherFrame);
+    return new ChunkExchange(table::find, this, frameBytesMax, onFrameQueued, onOtherFrame);
+  }
+
+  /** Creates the exchange for an authenticated peer, which may also download restricted chunks. */
+  public ChunkExchange newExchange(
+      PeerId peer, int frameBytesMax, Runnable onFrameQueued, Consumer<byte[]> onOtherFrame) {
+    return new ChunkExchange(
+        name -> table.find(name).or(() -> restricted.apply(peer, name)),
+        this,
+        frameBytesMax,
+        onFrameQueued,
+        onOtherFrame);
+  }
+
+  /**
+   * Fetches a chunk from one peer, so that no other peer learns the hash. Fails with {@link
+   * ChunkUnavailableException} if the peer does not deliver the chunk.
+   */
+  public CompletableFuture<byte[]> fetchFrom(ChunkExchange source, Digest name) {
+    Fetch running = fetches.get(name);
+    if (running != null) {
+      return running
+          .result
+          .handleAsync((bytes, failure) -> name, scheduler::run)
+          .thenCompose(same -> fetchFrom(source, name));
+    }
+    Fetch fetch = new Fetch(name, nextNumber++);
+    fetch.onlySource = source;
+    fetches.put(name, fetch);
+    waiting.add(fetch);
+    failIfAllLack(fetch);
+    assignWaiting();
+    scheduleRound();
+    return fetch.result;
   }
 
   /** Fetches a chunk; fails with {@link ChunkUnavailableException} if no peer has it. */
@@ -217,6 +263,12 @@ public final class ChunkFetcher {
   }
 
   private void failIfAllLack(Fetch fetch) {
+    ChunkExchange source = fetch.onlySource;
+    if (source != null
+        && (!peers.containsKey(source) || fetch.peersWithoutChunk.contains(source))) {
+      fail(fetch);
+      return;
+    }
     if (!peers.isEmpty()
         && fetch.peersWithoutChunk.size() >= peers.size()
         && fetch.peersWithoutChunk.containsAll(peers.keySet())) {
@@ -245,6 +297,10 @@ public final class ChunkFetcher {
    * waits until the most recent provider has capacity.
    */
   private Optional<ChunkExchange> selectPeer(Fetch fetch) {
+    if (fetch.onlySource != null) {
+      return Optional.of(fetch.onlySource)
+          .filter(peer -> peers.containsKey(peer) && hasCapacity(fetchesAssignedTo(peer)));
+    }
     if (peers.size() <= MAX_BALANCED_PEERS) {
       return leastBusyPeer(fetch);
     }

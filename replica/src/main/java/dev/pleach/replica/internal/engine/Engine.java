@@ -67,6 +67,8 @@ import dev.pleach.replica.internal.erasure.ErasureWriter;
 import dev.pleach.replica.internal.erasure.LocalEditRebaser;
 import dev.pleach.replica.internal.erasure.ScopeRebase;
 import dev.pleach.replica.internal.erasure.UnseenEditFinder;
+import dev.pleach.replica.internal.hosting.AttachmentHost;
+import dev.pleach.replica.internal.hosting.HostedChunks;
 import dev.pleach.replica.internal.ingest.BlockReceiver;
 import dev.pleach.replica.internal.ingest.OrphanBuffer;
 import dev.pleach.replica.internal.ingest.QuotaEnforcer;
@@ -148,6 +150,8 @@ public final class Engine {
   private final QuotaEnforcer quotas;
   private final ChunkTable chunks;
   private final ChunkFetcher fetches;
+  private final HostedChunks hostedChunks;
+  private final AttachmentHost attachmentHost;
   private final ChangeFeed changes;
   private final ViewManager views;
   private final HistoryCompactor compactor;
@@ -208,11 +212,13 @@ public final class Engine {
     quotas = new QuotaEnforcer(local, scopes, gate, events, receiver);
     replicators = new Replicators(ports, options, events, this::isLinked);
     chunks = new ChunkTable(store);
-    fetches = new ChunkFetcher(executor, chunks);
+    hostedChunks = new HostedChunks(store, scopes);
+    fetches = new ChunkFetcher(executor, chunks, hostedChunks::findFor);
     partial = newPartialSync();
     links = newPeerLinks(clocks);
     unconfirmed = newUnconfirmedScopes();
     syncState = newSyncState();
+    attachmentHost = newAttachmentHost();
 
     // Members, erasure and purging.
     purges = newPurgeService();
@@ -223,13 +229,7 @@ public final class Engine {
     erasures = newErasureApplier();
     leaves = newDeferredLeaves();
 
-    // Listeners are notified in this order.
-    List.of(roots, publisher, releaser, links, partial, quotas, changes, views)
-        .forEach(events::addListener);
-    List.of(new ResyncTrigger(executor, links), compactor, members, erasures)
-        .forEach(events::addListener);
-    purges.listeners().forEach(events::addListener);
-    addFurtherListeners();
+    addListeners(publisher);
   }
 
   private UnconfirmedScopes newUnconfirmedScopes() {
@@ -237,7 +237,27 @@ public final class Engine {
         ports.ticker(), jobs, stored.completeness(), gate, releaser, links);
   }
 
-  private void addFurtherListeners() {
+  private AttachmentHost newAttachmentHost() {
+    return new AttachmentHost(
+        executor,
+        jobs,
+        local,
+        scopes,
+        stored,
+        links,
+        hostedChunks,
+        quotas::attachmentQuota,
+        bytes -> attachmentGc.map(gc -> gc.hasCapacityFor(bytes)).orElse(true));
+  }
+
+  /** Listeners are notified in this order. */
+  private void addListeners(ChangePublisher publisher) {
+    List.of(roots, publisher, releaser, links, partial, quotas, changes, views)
+        .forEach(events::addListener);
+    List.of(new ResyncTrigger(executor, links), compactor, members, erasures)
+        .forEach(events::addListener);
+    purges.listeners().forEach(events::addListener);
+    events.addListener(attachmentHost);
     events.addListener(leaves);
     events.addListener(unconfirmed);
     events.addListener(new AccountTasks(jobs, scopes, commits, revocations()));
@@ -630,6 +650,7 @@ public final class Engine {
     erasures.resume();
     purges.resume();
     members.resume();
+    attachmentHost.resume();
     OldStatesCleanup.delete(ports.store(), jobs);
     var converter = new SmallDocumentConverter(local.store(), views::keyPrefixes);
     if (!converter.isDone()) {
@@ -665,6 +686,10 @@ public final class Engine {
     attachmentGc = Optional.of(created);
     events.addListener(created);
     return created;
+  }
+
+  public HostedChunks hostedChunks() {
+    return hostedChunks;
   }
 
   public ChunkFetcher fetches() {

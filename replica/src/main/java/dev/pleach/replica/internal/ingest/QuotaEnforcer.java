@@ -9,6 +9,7 @@ import dev.pleach.dag.sync.DeliveryResult;
 import dev.pleach.dag.sync.SessionOutput;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.AttachmentQuota;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Quota;
 import dev.pleach.replica.ScopeMembership;
@@ -74,6 +75,19 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
   /** Returns true if a quota has refused the most recent blocks of a scope. */
   public boolean hasRefused(ScopeId scope) {
     return refused.contains(scope);
+  }
+
+  /**
+   * Returns the quota for the attachments of a private database, or empty if this replica does not
+   * host the database.
+   */
+  public Optional<AttachmentQuota> attachmentQuota(ScopeId log) {
+    return scopes
+        .find(log)
+        .filter(ScopeMembership::isMemberLog)
+        .flatMap(any -> quotaOf(log))
+        .filter(AttachmentQuota.class::isInstance)
+        .map(AttachmentQuota.class::cast);
   }
 
   private Optional<Quota> quotaOf(ScopeId scope) {

@@ -203,6 +203,7 @@ public final class PeerLink {
     this.fetcher = fetcher;
     this.chunks =
         fetcher.newExchange(
+            connection.remote(),
             connection.frameBytesMax(),
             () -> executor.run(() -> step(() -> {})),
             frame -> listener.requestReceived(this, frame));

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.peers;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.SignedBlock;
@@ -39,6 +40,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -235,6 +237,11 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   public boolean isIdleWithSubscriptions(PeerId peer) {
     PeerLink link = links.get(peer);
     return link != null && link.isIdleWithSubscriptions();
+  }
+
+  /** Fetches a chunk from one connected peer. */
+  public CompletableFuture<byte[]> fetchChunk(PeerId peer, Digest name) {
+    return fetcher.fetchFrom(find(peer).flatMap(PeerLink::sideChannel).orElseThrow(), name);
   }
 
   private void sendOnSideChannel(PeerId peer, byte[] frame) {

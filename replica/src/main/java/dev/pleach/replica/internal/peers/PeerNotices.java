@@ -54,7 +54,11 @@ public final class PeerNotices {
     /** The sender waits for parts of transactions. */
     MISSING_PARTS,
     /** The sender will not send parts of transactions. */
-    OUTSIDE_PARTS
+    OUTSIDE_PARTS,
+    /** A member asks a host to list, store or delete attachments. */
+    HOSTING_REQUEST,
+    /** The host answers a request about attachments. */
+    HOSTING_RESPONSE
   }
 
   private final Scheduler scheduler;

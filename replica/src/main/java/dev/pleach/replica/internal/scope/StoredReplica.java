@@ -1,11 +1,15 @@
 package dev.pleach.replica.internal.scope;
 
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.sync.ReplicaView;
 import dev.pleach.dag.sync.ScopeView;
+import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
@@ -389,5 +393,36 @@ public final class StoredReplica implements ReplicaView {
   @Override
   public Optional<ScopeView> scopeOf(DocumentId document) {
     return rows.entry(document).flatMap(entry -> scope(entry.name().scope()));
+  }
+
+  /**
+   * Returns a hash of the digests of all stored scopes of a private database, including the scopes
+   * that were left. Returns empty while the digests may omit a stored document.
+   */
+  public Optional<Digest> hashOfDatabase(DatabaseId database) {
+    SortedMap<ScopeId, Sum128> digests = new TreeMap<>();
+    memberships
+        .scopesOf(database)
+        .forEach(id -> scope(id).ifPresent(view -> digests.put(id, view.digest())));
+    for (ScopeSecret secret : memberships.logs().log(database).state().scopes()) {
+      digests.computeIfAbsent(
+          ScopeMembership.closed(secret, database).scopeId(),
+          id ->
+              new JoinedScope(
+                      store,
+                      rows,
+                      signedDescendants,
+                      corruption,
+                      tombstones,
+                      new SketchCache(),
+                      id,
+                      secret,
+                      Optional.empty())
+                  .digest());
+    }
+    return isInDoubt() || corruption.hasCorruption()
+        ? Optional.empty()
+        : Optional.of(
+            Digest.sha256(digests.values().stream().reduce(Sum128.ZERO, Sum128::plus).bytes()));
   }
 }

@@ -48,6 +48,7 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
   private final PeerLinks links;
   private final Questions questions;
   private final DeletionPolicy policy;
+  private final AttachmentUploader uploader;
   private final Supplier<Optional<AttachmentGc>> collector;
 
   /** The peers with a scheduled or running round, each with true if another round must follow. */
@@ -64,13 +65,19 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
       PeerLinks links,
       Questions questions,
       DeletionPolicy policy,
+      AttachmentUploader uploader,
       Supplier<Optional<AttachmentGc>> collector) {
     this.scheduler = scheduler;
     this.events = events;
     this.links = links;
     this.questions = questions;
     this.policy = policy;
+    this.uploader = uploader;
     this.collector = collector;
+  }
+
+  public AttachmentUploader uploader() {
+    return uploader;
   }
 
   private boolean hasAny() {
@@ -172,7 +179,8 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
           CompletableFuture<Void> all = done();
           for (ScopeId scope :
               links.isLinked(peer) && hasAny() ? local().scopes() : List.<ScopeId>of()) {
-            if (links.stateOf(peer, scope).filter(SharedScopeState::peerRequestsAll).isPresent()) {
+            if (links.stateOf(peer, scope).filter(SharedScopeState::peerRequestsAll).isPresent()
+                && !uploader.uploadsTo(peer, scope)) {
               all =
                   all.thenCompose(
                       previous -> ask(peer, scope, local().unsentOrRetained(scope), false, 0));
@@ -186,7 +194,15 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
    * Asks a peer to keep all local attachments of a scope that is about to be deleted. Never fails.
    */
   public CompletableFuture<Void> handOver(PeerId peer, ScopeId scope) {
-    return guarded(() -> hasAny() ? ask(peer, scope, local().all(scope), true, 0) : done());
+    return guarded(
+        () -> {
+          if (!hasAny()) {
+            return done();
+          }
+          return uploader.uploadsTo(peer, scope)
+              ? uploader.uploadOnce(peer, scope).thenAccept(outcome -> {})
+              : ask(peer, scope, local().all(scope), true, 0);
+        });
   }
 
   private CompletableFuture<Void> ask(

@@ -254,6 +254,7 @@ final class OneTimeSync implements ReplicaEvents.Listener {
             unfinished.add(peer.toUnfinished());
           } else if (!links.isExcluded(id)) {
             synced.add(id);
+            peer.uploadProblem().ifPresent(problem -> unreachable.put("/p2p/" + id, problem));
           }
         });
     SyncResult.Outcome outcome;

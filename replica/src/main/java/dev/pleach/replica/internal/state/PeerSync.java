@@ -4,6 +4,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.SyncResult;
+import dev.pleach.replica.UploadOutcome;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import java.util.Collections;
@@ -40,6 +41,7 @@ final class PeerSync {
   private boolean hasAnswered;
   private boolean isFinished;
   private long behind;
+  private UploadOutcome upload = UploadOutcome.STORED;
 
   PeerSync(
       PeerId peer,
@@ -99,16 +101,18 @@ final class PeerSync {
   }
 
   private void askLastQuestion(ScopeId scope) {
+    CompletableFuture<UploadOutcome> uploaded = attachments.uploader().uploadAll(peer, confirmed);
     CompletableFuture<Answer> answer =
-        attachments
-            .askAboutUnsent(peer)
+        uploaded
+            .thenCompose(outcome -> attachments.askAboutUnsent(peer))
             .thenCompose(done -> questions.ask(peer, scope, Set.of(Flag.WAIT)));
     lastQuestion = Optional.of(answer);
     var unused =
         answer.thenAccept(
             received -> {
               if (lastQuestion.equals(Optional.of(answer))) {
-                isFinished = !received.flags().isEmpty();
+                upload = uploaded.join();
+                isFinished = !received.flags().isEmpty() && upload != UploadOutcome.INTERRUPTED;
                 hasAnswered |= isFinished;
                 lastQuestion = lastQuestion.filter(any -> isFinished);
                 onProgress.run();
@@ -135,6 +139,11 @@ final class PeerSync {
 
   private void stopAsking(ScopeId scope) {
     Optional.ofNullable(unconfirmed.remove(scope)).ifPresent(Inquiries.Inquiry::close);
+  }
+
+  /** Returns the reason why the peer lacks attachments that the peer should store. */
+  Optional<String> uploadProblem() {
+    return upload == UploadOutcome.STORED ? Optional.empty() : Optional.of(upload.explanation());
   }
 
   boolean hasAnswered() {

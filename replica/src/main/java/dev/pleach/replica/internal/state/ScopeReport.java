@@ -54,7 +54,9 @@ record ScopeReport(
     /** The sender does not offer the scope to the receiver. */
     DECLINES,
     /** Entries about single documents take the place of the attachment. */
-    DOCUMENTS
+    DOCUMENTS,
+    /** The scope is a member log, and the sender stores the attachments of its database. */
+    HOSTS_ATTACHMENTS
   }
 
   ScopeReport(

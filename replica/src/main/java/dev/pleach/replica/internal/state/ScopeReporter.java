@@ -70,6 +70,9 @@ final class ScopeReporter implements ReplicaEvents.Listener {
               && stored.completeness().isComplete(scope)) {
             flags.add(Flag.COMPLETE);
           }
+          if (quotas.attachmentQuota(scope).isPresent()) {
+            flags.add(Flag.HOSTS_ATTACHMENTS);
+          }
           if (quotas.hasRefused(scope)) {
             flags.add(Flag.OVER_QUOTA);
           }

@@ -9,6 +9,7 @@ import dev.pleach.replica.PeerSyncState;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.SyncStates;
+import dev.pleach.replica.UploadOutcome;
 import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.Replicators;
@@ -177,6 +178,13 @@ public final class SyncDiagnosis {
             && receivers.stream().noneMatch(links::sendsReports)
             && !attachments.unsent(scope).isEmpty())) {
       return Optional.of(SyncReason.OLDER_PEER);
+    }
+    if (!receivers.isEmpty()
+        && receivers.stream()
+            .allMatch(
+                peer -> attachments.uploader().lastOutcome(peer, scope) == UploadOutcome.NO_SPACE)
+        && !attachments.unsent(scope).isEmpty()) {
+      return Optional.of(SyncReason.QUOTA);
     }
     if (unsent.in(scope).isEmpty()
         || !receivers.stream().allMatch(peer -> reporter.refusal(peer, scope).isPresent())) {

@@ -7,6 +7,7 @@ import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.SyncResult;
 import dev.pleach.replica.internal.attachment.AttachmentGc;
 import dev.pleach.replica.internal.commit.LocalAuthor;
+import dev.pleach.replica.internal.hosting.HostingRequests;
 import dev.pleach.replica.internal.ingest.QuotaEnforcer;
 import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.peers.PeerLinks;
@@ -80,8 +81,13 @@ public final class SyncStateService {
     inquiries = new Inquiries(executor, links, questions);
     documents = new DocumentQuestions(executor, local, links, questions, policy);
     this.partial = partial;
+    var requests = new HostingRequests(executor, links);
+    var uploader =
+        new AttachmentUploader(
+            executor, jobs, scopes, stored, links, questions, requests, collector);
     attachments =
-        new AttachmentDelivery(executor, stored.events(), links, questions, policy, collector);
+        new AttachmentDelivery(
+            executor, stored.events(), links, questions, policy, uploader, collector);
     waits = new InSyncWaits(ports, stored, links, questions, work, waitingScopes);
     var unsent = new UnsentDocuments(jobs, local, stored, policy, inquiries);
     diagnosis =
@@ -90,6 +96,7 @@ public final class SyncStateService {
     var responder =
         new Responder(local, stored, partial, links, reporter, work, policy, attachments);
     var completeness = new CompletenessChecker(executor, stored, links, questions, inquiries);
+    List.of(uploader, requests).forEach(stored.events()::addListener);
     List.of(
             reporter,
             earlierPeers,
@@ -169,5 +176,6 @@ public final class SyncStateService {
 
   public void close() {
     waits.close();
+    attachments.uploader().close();
   }
 }

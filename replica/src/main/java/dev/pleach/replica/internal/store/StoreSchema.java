@@ -116,6 +116,15 @@ public final class StoreSchema {
     /** Documents whose references to attachments could not be read. */
     public static final String UNKNOWN_REFERENCES = "chunk-unread";
 
+    /** The size of each attachment that this node hosts for a private database. */
+    public static final String HOSTED_ATTACHMENTS = "hosted-set";
+
+    /** The chunks of each hosted attachment. */
+    public static final String HOSTED_ATTACHMENT_CHUNKS = "hosted-chunk-of";
+
+    /** The encrypted chunks of hosted attachments. */
+    public static final String HOSTED_CHUNKS = "hosted-chunk";
+
     /** Cache: the progress in the logs of remote storages. */
     public static final String REMOTE_STORAGES = "storage";
 

@@ -1,0 +1,36 @@
+package dev.pleach.replica;
+
+import dev.pleach.dag.InternalApi;
+
+/**
+ * The result of an upload of attachments to the host of a private database.
+ *
+ * @hidden
+ */
+@InternalApi
+public enum UploadOutcome {
+  /** The host has all attachments that this device can upload. */
+  STORED(""),
+  /** A later attempt may succeed. */
+  INTERRUPTED("the upload of attachments has not finished"),
+  /** The host has refused an attachment or its document. */
+  NO_SPACE(
+      "the host lacks attachments, because its quota or its disk is full; erase or purge data, or ask the operator for more space"),
+  /** A chunk could not be read, transferred or stored. */
+  FAILED(
+      "the host could not download or store an attachment; sync again, and check the stores of both devices if the failure persists"),
+  /** The relay stores no attachments of the database. */
+  UNSUPPORTED(
+      "the node stores the documents but not their attachments, because the node runs an earlier release or does not host the database; upgrade the node, and call hostAt");
+
+  private final String explanation;
+
+  UploadOutcome(String explanation) {
+    this.explanation = explanation;
+  }
+
+  /** Returns the reason and a remedy in English, or an empty string for {@link #STORED}. */
+  public String explanation() {
+    return explanation;
+  }
+}

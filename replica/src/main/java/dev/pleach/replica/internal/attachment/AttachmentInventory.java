@@ -1,0 +1,189 @@
+package dev.pleach.replica.internal.attachment;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.internal.scheduling.BackgroundJob;
+import dev.pleach.replica.internal.store.LocalStore;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Lists the references and the chunks that an upload to a host needs. Must be used only on the
+ * engine thread.
+ */
+public final class AttachmentInventory {
+  private static final int ID_BYTES = 32;
+  private static final int ROWS_PER_STEP = 256;
+  private static final int DOCUMENTS_PER_STEP = 64;
+
+  /**
+   * A reference from a document to an attachment.
+   *
+   * @param isCurrent false if only the history of the document has the reference
+   */
+  public record Reference(Digest id, ScopeId scope, DocumentId document, boolean isCurrent) {}
+
+  private final LocalStore local;
+  private final ChunkRefCounts refCounts;
+  private final ChunkSetIndex chunkSets;
+  private final ChunkReferrers referrers;
+  private final LocalAttachments attachments;
+  private final Function<DocumentId, List<ChunkSet>> currentSets;
+
+  AttachmentInventory(
+      LocalStore local,
+      ChunkRefCounts refCounts,
+      ChunkSetIndex chunkSets,
+      ChunkReferrers referrers,
+      LocalAttachments attachments,
+      Function<DocumentId, List<ChunkSet>> currentSets) {
+    this.local = local;
+    this.refCounts = refCounts;
+    this.chunkSets = chunkSets;
+    this.referrers = referrers;
+    this.attachments = attachments;
+    this.currentSets = currentSets;
+  }
+
+  /** Runs one step of the update of the references, and returns true if more steps are needed. */
+  public boolean updateSome() {
+    if (chunkSets.isAdopting()) {
+      chunkSets.adoptSome();
+    } else {
+      referrers.step();
+    }
+    return chunkSets.isAdopting() || referrers.isBehind();
+  }
+
+  /** Returns a number that changes whenever a reference changes. */
+  public long version() {
+    return referrers.version();
+  }
+
+  /**
+   * Returns a job that visits all references, including those of evicted documents whose
+   * attachments are retained.
+   */
+  public BackgroundJob visitJob(Consumer<Reference> visitor) {
+    return BackgroundJob.inOrder(
+        List.of(
+            this::updateSome,
+            BackgroundJob.scanning(from -> visitPage(from, visitor)),
+            () -> {
+              attachments.retainedReferences().forEach(visitor);
+              return false;
+            }));
+  }
+
+  private Optional<byte[]> visitPage(byte[] from, Consumer<Reference> visitor) {
+    List<ChunkRefCounts.Row> rows =
+        refCounts.page(
+            ChunkReferrers.REFERENCES_TABLE, ChunkRefCounts.EMPTY_KEY, from, ROWS_PER_STEP);
+    for (ChunkRefCounts.Row row : rows) {
+      DocumentId document = DocumentId.of(Arrays.copyOf(row.key(), ID_BYTES));
+      local
+          .name(document)
+          .ifPresent(
+              name ->
+                  visitor.accept(
+                      new Reference(
+                          ChunkRefCounts.secondId(row.key()),
+                          name.scope(),
+                          document,
+                          row.value()[0] == 1)));
+    }
+    return rows.size() < ROWS_PER_STEP
+        ? Optional.empty()
+        : Optional.of(rows.get(rows.size() - 1).nextKey());
+  }
+
+  /**
+   * Returns a job that reads the references of a scope again from the histories of its documents.
+   */
+  public BackgroundJob rescanJob(ScopeId scope) {
+    BackgroundJob pages =
+        BackgroundJob.scanning(
+            from -> {
+              List<DocumentId> page = local.rows().pageOfScope(scope, from, DOCUMENTS_PER_STEP);
+              page.forEach(referrers::rescan);
+              return page.isEmpty()
+                  ? Optional.empty()
+                  : Optional.of(Arrays.copyOf(page.get(page.size() - 1).bytes(), ID_BYTES + 1));
+            });
+    return () -> updateSome() || pages.step();
+  }
+
+  /** Returns true if the references of all stored documents of some scopes are up to date. */
+  public boolean knowsAllReferences(Set<ScopeId> scopes) {
+    return !updateSome()
+        && scopes.stream().allMatch(scope -> local.hidden().in(scope).isEmpty())
+        && refCounts
+            .page(
+                ChunkReferrers.UNREADABLE_TABLE,
+                ChunkRefCounts.EMPTY_KEY,
+                ChunkRefCounts.EMPTY_KEY,
+                Integer.MAX_VALUE)
+            .stream()
+            .flatMap(row -> local.name(DocumentId.of(row.key())).stream())
+            .noneMatch(name -> scopes.contains(name.scope()));
+  }
+
+  /** Returns true if the history of any stored document references an attachment. */
+  public boolean isReferenced(Digest id) {
+    return refCounts.find(id).filter(set -> set.everReferencing > 0).isPresent();
+  }
+
+  /** Returns the total length of the stored chunks, or 0 if the attachment is being deleted. */
+  public long storedBytes(Digest id) {
+    return refCounts
+        .find(id)
+        .filter(
+            set ->
+                !set.hasAnyFlag(ChunkSetRow.DELETING | ChunkSetRow.ERASED | ChunkSetRow.UNFINISHED))
+        .map(set -> set.bytes)
+        .orElse(0L);
+  }
+
+  /** Returns true if no other device is known to have had an attachment. */
+  public boolean isUnsent(Digest id) {
+    return refCounts
+        .find(id)
+        .filter(
+            set -> set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY) && !set.hasAnyFlag(ChunkSetRow.DELIVERED))
+        .isPresent();
+  }
+
+  public void markDelivered(Digest id) {
+    if (isUnsent(id)) {
+      attachments.markDelivered(List.of(new LocalAttachment(id, storedBytes(id))));
+    }
+  }
+
+  /** Returns true if this device has all chunks of an attachment whose document is not erased. */
+  public boolean canUpload(Reference reference) {
+    if (storedBytes(reference.id) == 0
+        || local.tombstones().isErased(reference.scope, reference.document)) {
+      return false;
+    }
+    return refCounts
+            .find(reference.id)
+            .filter(set -> set.hasAnyFlag(ChunkSetRow.LOCAL_ONLY))
+            .isPresent()
+        || currentSets.apply(reference.document).stream()
+            .anyMatch(
+                set ->
+                    set.id().equals(reference.id)
+                        && chunkSets.contains(set.id(), set.top().name()));
+  }
+
+  /** Returns a page of the chunks of an attachment, in the order of their hashes. */
+  public List<Digest> chunksOf(Digest id, Optional<Digest> after, int max) {
+    return chunkSets.page(id, after, max);
+  }
+}

@@ -1,0 +1,34 @@
+package dev.pleach.replica.internal.hosting;
+
+import dev.pleach.dag.Digest;
+import java.nio.charset.StandardCharsets;
+import java.util.SortedMap;
+
+/**
+ * Divides the hexadecimal ids of attachments into ranges, so that a member and a host transfer only
+ * the ranges that differ.
+ */
+public final class IdRanges {
+  /** The number of subranges of a range. */
+  public static final int FAN_OUT = 16;
+
+  /** The maximum number of digits in the prefix of a range. */
+  public static final int PREFIX_MAX = 63;
+
+  private IdRanges() {}
+
+  public static <V> SortedMap<String, V> withPrefix(SortedMap<String, V> ids, String prefix) {
+    return ids.subMap(prefix, prefix + "g");
+  }
+
+  public static String subrange(String prefix, int index) {
+    return prefix + Character.forDigit(index, FAN_OUT);
+  }
+
+  /** Returns the hash of ids, each with true if the attachment is complete. */
+  public static Digest hash(SortedMap<String, Boolean> ids) {
+    StringBuilder text = new StringBuilder();
+    ids.forEach((id, isComplete) -> text.append(id).append(isComplete ? '+' : '-'));
+    return Digest.sha256(text.toString().getBytes(StandardCharsets.US_ASCII));
+  }
+}

@@ -1,0 +1,320 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Role;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.UploadOutcome;
+import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.attachment.AttachmentGc;
+import dev.pleach.replica.internal.attachment.AttachmentInventory;
+import dev.pleach.replica.internal.attachment.LocalAttachments;
+import dev.pleach.replica.internal.hosting.AttachmentReleaser;
+import dev.pleach.replica.internal.hosting.HostingRequests;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Schedules the {@link UploadRound}s for the connected relays of the private databases in which
+ * this device may write. Must be used only on the engine thread.
+ */
+public final class AttachmentUploader implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(AttachmentUploader.class);
+
+  /** Combines the changes of a burst, and is the first delay of a retry. */
+  private static final Duration DELAY = Duration.ofSeconds(1);
+
+  private static final Duration RETRY_DELAY_MAX = Duration.ofMinutes(10);
+
+  private record Key(PeerId host, DatabaseId database) {}
+
+  /** The state of one database on one connection. */
+  private static final class Target {
+    final Key key;
+    CompletableFuture<UploadOutcome> current =
+        CompletableFuture.completedFuture(UploadOutcome.STORED);
+    CompletableFuture<UploadOutcome> next = new CompletableFuture<>();
+    Optional<UploadRound> round = Optional.empty();
+    Optional<Scheduler.Cancellation> retry = Optional.empty();
+    UploadOutcome outcome = UploadOutcome.STORED;
+    Duration retryDelay = DELAY;
+    boolean isRunning;
+    boolean isDue;
+
+    Target(Key key) {
+      this.key = key;
+    }
+  }
+
+  private final Scheduler scheduler;
+  private final JobRunner jobs;
+  private final Scopes scopes;
+  private final StoredReplica stored;
+  private final PeerLinks links;
+  private final Questions questions;
+  private final HostingRequests requests;
+  private final AttachmentReleaser releaser;
+  private final Supplier<Optional<AttachmentGc>> collector;
+  private final JobRunner.Handle referenceCheck;
+  private final Map<Key, Target> targets = new LinkedHashMap<>();
+  private long checkedVersion;
+
+  AttachmentUploader(
+      Scheduler scheduler,
+      JobRunner jobs,
+      Scopes scopes,
+      StoredReplica stored,
+      PeerLinks links,
+      Questions questions,
+      HostingRequests requests,
+      Supplier<Optional<AttachmentGc>> collector) {
+    this.scheduler = scheduler;
+    this.jobs = jobs;
+    this.scopes = scopes;
+    this.stored = stored;
+    this.links = links;
+    this.questions = questions;
+    this.requests = requests;
+    this.collector = collector;
+    releaser = new AttachmentReleaser(jobs, scopes, stored, requests);
+    referenceCheck = jobs.register(JobRunner.Policy.RETRYING, this::checkReferences);
+  }
+
+  private Optional<Key> keyOf(PeerId peer, ScopeId scope) {
+    return scopes
+        .find(scope)
+        .flatMap(ScopeMembership::closedDatabase)
+        .map(database -> new Key(peer, database));
+  }
+
+  private boolean mayUpload(Key key) {
+    LocalMemberLog log = scopes.logs().log(key.database);
+    return collector.get().isPresent()
+        && log.role().filter(Role::mayWrite).isPresent()
+        && log.state().role(key.host.key()).equals(Optional.of(Role.RELAY))
+        && links.offers(key.host, log.name().scope());
+  }
+
+  /** Returns true if a peer can get the attachments of a scope only through an upload. */
+  boolean uploadsTo(PeerId peer, ScopeId scope) {
+    return keyOf(peer, scope).filter(this::mayUpload).isPresent();
+  }
+
+  /** Returns the outcome of the last round on the current connection. */
+  UploadOutcome lastOutcome(PeerId peer, ScopeId scope) {
+    return keyOf(peer, scope)
+        .map(targets::get)
+        .map(target -> target.outcome)
+        .orElse(UploadOutcome.STORED);
+  }
+
+  /** Completes after a new round for the database of a scope. Never fails. */
+  public CompletableFuture<UploadOutcome> uploadOnce(PeerId peer, ScopeId scope) {
+    Optional<Key> key = keyOf(peer, scope);
+    if (key.isPresent() && !links.isLinked(peer)) {
+      return CompletableFuture.completedFuture(UploadOutcome.INTERRUPTED);
+    }
+    if (key.filter(this::mayUpload).isEmpty()) {
+      return CompletableFuture.completedFuture(UploadOutcome.STORED);
+    }
+    Target target = targets.computeIfAbsent(key.get(), Target::new);
+    CompletableFuture<UploadOutcome> result = target.next.thenApply(outcome -> outcome);
+    target.retryDelay = DELAY;
+    start(target);
+    return result;
+  }
+
+  /**
+   * Like {@link #uploadOnce}, but waits for the retries of interrupted rounds while the peer is
+   * connected.
+   */
+  public CompletableFuture<UploadOutcome> upload(PeerId peer, ScopeId scope) {
+    return awaitRetries(peer, scope, uploadOnce(peer, scope));
+  }
+
+  private CompletableFuture<UploadOutcome> awaitRetries(
+      PeerId peer, ScopeId scope, CompletableFuture<UploadOutcome> round) {
+    return round.thenCompose(
+        outcome ->
+            keyOf(peer, scope)
+                .map(targets::get)
+                .filter(target -> outcome == UploadOutcome.INTERRUPTED)
+                .map(target -> awaitRetries(peer, scope, target.next))
+                .orElse(round));
+  }
+
+  /**
+   * Uploads all shared databases for a one-time sync. A relay without attachments is a problem only
+   * while this device has the only copy of an attachment.
+   */
+  CompletableFuture<UploadOutcome> uploadAll(PeerId peer, Collection<ScopeId> shared) {
+    CompletableFuture<UploadOutcome> all = CompletableFuture.completedFuture(UploadOutcome.STORED);
+    for (ScopeId log :
+        shared.stream()
+            .filter(scope -> stored.isMemberLog(scope) && uploadsTo(peer, scope))
+            .sorted()
+            .toList()) {
+      all =
+          all.thenCombine(
+              upload(peer, log),
+              (worst, outcome) ->
+                  outcome == UploadOutcome.UNSUPPORTED && !hasUnsent(log)
+                      ? worst
+                      : Collections.max(List.of(worst, outcome)));
+    }
+    return all.exceptionally(AttachmentUploader::onFailure);
+  }
+
+  private boolean hasUnsent(ScopeId log) {
+    LocalAttachments local = collector.get().orElseThrow().localAttachments();
+    return scopes
+        .find(log)
+        .flatMap(ScopeMembership::closedDatabase)
+        .map(scopes::scopesOf)
+        .orElse(List.of())
+        .stream()
+        .anyMatch(scope -> !local.unsent(scope).isEmpty());
+  }
+
+  private void start(Target target) {
+    target.isDue = target.isRunning;
+    if (target.isRunning || targets.get(target.key) != target) {
+      return;
+    }
+    target.retry.ifPresent(Scheduler.Cancellation::cancel);
+    target.isRunning = true;
+    target.current = target.next;
+    target.next = new CompletableFuture<>();
+    var unused =
+        CompletableFuture.completedFuture(target)
+            .thenCompose(this::runRound)
+            .exceptionally(AttachmentUploader::onFailure)
+            .thenAccept(outcome -> onRoundEnded(target, outcome));
+  }
+
+  private CompletableFuture<UploadOutcome> runRound(Target target) {
+    Key key = target.key;
+    if (targets.get(key) != target || !mayUpload(key)) {
+      remove(target);
+      return target.current;
+    }
+    UploadRound round =
+        new UploadRound(
+            key.host,
+            scopes.logs().log(key.database),
+            jobs,
+            links,
+            questions,
+            requests,
+            releaser,
+            collector.get().orElseThrow().inventory());
+    target.round = Optional.of(round);
+    return round
+        .run(Set.copyOf(scopes.scopesOf(key.database)))
+        .thenCompose(
+            outcome ->
+                round.mayReleaseMore()
+                    ? runRound(target)
+                    : CompletableFuture.completedFuture(outcome));
+  }
+
+  private static UploadOutcome onFailure(Throwable failure) {
+    LOG.debug("the upload of attachments is repeated later", failure);
+    return UploadOutcome.FAILED;
+  }
+
+  private void onRoundEnded(Target target, UploadOutcome outcome) {
+    if (targets.get(target.key) != target) {
+      return;
+    }
+    target.outcome = outcome;
+    target.current.complete(outcome);
+    target.isRunning = false;
+    if (target.isDue) {
+      start(target);
+    } else if (outcome != UploadOutcome.STORED
+        || target.round.filter(UploadRound::isReleasePending).isPresent()) {
+      target.retry = Optional.of(scheduler.runAfter(target.retryDelay, () -> start(target)));
+      target.retryDelay =
+          Collections.min(List.of(target.retryDelay.multipliedBy(2), RETRY_DELAY_MAX));
+    }
+    stored.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged);
+  }
+
+  private void remove(Target target) {
+    targets.remove(target.key, target);
+    target.round.ifPresent(UploadRound::cancel);
+    target.retry.ifPresent(Scheduler.Cancellation::cancel);
+    target.current.complete(UploadOutcome.INTERRUPTED);
+    target.next.complete(UploadOutcome.INTERRUPTED);
+  }
+
+  private boolean checkReferences() {
+    AttachmentInventory inventory = collector.get().orElseThrow().inventory();
+    if (inventory.updateSome()) {
+      return true;
+    }
+    if (checkedVersion != inventory.version()) {
+      checkedVersion = inventory.version();
+      for (Target target : List.copyOf(targets.values())) {
+        target.retryDelay = DELAY;
+        start(target);
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public void changed(ChangeEvent change) {
+    if (!targets.isEmpty()) {
+      referenceCheck.startAfter(DELAY);
+    }
+  }
+
+  @Override
+  public void peerInSync(PeerId peer, ScopeId scope) {
+    if (targets.isEmpty() && !stored.isMemberLog(scope)) {
+      return;
+    }
+    keyOf(peer, scope)
+        .ifPresent(
+            key -> {
+              Target known = targets.get(key);
+              if (known == null
+                  ? mayUpload(key)
+                  : known.round.filter(round -> round.removeUnsynced(scope)).isPresent()) {
+                Target target = targets.computeIfAbsent(key, Target::new);
+                var unused = scheduler.runAfter(DELAY, () -> start(target));
+              }
+            });
+  }
+
+  @Override
+  public void peerDisconnected(PeerId peer) {
+    List.copyOf(targets.values()).stream()
+        .filter(target -> target.key.host.equals(peer))
+        .forEach(this::remove);
+  }
+
+  void close() {
+    List.copyOf(targets.values()).forEach(this::remove);
+  }
+}
