@@ -30,7 +30,8 @@ public interface MessageCarrier {
 
   /**
    * Returns the length of the longest message that the carrier can send, from 256 to 65,535 bytes.
-   * The default is 16,384. Peers may use different values.
+   * The default is 16,384. Peers may use different values, and a connection uses the smaller value
+   * of its two sides.
    */
   default int messageBytesMax() {
     return 16_384;

@@ -7,11 +7,14 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.TransportListener;
 import dev.pleach.transport.noise.NoiseException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Transfers the frames of one authenticated connection. The methods of {@link Connection} are
@@ -28,6 +31,10 @@ final class SecureConnection implements Connection {
 
   private static final int FINAL_SEGMENTS_MAX = 2;
   private static final byte[] EMPTY = {};
+  private static final Logger LOG = LoggerFactory.getLogger(MessageTransport.class);
+
+  /** The segment length that every carrier supports. */
+  private static final int SEGMENT_BYTES_MIN = 256 - PacketCipher.OVERHEAD_BYTES;
 
   /** The components that all connections of a transport share. */
   record Context(
@@ -55,6 +62,9 @@ final class SecureConnection implements Connection {
   private long reportedBytes;
   private long lastAckNanos;
   private boolean isAckDue;
+  private boolean isPeerLimitKnown;
+  private boolean isLimitAnnounced;
+  private boolean hasWarnedOfLength;
   private boolean isClosed;
 
   SecureConnection(
@@ -143,12 +153,51 @@ final class SecureConnection implements Connection {
     if (sendWindow.acknowledge(content.ack(), now)) {
       lastAckNanos = now;
     }
+    if (content.sequence() == PacketCipher.ACK_ONLY && !isPeerLimitKnown) {
+      applyPeerLimit(content.segment());
+    }
+    if (!hasWarnedOfLength) {
+      describeDroppedLength()
+          .ifPresent(
+              text -> {
+                hasWarnedOfLength = true;
+                LOG.warn("connection to {}: {}", remote, text);
+              });
+    }
     receiveWindow.accept(content).forEach(this::deliver);
     isAckDue |= content.sequence() >= 0;
     if (buffer.recordConsumed(content.ack().consumedBytes())) {
       callListener(() -> listener.ifPresent(ConnectionListener::writable));
     }
     requestFlush();
+  }
+
+  /** Uses the smaller message length of both sides. Earlier releases announce no length. */
+  private void applyPeerLimit(ByteBuffer announcement) {
+    isPeerLimitKnown = true;
+    if (announcement.remaining() >= Character.BYTES) {
+      int peerBytes =
+          Math.max(SEGMENT_BYTES_MIN, announcement.getChar() - PacketCipher.OVERHEAD_BYTES);
+      buffer.setSegmentBytes(Math.min(context.segmentBytes(), peerBytes));
+    }
+  }
+
+  /** Sends an acknowledgement, which also announces the longest message of the local carrier. */
+  private void sendAcknowledgement() {
+    isLimitAnnounced = true;
+    char messageBytes = (char) (context.segmentBytes() + PacketCipher.OVERHEAD_BYTES);
+    transmit(
+        PacketCipher.ACK_ONLY, ByteBuffer.allocate(Character.BYTES).putChar(messageBytes).array());
+  }
+
+  private Optional<String> describeDroppedLength() {
+    return sendWindow
+        .droppedSegmentBytes()
+        .map(
+            bytes ->
+                "the carrier drops messages of "
+                    + (bytes + PacketCipher.OVERHEAD_BYTES)
+                    + " bytes but delivers shorter messages; lower MessageCarrier.messageBytesMax");
   }
 
   private void deliver(byte[] frame) {
@@ -189,12 +238,17 @@ final class SecureConnection implements Connection {
           "the peer acknowledged nothing for "
               + context.idleTimeout().toMillis()
               + " ms"
+              + describeDroppedLength().map(text -> "; " + text).orElse("")
               + context.carrier().lastFailure().map(failure -> "; " + failure).orElse(""));
       return;
     }
+    if (isAckDue && !isLimitAnnounced) {
+      sendAcknowledgement();
+    }
     sendWindow.retransmitIfDue(now);
     while (sendWindow.canSend() && buffer.hasSegment()) {
-      sendWindow.send(buffer.nextSegment(), now);
+      sendWindow.send(
+          buffer.nextSegment(isPeerLimitKnown ? Packet.BYTES_MAX : SEGMENT_BYTES_MIN), now);
     }
     long heartbeat =
         Math.min(idleNanos / 3, buffer.isBlocked() ? BLOCKED_HEARTBEAT_NANOS : idleNanos);
@@ -202,7 +256,7 @@ final class SecureConnection implements Connection {
       sendWindow.send(EMPTY, now);
     }
     if (isAckDue || consumedBytes.get() - reportedBytes >= FRAME_BYTES_MAX / 4) {
-      transmit(PacketCipher.ACK_ONLY, EMPTY);
+      sendAcknowledgement();
     }
     long delay =
         sendWindow.isEmpty()
@@ -226,7 +280,7 @@ final class SecureConnection implements Connection {
     if (!isClosed) {
       // The last frames often explain the close, so a short remainder is sent once.
       for (int i = 0; i < FINAL_SEGMENTS_MAX && buffer.hasSegment(); i++) {
-        sendWindow.send(buffer.nextSegment(), context.ticker().nanos());
+        sendWindow.send(buffer.nextSegment(Packet.BYTES_MAX), context.ticker().nanos());
       }
       transmit(PacketCipher.CLOSE, EMPTY);
       transmit(PacketCipher.CLOSE, EMPTY);

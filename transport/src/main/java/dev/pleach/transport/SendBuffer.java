@@ -15,8 +15,8 @@ final class SendBuffer {
 
   private static final int BACKLOG_BYTES_MAX = 4 << 20;
 
-  private final int segmentBytes;
-  private final int highWaterBytes;
+  private int segmentBytes;
+  private int highWaterBytes;
   private final Queue<byte[]> frames = new ArrayDeque<>();
   private byte[] current = {};
   private int offset;
@@ -26,6 +26,10 @@ final class SendBuffer {
   private boolean isBlocked;
 
   SendBuffer(int segmentBytes) {
+    setSegmentBytes(segmentBytes);
+  }
+
+  synchronized void setSegmentBytes(int segmentBytes) {
     this.segmentBytes = segmentBytes;
     // A medium with short messages is usually slow, and a long queue would delay urgent frames.
     this.highWaterBytes = Math.min(UNCONSUMED_BYTES_MAX, SendWindow.SEGMENTS_MAX * segmentBytes);
@@ -61,9 +65,11 @@ final class SendBuffer {
         || (next != null && sentBytes + next.length - consumedBytes <= UNCONSUMED_BYTES_MAX);
   }
 
-  synchronized byte[] nextSegment() {
+  /** Returns the next segment, which is also no longer than {@code bytesMax}. */
+  synchronized byte[] nextSegment(int bytesMax) {
+    int limit = Math.min(segmentBytes, bytesMax);
     ByteArrayOutputStream segment = new ByteArrayOutputStream();
-    while (segment.size() < segmentBytes && hasSegment()) {
+    while (segment.size() < limit && hasSegment()) {
       if (offset == current.length) {
         byte[] frame = frames.remove();
         sentBytes += frame.length;
@@ -74,7 +80,7 @@ final class SendBuffer {
                 .array();
         offset = 0;
       }
-      int length = Math.min(current.length - offset, segmentBytes - segment.size());
+      int length = Math.min(current.length - offset, limit - segment.size());
       segment.write(current, offset, length);
       offset += length;
     }

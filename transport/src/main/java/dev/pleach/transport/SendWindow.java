@@ -1,6 +1,7 @@
 package dev.pleach.transport;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -15,6 +16,12 @@ final class SendWindow {
   private static final int REORDERED_PACKETS_MAX = 3;
   private static final long TIMEOUT_MARGIN = 100_000_000L;
   private static final long QUEUEING_DELAY_MAX = 1_000_000_000L;
+
+  /** The number of losses of one segment after which its length is the likely cause. */
+  private static final int SUSPICIOUS_LOSSES = 8;
+
+  /** The number of timeouts that the first long segment may cause on a slow medium. */
+  private static final int TIMEOUTS_WITHOUT_PROBE = 3;
 
   /** Sends one segment. */
   interface Transmitter {
@@ -35,6 +42,12 @@ final class SendWindow {
   private long minRtt = Long.MAX_VALUE;
   private int timeouts;
   private long timerStart;
+  private int longestAcknowledgedBytes;
+
+  /** The number of times that a later packet has arrived instead of the oldest segment. */
+  private int lossesOfOldest;
+
+  private long lastLostPacket = -1;
 
   SendWindow(Transmitter transmitter, long backoffMax) {
     this.transmitter = transmitter;
@@ -72,7 +85,11 @@ final class SendWindow {
   private void acknowledge(Acknowledgement ack, long sequence, Transmission sent, long now) {
     long laterPackets = ack.highestPacket() - sent.packetNumber();
     long age = now - sent.time();
+    if (sequence == inFlight.firstKey()) {
+      countLossOfOldest(ack, sequence, sent);
+    }
     if (ack.includes(sequence)) {
+      longestAcknowledgedBytes = Math.max(longestAcknowledgedBytes, sent.segment().length);
       inFlight.remove(sequence);
       timerStart = now;
       if (laterPackets >= 0) { // Otherwise an earlier transmission of the segment has arrived.
@@ -82,6 +99,22 @@ final class SendWindow {
         || (laterPackets > 0 && age > 2 * smoothedRtt)) {
       retransmit(sequence, sent, now);
     }
+  }
+
+  private void countLossOfOldest(Acknowledgement ack, long sequence, Transmission sent) {
+    if (ack.includes(sequence)) {
+      lossesOfOldest = 0;
+    } else if (ack.highestPacket() > sent.packetNumber() && sent.packetNumber() > lastLostPacket) {
+      lastLostPacket = sent.packetNumber();
+      lossesOfOldest++;
+    }
+  }
+
+  /** Returns the length of a segment that is lost repeatedly while only shorter segments arrive. */
+  Optional<Integer> droppedSegmentBytes() {
+    return Optional.ofNullable(inFlight.firstEntry())
+        .map(oldest -> oldest.getValue().segment().length)
+        .filter(bytes -> lossesOfOldest >= SUSPICIOUS_LOSSES && bytes > longestAcknowledgedBytes);
   }
 
   private void recordRtt(long rtt) {
@@ -110,6 +143,12 @@ final class SendWindow {
       timeouts++;
       timerStart = now;
       retransmit(oldest.getKey(), oldest.getValue(), now);
+      if (timeouts > TIMEOUTS_WITHOUT_PROBE
+          && oldest.getValue().segment().length > longestAcknowledgedBytes) {
+        // The first segment is always empty. Its acknowledgement shows whether short packets
+        // arrive.
+        long unused = transmitter.transmit(0, new byte[0]);
+      }
     }
   }
 

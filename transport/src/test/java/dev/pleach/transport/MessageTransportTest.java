@@ -211,4 +211,43 @@ class MessageTransportTest {
     }
     assertExchange(broker, alice, bob, 1);
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {300, 16_384})
+  void transfer_differentMessageLimits_usesTheSmallerLimit(int limit) {
+    broker.messageBytesMax = limit;
+    RecordingPeer carol = broker.start(3);
+    var dial = carol.dial(alice);
+    broker.time.runUntil(dial::isDone, Duration.ofSeconds(3));
+
+    assertExchange(broker, carol, alice, 4);
+
+    assertThat(broker.messages.stream().mapToInt(message -> message.length).max())
+        .hasValue(Math.min(limit, 1_024));
+  }
+
+  @Test
+  void transfer_carrierDropsLongMessages_namesTheSetting() {
+    broker.filter = message -> message.length <= 800;
+    connect(alice, bob);
+
+    alice.connection().send(new byte[10_000]);
+    broker.runSeconds(31);
+
+    assertThat(alice.closeReasons)
+        .singleElement()
+        .asString()
+        .contains("drops messages of 1024 bytes", "messageBytesMax");
+  }
+
+  @Test
+  void transfer_carrierDropsAllMessages_doesNotBlameTheLength() {
+    connect(alice, bob);
+    broker.filter = message -> false;
+
+    alice.connection().send(new byte[10_000]);
+    broker.runSeconds(31);
+
+    assertThat(alice.closeReasons).containsExactly("the peer acknowledged nothing for 30000 ms");
+  }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.Scheduler.Cancellation;
 import dev.pleach.simulator.Timeline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -87,6 +88,7 @@ final class SimulatedBroker implements Scheduler {
   private final class Carrier implements MessageCarrier {
     private Optional<PeerId> id = Optional.empty();
     private long busyUntil;
+    private final int bytesMax = messageBytesMax;
 
     @Override
     public void open(PeerId self, Receiver receiver) throws IOException {
@@ -99,7 +101,7 @@ final class SimulatedBroker implements Scheduler {
 
     @Override
     public void send(PeerId to, byte[] message) {
-      assertThat(message.length).isLessThanOrEqualTo(messageBytesMax);
+      assertThat(message.length).isLessThanOrEqualTo(bytesMax);
       messages.add(message);
       busyUntil = Math.max(busyUntil, time.nanos()) + nanosPerByte * message.length;
       int copies = !filter.test(message) || hasFault() ? 0 : hasFault() ? 2 : 1;
@@ -132,7 +134,7 @@ final class SimulatedBroker implements Scheduler {
 
     @Override
     public int messageBytesMax() {
-      return messageBytesMax;
+      return bytesMax;
     }
   }
 }
