@@ -24,6 +24,9 @@ import java.util.stream.Stream;
  * thread-safe.
  */
 public final class Session {
+  /** The number of received bytes from which the peer may have more data in its buffers. */
+  private static final int TRANSFER_BYTES_MIN = 4_096;
+
   private final PeerId remote;
   private final NoiseTransport noise;
   private final Map<String, StreamProtocol> protocols;
@@ -36,6 +39,8 @@ public final class Session {
   private long nowMillis;
   private long lastReceivedMillis;
   private long pingSentMillis = Long.MIN_VALUE;
+  private long lastSentMillis;
+  private long bytesReceivedSinceSending;
 
   /** Receives the faults of streams that failed while the connection stays open. */
   public interface FaultListener {
@@ -64,6 +69,10 @@ public final class Session {
 
   /** Processes encrypted bytes. */
   void receive(ByteBuffer in) throws WireFault {
+    if (in.hasRemaining()) {
+      recordActivity(); // A complete message can take longer than the timeout on a slow link.
+      bytesReceivedSinceSending += in.remaining();
+    }
     Optional<ByteBuffer> plain = noise.decrypt(in);
     while (plain.isPresent()) {
       receivePlain(plain.get());
@@ -73,16 +82,21 @@ public final class Session {
 
   /** Processes muxer bytes that are already decrypted. */
   void receivePlain(ByteBuffer plain) throws WireFault {
-    lastReceivedMillis = nowMillis;
-    pingSentMillis = Long.MIN_VALUE;
+    recordActivity();
     yamux.receive(plain);
     dispatch();
+  }
+
+  private void recordActivity() {
+    lastReceivedMillis = nowMillis;
+    pingSentMillis = Long.MIN_VALUE;
   }
 
   void tick(long millis) throws WireFault {
     nowMillis = millis;
     yamux.tick(millis);
     checkAlive();
+    pingWhileReceiving();
     for (StreamState state : new ArrayList<>(streams.values())) {
       state.run(() -> state.tick());
     }
@@ -102,6 +116,23 @@ public final class Session {
       throw WireFault.timeout(
           "the response to a keep-alive ping", options.limit(Limit.ANSWER_MILLIS_MAX));
     }
+  }
+
+  /**
+   * Shows a peer that only sends that this side is alive. On a slow link, the peer's own ping waits
+   * behind the peer's data for longer than the timeout.
+   */
+  private void pingWhileReceiving() {
+    if (bytesReceivedSinceSending >= TRANSFER_BYTES_MIN
+        && lastReceivedMillis - lastSentMillis >= options.limit(Limit.SILENCE_MILLIS_MAX) / 3) {
+      recordSending();
+      yamux.ping((int) nowMillis);
+    }
+  }
+
+  private void recordSending() {
+    lastSentMillis = nowMillis;
+    bytesReceivedSinceSending = 0;
   }
 
   private static WireFault closedByPeer() {
@@ -182,6 +213,9 @@ public final class Session {
   int poll(byte[] out, int at) throws WireFault {
     int plain = yamux.poll(out, at + 2, NoiseTransport.PLAIN_BYTES_MAX);
     dispatch();
+    if (plain > 0) {
+      recordSending();
+    }
     return plain == 0 ? 0 : noise.encrypt(out, at + 2, plain, out, at);
   }
 

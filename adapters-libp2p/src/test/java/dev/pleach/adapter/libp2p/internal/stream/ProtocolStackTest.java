@@ -338,6 +338,31 @@ class ProtocolStackTest {
   }
 
   @Test
+  void transfer_slowLinkWithLargeBuffer_staysOpen() {
+    listener.offer("/sink", 1, s -> new StreamRecorder().silent(s));
+    new FragmentingPipe(dialer.stack, listener.stack, 1, 100).runUntilIdle();
+    dialer.stack.open(
+        List.of("/sink"), false, s -> new StreamRecorder().sendAndClose(s, new byte[250_000]));
+    ByteBuffer buffered = ByteBuffer.allocate(300_000);
+    byte[] out = new byte[ProtocolStack.POLL_BYTES_MAX];
+    int delivered = 0;
+    for (long millis = 0; millis < 200_000; millis += 1_000) {
+      dialer.stack.tick(millis);
+      listener.stack.tick(millis);
+      for (int size = dialer.stack.poll(out); size > 0; size = dialer.stack.poll(out)) {
+        buffered.put(out, 0, size);
+      }
+      int length = Math.min(1_500, buffered.position() - delivered);
+      listener.stack.receive(ByteBuffer.wrap(buffered.array(), delivered, length), millis);
+      delivered += length;
+      dialer.stack.receive(ByteBuffer.wrap(out, 0, listener.stack.poll(out)), millis);
+    }
+    assertThat(delivered).isGreaterThan(250_000);
+    assertThat(dialer.stack.fault()).isEmpty();
+    assertThat(listener.stack.fault()).isEmpty();
+  }
+
+  @Test
   void close_sendsGoAway_andTheOtherSideCloses() {
     FragmentingPipe pipe = new FragmentingPipe(dialer.stack, listener.stack, 1, 100);
     pipe.runUntilIdle();
