@@ -5,7 +5,6 @@ import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.ChunkUnavailableException;
 import dev.pleach.replica.Chunks;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -18,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 public final class AttachmentFetcher {
   private final Chunks chunks;
   private final ChunkHold lease;
+  private final FetchedChunkWriter writer;
   private final AttachmentReference reference;
   private final String name;
   private final AttachmentLayout layout;
@@ -30,6 +30,7 @@ public final class AttachmentFetcher {
   public AttachmentFetcher(
       Chunks chunks, ChunkHold lease, AttachmentReference reference, String name) {
     this.lease = lease;
+    this.writer = new FetchedChunkWriter(lease);
     this.chunks = chunks;
     this.reference = reference;
     this.name = name;
@@ -58,39 +59,33 @@ public final class AttachmentFetcher {
     if (batch.isEmpty()) {
       return fetchSubtrees(level, first + count, rest);
     }
-    return fetch(batch)
-        .thenCompose(
-            found ->
-                level == 0
-                    ? store(found)
-                    : fetchSubtrees(
-                            level - 1,
-                            first * AttachmentLayout.HASHES_PER_PIECE,
-                            childHashes(level, first, found))
-                        .thenCompose(done -> store(found)))
-        .thenCompose(done -> fetchSubtrees(level, first + count, rest));
-  }
-
-  private CompletionStage<Void> store(List<byte[]> found) {
-    return lease.put(found).thenAccept(hashes -> {});
-  }
-
-  private CompletionStage<List<byte[]>> fetch(List<Digest> batch) {
-    List<CompletionStage<byte[]>> requests = batch.stream().map(chunks::fetch).toList();
-    CompletionStage<List<byte[]>> all = CompletableFuture.completedFuture(new ArrayList<>());
-    for (CompletionStage<byte[]> item : requests) {
-      all =
-          all.thenCombine(
-              item,
-              (found, chunk) -> {
-                found.add(chunk);
-                return found;
-              });
+    CompletionStage<Void> all = CompletableFuture.completedFuture(null);
+    for (Digest hash : batch) {
+      CompletionStage<Void> stored =
+          fetch(hash)
+              .thenCompose(
+                  chunk -> level == 0 ? writer.store(chunk) : storeSubtree(level, first, chunk));
+      all = all.thenCombine(stored, (earlier, done) -> done);
     }
-    return all.exceptionally(
-        failure -> {
-          throw new CompletionException(translateFailure(failure));
-        });
+    return all.thenCompose(done -> fetchSubtrees(level, first + count, rest));
+  }
+
+  /** Fetches the descendants of an inner chunk, and then stores the chunk. */
+  private CompletionStage<Void> storeSubtree(int level, long number, byte[] chunk) {
+    return fetchSubtrees(
+            level - 1,
+            number * AttachmentLayout.HASHES_PER_PIECE,
+            childHashes(level, number, chunk))
+        .thenCompose(done -> writer.store(chunk));
+  }
+
+  private CompletionStage<byte[]> fetch(Digest hash) {
+    return chunks
+        .fetch(hash)
+        .exceptionally(
+            failure -> {
+              throw new CompletionException(translateFailure(failure));
+            });
   }
 
   private Throwable translateFailure(Throwable failure) {
@@ -100,9 +95,9 @@ public final class AttachmentFetcher {
         : cause;
   }
 
-  private List<Digest> childHashes(int level, long number, List<byte[]> found) {
+  private List<Digest> childHashes(int level, long number, byte[] chunk) {
     try {
-      return AttachmentStream.parseHashes(layout.decrypt(level, number, found.get(0)));
+      return AttachmentStream.parseHashes(layout.decrypt(level, number, chunk));
     } catch (IOException e) {
       throw new CompletionException(e);
     }

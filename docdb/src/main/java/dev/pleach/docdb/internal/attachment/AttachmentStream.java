@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
@@ -27,15 +28,17 @@ public final class AttachmentStream extends InputStream {
   private static final Logger LOG = LoggerFactory.getLogger(AttachmentStream.class);
 
   /** The number of chunks that are read or fetched in advance, about one megabyte. */
-  private static final int READ_AHEAD_CHUNKS = 16;
+  private static final int READ_AHEAD_CHUNKS = Chunks.TOGETHER;
 
   /**
    * A chunk that was read from the store or fetched.
    *
    * @param isFromPeer whether the chunk came from a peer
+   * @param write the write of a fetched leaf, which starts when the leaf arrives
    */
   @SuppressWarnings("ArrayRecordComponent") // Instances are only passed on, never compared.
-  private record LoadedChunk(byte[] chunk, boolean isFromPeer) {}
+  private record LoadedChunk(
+      byte[] chunk, boolean isFromPeer, Optional<CompletionStage<Void>> write) {}
 
   /** An inner chunk of the tree whose children are being read. */
   private static final class Node {
@@ -68,6 +71,7 @@ public final class AttachmentStream extends InputStream {
   private final EngineInvoker executor;
   private final Chunks chunks;
   private final ChunkHold lease;
+  private final FetchedChunkWriter writer;
   private final String name;
   private final boolean mustStore;
   private final AttachmentLayout layout;
@@ -77,8 +81,7 @@ public final class AttachmentStream extends InputStream {
    */
   private final Deque<Node> path = new ArrayDeque<>();
 
-  private final List<byte[]> toStore = new ArrayList<>();
-  private boolean canStore = true;
+  private volatile boolean canStore = true;
   private byte[] piece = {};
   private int position;
   private long remaining;
@@ -97,6 +100,7 @@ public final class AttachmentStream extends InputStream {
       String name,
       boolean mustStore) {
     this.lease = lease;
+    this.writer = new FetchedChunkWriter(lease);
     this.mustStore = mustStore;
     this.executor = executor;
     this.chunks = chunks;
@@ -140,6 +144,7 @@ public final class AttachmentStream extends InputStream {
 
   @Override
   public void close() {
+    canStore = false; // No lease protects the chunks that arrive later.
     lease.close();
   }
 
@@ -148,9 +153,8 @@ public final class AttachmentStream extends InputStream {
     Node node = path.element();
     if (node.isFinished()) {
       path.pop();
-      toStore.addAll(node.toStore);
-      if (!node.toStore.isEmpty() || path.isEmpty()) {
-        storeFetched();
+      if (canStore && !node.toStore.isEmpty()) {
+        awaitWrite(writer.store(node.toStore.get(0)));
       }
       validateLength();
       return;
@@ -164,11 +168,8 @@ public final class AttachmentStream extends InputStream {
       path.push(new Node(node.level - 1, first, parentToStore, parseHashes(plaintext)));
       return;
     }
-    if (found.isFromPeer()) {
-      toStore.add(found.chunk());
-      if (toStore.size() == Chunks.TOGETHER) {
-        storeFetched();
-      }
+    if (canStore && found.write().isPresent()) {
+      awaitWrite(found.write().get());
     }
     piece = plaintext;
     position = 0;
@@ -194,22 +195,31 @@ public final class AttachmentStream extends InputStream {
     return hashes;
   }
 
-  private CompletableFuture<LoadedChunk> find(Digest name) {
+  private CompletableFuture<LoadedChunk> find(Digest name, boolean isLeaf) {
     return chunks
         .find(name)
-        .map(local -> CompletableFuture.completedFuture(new LoadedChunk(local, false)))
+        .map(
+            local ->
+                CompletableFuture.completedFuture(new LoadedChunk(local, false, Optional.empty())))
         .orElseGet(
             () ->
                 chunks
                     .fetch(name)
-                    .thenApply(chunk -> new LoadedChunk(chunk, true))
+                    .thenApply(
+                        chunk ->
+                            new LoadedChunk(
+                                chunk,
+                                true,
+                                isLeaf && canStore
+                                    ? Optional.of(writer.store(chunk))
+                                    : Optional.empty()))
                     .toCompletableFuture());
   }
 
   private LoadedChunk next(Node node) throws IOException {
     int ahead = node.level == 0 ? READ_AHEAD_CHUNKS : 1;
     while (node.ahead.size() < ahead && node.requested < node.hashes.size()) {
-      node.ahead.add(find(node.hashes.get(node.requested++)));
+      node.ahead.add(find(node.hashes.get(node.requested++), node.level == 0));
     }
     CompletableFuture<LoadedChunk> next = node.ahead.removeFirst();
     node.consumed++;
@@ -231,18 +241,11 @@ public final class AttachmentStream extends InputStream {
   }
 
   /**
-   * Stores the fetched chunks. If the store is full, reading continues unless storing is required,
-   * and the chunks are fetched again when they are next needed.
+   * Waits until a fetched chunk is stored. If the store is full, reading continues unless storing
+   * is required, and the chunks are fetched again when they are next needed.
    */
-  private void storeFetched() throws IOException {
-    if (toStore.isEmpty() || !canStore) {
-      toStore.clear();
-      return;
-    }
-    List<byte[]> batch = List.copyOf(toStore);
-    toStore.clear();
+  private void awaitWrite(CompletionStage<Void> written) throws IOException {
     try {
-      CompletionStage<List<Digest>> written = lease.put(batch);
       executor.await(() -> written);
     } catch (StoreException e) {
       if (mustStore) {
