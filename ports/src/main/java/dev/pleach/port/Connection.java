@@ -22,6 +22,15 @@ public interface Connection {
     return Route.UNKNOWN;
   }
 
+  /**
+   * Returns true if frames may be lost or reordered, which only a simulation of faults may do. The
+   * engine then repeats an overdue request at once, without checking whether the answer is still in
+   * transit.
+   */
+  default boolean isLossy() {
+    return false;
+  }
+
   /** Returns the length of the longest frame that can be sent, which is at most 65,536 bytes. */
   int frameBytesMax();
 

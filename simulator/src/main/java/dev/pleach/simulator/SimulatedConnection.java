@@ -50,6 +50,10 @@ final class SimulatedConnection implements Connection {
   private long waitingBytes;
   private long linkFreeNanos;
   private long lastArrivalNanos;
+  private boolean hasInjectedFault;
+
+  /** The total duration of the pauses so far. */
+  private long pausedNanos;
 
   private SimulatedConnection(
       SimulatedNetwork network, SimulatedTransport owner, PeerId remote, boolean isDialler) {
@@ -129,6 +133,25 @@ final class SimulatedConnection implements Connection {
   }
 
   @Override
+  public boolean isLossy() {
+    NetworkConditions conditions = network.conditions();
+    return conditions.loss() > 0
+        || conditions.reordering() > 0
+        || hasInjectedFault
+        || otherEnd().hasInjectedFault;
+  }
+
+  /** Delays the frames in transit and all later frames, without losing or reordering a frame. */
+  void pause(Duration duration) {
+    long now = network.timeline().nanos();
+    pausedNanos += duration.toNanos();
+    linkFreeNanos = Math.max(now, linkFreeNanos) + duration.toNanos();
+    // The additional nanosecond keeps later frames behind the frames that are scheduled again.
+    lastArrivalNanos = Math.max(now, lastArrivalNanos) + duration.toNanos() + 1;
+    network.recordCongestion(lastArrivalNanos);
+  }
+
+  @Override
   public int frameBytesMax() {
     return FRAME_BYTES_MAX;
   }
@@ -170,19 +193,34 @@ final class SimulatedConnection implements Connection {
     }
     if (network.random().chance(conditions.reordering())) {
       network.countReordered();
+      hasInjectedFault = true;
       Duration delay = network.random().between(Duration.ZERO, conditions.reorderDelayMax());
       arrival = Math.max(arrival, lastArrivalNanos) + delay.toNanos();
     } else {
       arrival = Math.max(arrival, lastArrivalNanos);
       lastArrivalNanos = arrival;
     }
-    long firstArrival = arrival;
-    network.timeline().at(firstArrival, () -> deliver(frame));
+    deliverAt(arrival, frame);
     if (network.random().chance(conditions.duplication())) {
       network.countDuplicated();
       byte[] copy = frame.clone(); // the receiver owns each array it receives
-      network.timeline().at(firstArrival + network.nextDelay().toNanos(), () -> deliver(copy));
+      deliverAt(arrival + network.nextDelay().toNanos(), copy);
     }
+  }
+
+  private void deliverAt(long arrival, byte[] frame) {
+    long pausedBefore = pausedNanos;
+    network
+        .timeline()
+        .at(
+            arrival,
+            () -> {
+              if (pausedNanos == pausedBefore) {
+                deliver(frame);
+              } else {
+                deliverAt(arrival + pausedNanos - pausedBefore, frame);
+              }
+            });
   }
 
   private long departureNanos(byte[] frame) {
@@ -201,6 +239,7 @@ final class SimulatedConnection implements Connection {
 
   private void dropFrame(byte[] frame, long arrival) {
     network.countLost();
+    hasInjectedFault = true;
     long releaseNanos = arrival + network.nextDelay().toNanos();
     network.timeline().at(releaseNanos, () -> releaseWindow(frame.length));
   }

@@ -192,6 +192,22 @@ public final class SimulatedNetwork {
         });
   }
 
+  /**
+   * Stops all open connections for a duration that starts now. No frame is lost.
+   *
+   * @throws IllegalArgumentException if the duration is negative
+   */
+  public void pause(Duration duration) {
+    if (duration.isNegative()) {
+      throw new IllegalArgumentException("the pause must not be negative, but is " + duration);
+    }
+    for (PeerId one : transports.keySet()) {
+      for (PeerId other : transports.keySet()) {
+        connection(one, other).ifPresent(end -> end.pause(duration));
+      }
+    }
+  }
+
   /** Removes all partitions. */
   public void heal() {
     separated.clear();

@@ -195,6 +195,22 @@ public final class TestNetwork implements AutoCloseable {
     environment.log("limit the bandwidth to " + bytesPerSecond + " bytes per second");
   }
 
+  /**
+   * Stops all open connections for a duration that starts now, as in a short loss of the mobile
+   * signal. The connections stay open, and no frame is lost. The call does not advance the time.
+   *
+   * @throws IllegalArgumentException if the duration is negative
+   */
+  public void pauseConnections(Duration duration) {
+    environment.network().pause(duration);
+    environment.log("pause the connections for " + StepLog.format(duration));
+  }
+
+  /** Returns the bytes of all frames that the devices have sent, including lost frames. */
+  public long bytesSent() {
+    return environment.network().traffic().bytes();
+  }
+
   /** Advances virtual time by at least a duration, and runs everything that becomes due. */
   public void pass(Duration duration) {
     if (duration.isNegative()) {

@@ -3,6 +3,7 @@ package dev.pleach.dag.sync;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
@@ -23,6 +24,7 @@ import dev.pleach.dag.sync.internal.session.SharedScopes;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -156,17 +158,38 @@ public final class PeerSession {
         // The peer has sent nothing for a long time.
         new Timer(context.faults()::silenceDeadline, context.faults()::onSilence),
         // The peer has read nothing for a long time.
-        new Timer(this::stallDeadline, this::suspend),
+        timeout(this::stallDeadline, expired -> suspend()),
         // A document exchange has received no answer.
-        new Timer(documents::retryAt, () -> documents.retry(isBusy())),
+        timeout(documents::retryAt, expired -> documents.retry(expired, isBusy())),
         // A queued document is due for its exchange.
         new Timer(documents::nextOpenAt, documents::openScheduled),
         // A scope comparison has received no answer.
-        new Timer(comparisons::retryAt, () -> comparisons.retry(isBusy())),
+        timeout(comparisons::retryAt, expired -> comparisons.retry(expired, isBusy())),
+        // A scope comparison waits for the blocks in transit.
+        timeout(
+            scopeExchanges::awaitsTransferSince, expired -> scopeExchanges.compareAfterTransfer()),
+        // The peer has not answered a probe.
+        new Timer(context.link()::repeatAt, () -> context.link().repeatProbe(context.now())),
         // A deferred scope comparison is due.
         new Timer(scopeExchanges::compareAt, scopeExchanges::compareDue),
         // The search for the next frame was interrupted; poll resumes it.
         new Timer(context::interruptedAt, () -> {}));
+  }
+
+  /**
+   * Creates a timer that fires only after the link monitor has confirmed the timeout.
+   *
+   * @param event receives the latest deadline that counts as expired
+   */
+  private Timer timeout(LongSupplier deadline, LongConsumer event) {
+    LinkMonitor link = context.link();
+    return new Timer(
+        () -> link.nextCheckAt(deadline.getAsLong()),
+        () -> {
+          if (link.confirmTimeout(deadline.getAsLong(), context.now())) {
+            event.accept(link.expiredUpTo(context.now()));
+          }
+        });
   }
 
   // ---- inputs ----
@@ -202,6 +225,14 @@ public final class PeerSession {
               this::handleMessage, () -> fragmentDeadline = nowNanos + FRAGMENT_WAIT_NANOS);
     }
     runPendingWork();
+  }
+
+  /**
+   * Reports that the driver has handled a frame of the chunk protocol, so the peer is not silent.
+   */
+  public void chunkFrameReceived(long nowNanos) {
+    context.setNow(nowNanos);
+    context.faults().recordActivity();
   }
 
   /** Reports backpressure: {@link #poll} returns no frames until {@link #writable} is called. */
@@ -387,6 +418,16 @@ public final class PeerSession {
   }
 
   // ---- getters ----
+
+  /**
+   * Returns the monitor that delays retries while data is in transit.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public LinkMonitor linkMonitor() {
+    return context.link();
+  }
 
   /** Returns the scopes that both sides have joined, according to the peer's claims. */
   public Set<ScopeId> sharedScopes() {

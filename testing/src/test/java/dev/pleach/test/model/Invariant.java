@@ -82,6 +82,8 @@ enum Invariant {
   CONFLICTS_RESOLVED,
   /** The devices stop writing when the application makes no edits. */
   SETTLES,
+  /** A transfer over a slow link without frame loss takes at most 1.15 times its bytes. */
+  BOUNDED_TRAFFIC,
   /** Calls and background tasks throw only documented exceptions. */
   DOCUMENTED_EXCEPTIONS
 }

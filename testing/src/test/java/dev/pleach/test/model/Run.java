@@ -79,6 +79,9 @@ final class Run {
       run.setUp();
       scenario.operations().forEach(run::perform);
       new FinalChecks(run).check();
+      if (run.has(Feature.BANDWIDTH) && run.violations.isEmpty()) {
+        TrafficCheck.check(run, SeededRandom.of(scenario.seed()).split("traffic"));
+      }
     } catch (RuntimeException | ScenarioFailure e) {
       run.reportException(e);
     }

@@ -38,6 +38,11 @@ final class AssertingConnection implements Connection {
   }
 
   @Override
+  public boolean isLossy() {
+    return connection.isLossy();
+  }
+
+  @Override
   public int frameBytesMax() {
     return connection.frameBytesMax();
   }

@@ -107,6 +107,11 @@ record CountingTransport(Transport inner, Counters counters) implements Transpor
     }
 
     @Override
+    public boolean isLossy() {
+      return inner.isLossy();
+    }
+
+    @Override
     public int frameBytesMax() {
       return inner.frameBytesMax();
     }

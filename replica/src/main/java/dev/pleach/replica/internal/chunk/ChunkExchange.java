@@ -1,9 +1,12 @@
 package dev.pleach.replica.internal.chunk;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.sync.LinkMonitor;
+import dev.pleach.port.Ticker;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -25,6 +28,9 @@ public final class ChunkExchange {
   private final ChunkTable table;
   private final ChunkFetcher fetcher;
   private final int partBytesMax;
+  private final LinkMonitor monitor;
+  private final Ticker ticker;
+  private final RequestWindow window = new RequestWindow();
   private final Deque<byte[]> outgoing = new ArrayDeque<>();
   private final Deque<PendingResponse> responses = new ArrayDeque<>();
 
@@ -38,12 +44,16 @@ public final class ChunkExchange {
       ChunkTable table,
       ChunkFetcher fetcher,
       int frameBytesMax,
+      LinkMonitor monitor,
+      Ticker ticker,
       Runnable onFrameQueued,
       Consumer<byte[]> onOtherFrame) {
     this.onFrameQueued = onFrameQueued;
     this.onOtherFrame = onOtherFrame;
     this.table = table;
     this.fetcher = fetcher;
+    this.monitor = monitor;
+    this.ticker = ticker;
     this.partBytesMax = frameBytesMax - ChunkFrame.PART_HEADER_BYTES;
   }
 
@@ -64,7 +74,11 @@ public final class ChunkExchange {
 
   /** Returns true if a frame of the chunk exchange requests a chunk. */
   public static boolean isRequest(byte[] frame) {
-    return frame.length > 1 && frame[1] == ChunkFrame.Kind.WANT.ordinal();
+    return frame.length > 1
+        && frame[1] == ChunkFrame.Kind.WANT.ordinal()
+        && ChunkFrame.read(frame)
+            .filter(want -> ChunkFrame.probeNumber(want.chunk()).isPresent())
+            .isEmpty();
   }
 
   /** Handles a received frame. Returns true if the frame contained requested bytes. */
@@ -77,8 +91,9 @@ public final class ChunkExchange {
     ChunkFrame frame = decoded.get();
     switch (frame.kind()) {
       case WANT -> {
-        if (responses.size() < MAX_QUEUED_RESPONSES) {
-          responses.add(new PendingResponse(frame.chunk(), frame.offset()));
+        PendingResponse response = new PendingResponse(frame.chunk(), frame.offset());
+        if (responses.size() < MAX_QUEUED_RESPONSES && !responses.contains(response)) {
+          responses.add(response);
         }
         return false;
       }
@@ -86,6 +101,8 @@ public final class ChunkExchange {
         return fetcher.onPart(this, frame);
       }
       default -> {
+        ChunkFrame.probeNumber(frame.chunk())
+            .ifPresent(number -> monitor.onProbeAnswered(number, now()));
         fetcher.onChunkMissing(this, frame.chunk());
         return false;
       }
@@ -95,6 +112,30 @@ public final class ChunkExchange {
   /** Requests a chunk from the peer, starting at an offset. */
   void requestChunk(Digest chunk, int offset) {
     enqueue(ChunkFrame.want(chunk, offset));
+  }
+
+  long now() {
+    return ticker.nanos();
+  }
+
+  /** Returns the number of chunks that may be requested from the peer at a time. */
+  int requestsMax() {
+    return window.size(now());
+  }
+
+  /** Records the complete answer to a request. The length is 0 if the peer lacks the chunk. */
+  void recordAnswer(int length, long requestedAt) {
+    window.recordAnswer(length, requestedAt, now());
+  }
+
+  /** Returns true if the answer to a request is not in transit. Otherwise, probes the link. */
+  boolean confirmTimeout(long requestedAt) {
+    // A probe with the same timestamp may have preceded the request.
+    boolean isConfirmed = monitor.confirmTimeout(Math.min(requestedAt + 1, now()), now());
+    if (!isConfirmed) {
+      onFrameQueued.run();
+    }
+    return isConfirmed;
   }
 
   private void enqueue(byte[] frame) {
@@ -109,6 +150,10 @@ public final class ChunkExchange {
     if (!outgoing.isEmpty()) {
       return Optional.of(outgoing.removeFirst());
     }
+    OptionalLong probe = monitor.pollProbe();
+    if (probe.isPresent()) {
+      return Optional.of(ChunkFrame.probe(probe.getAsLong()));
+    }
     while (parts.isEmpty() && !responses.isEmpty()) {
       parts = responseFrames(responses.removeFirst());
     }
@@ -117,6 +162,10 @@ public final class ChunkExchange {
 
   private Deque<byte[]> responseFrames(PendingResponse response) {
     Deque<byte[]> frames = new ArrayDeque<>();
+    if (ChunkFrame.probeNumber(response.chunk()).isPresent()) {
+      frames.add(ChunkFrame.lack(response.chunk()));
+      return frames;
+    }
     Optional<byte[]> found = table.find(response.chunk());
     if (found.isEmpty()) {
       frames.add(ChunkFrame.lack(response.chunk()));

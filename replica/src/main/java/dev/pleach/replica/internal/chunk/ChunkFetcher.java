@@ -1,7 +1,9 @@
 package dev.pleach.replica.internal.chunk;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.sync.LinkMonitor;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.Ticker;
 import dev.pleach.replica.ChunkUnavailableException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -36,8 +38,8 @@ public final class ChunkFetcher {
   private static final Duration ROUND_INTERVAL = Duration.ofSeconds(2);
 
   /**
-   * The number of rounds without a received byte after which a request is repeated, because a frame
-   * may have been lost.
+   * The number of rounds without a received byte after which a request is repeated, unless the
+   * answer may still be in transit.
    */
   private static final int RETRY_AFTER_ROUNDS = 2;
 
@@ -46,6 +48,9 @@ public final class ChunkFetcher {
    * peer.
    */
   private static final int GIVE_UP_AFTER_ROUNDS = 15;
+
+  /** Replaces {@link #GIVE_UP_AFTER_ROUNDS} while the answer may still be in transit. */
+  private static final int SLOW_PEER_ROUNDS = 30;
 
   /**
    * The number of rounds that a fetch waits for a first peer, because the application may have just
@@ -67,7 +72,16 @@ public final class ChunkFetcher {
 
     private final CompletableFuture<byte[]> result = new CompletableFuture<>();
     private final Set<ChunkExchange> peersWithoutChunk = new HashSet<>();
+
+    /** The peers in {@link #peersWithoutChunk} that were only slow. They are asked again last. */
+    private final Set<ChunkExchange> slowPeers = new HashSet<>();
+
+    /** True once only slow peers remain, so that a change of the peer no longer helps. */
+    private boolean waitsForSlowPeers;
+
     private @Nullable ChunkExchange assigned;
+    private long requestedAt;
+    private int requestedOffset;
     private byte[] bytes = {};
     private int bytesReceived;
     private int idleRounds;
@@ -75,6 +89,11 @@ public final class ChunkFetcher {
     Fetch(Digest name, long number) {
       this.name = name;
       this.number = number;
+    }
+
+    /** Returns true if the chunk may still be requested from a peer. */
+    boolean mayAsk(ChunkExchange peer) {
+      return !peersWithoutChunk.contains(peer);
     }
   }
 
@@ -110,8 +129,13 @@ public final class ChunkFetcher {
    * @param onOtherFrame receives the frames that are not about a chunk
    */
   public ChunkExchange newExchange(
-      int frameBytesMax, Runnable onFrameQueued, Consumer<byte[]> onOtherFrame) {
-    return new ChunkExchange(table, this, frameBytesMax, onFrameQueued, onOtherFrame);
+      int frameBytesMax,
+      LinkMonitor monitor,
+      Ticker ticker,
+      Runnable onFrameQueued,
+      Consumer<byte[]> onOtherFrame) {
+    return new ChunkExchange(
+        table, this, frameBytesMax, monitor, ticker, onFrameQueued, onOtherFrame);
   }
 
   /** Fetches a chunk; fails with {@link ChunkUnavailableException} if no peer has it. */
@@ -156,6 +180,7 @@ public final class ChunkFetcher {
         fetch.assigned = null;
         waiting.add(fetch);
       }
+      waiting.forEach(fetch -> fetch.idleRounds = 0); // The wait for a peer starts now.
       List.copyOf(waiting).forEach(this::failIfAllLack);
       assignWaiting();
     }
@@ -187,6 +212,7 @@ public final class ChunkFetcher {
     if (Digest.sha256(fetch.bytes).equals(fetch.name)) {
       fetchesAssignedTo(peer).remove(fetch);
       fetches.remove(fetch.name);
+      peer.recordAnswer(fetch.bytes.length - fetch.requestedOffset, fetch.requestedAt);
       recordProvider(peer);
       fetch.result.complete(fetch.bytes);
       assignWaiting();
@@ -198,6 +224,7 @@ public final class ChunkFetcher {
   void onChunkMissing(ChunkExchange peer, Digest name) {
     Fetch fetch = fetches.get(name);
     if (fetch != null && fetch.assigned == peer) {
+      peer.recordAnswer(0, fetch.requestedAt);
       reassign(peer, fetch);
     }
   }
@@ -220,13 +247,20 @@ public final class ChunkFetcher {
     if (!peers.isEmpty()
         && fetch.peersWithoutChunk.size() >= peers.size()
         && fetch.peersWithoutChunk.containsAll(peers.keySet())) {
-      fail(fetch);
+      fetch.slowPeers.retainAll(peers.keySet());
+      if (fetch.slowPeers.isEmpty()) {
+        fail(fetch);
+      } else {
+        fetch.peersWithoutChunk.removeAll(fetch.slowPeers);
+        fetch.slowPeers.clear();
+        fetch.waitsForSlowPeers = true;
+      }
     }
   }
 
   /** Assigns waiting fetches to peers that may have the chunk and have spare capacity. */
   private void assignWaiting() {
-    while (peers.values().stream().anyMatch(ChunkFetcher::hasCapacity)) {
+    while (peers.keySet().stream().anyMatch(this::hasCapacity)) {
       Optional<Fetch> next =
           waiting.stream().filter(fetch -> selectPeer(fetch).isPresent()).findFirst();
       if (next.isEmpty()) {
@@ -236,8 +270,9 @@ public final class ChunkFetcher {
     }
   }
 
-  private static boolean hasCapacity(Set<Fetch> assigned) {
-    return assigned.size() < MAX_REQUESTS_PER_PEER;
+  private boolean hasCapacity(ChunkExchange peer) {
+    int assigned = fetchesAssignedTo(peer).size();
+    return assigned == 0 || assigned < peer.requestsMax();
   }
 
   /**
@@ -249,17 +284,15 @@ public final class ChunkFetcher {
       return leastBusyPeer(fetch);
     }
     return Stream.concat(recentProviders.stream(), peers.keySet().stream())
-        .filter(peer -> !fetch.peersWithoutChunk.contains(peer))
+        .filter(peer -> fetch.mayAsk(peer))
         .findFirst()
-        .filter(peer -> hasCapacity(fetchesAssignedTo(peer)));
+        .filter(this::hasCapacity);
   }
 
   /** Returns the least busy of the peers that may have the chunk and have spare capacity. */
   private Optional<ChunkExchange> leastBusyPeer(Fetch fetch) {
     return peers.entrySet().stream()
-        .filter(
-            peer ->
-                hasCapacity(peer.getValue()) && !fetch.peersWithoutChunk.contains(peer.getKey()))
+        .filter(peer -> hasCapacity(peer.getKey()) && fetch.mayAsk(peer.getKey()))
         .min(Comparator.comparingInt(peer -> peer.getValue().size()))
         .map(Map.Entry::getKey);
   }
@@ -269,6 +302,12 @@ public final class ChunkFetcher {
     fetchesAssignedTo(peer).add(fetch);
     fetch.assigned = peer;
     fetch.idleRounds = 0;
+    request(fetch, peer);
+  }
+
+  private static void request(Fetch fetch, ChunkExchange peer) {
+    fetch.requestedAt = peer.now();
+    fetch.requestedOffset = fetch.bytesReceived;
     peer.requestChunk(fetch.name, fetch.bytesReceived);
   }
 
@@ -292,13 +331,44 @@ public final class ChunkFetcher {
       ChunkExchange peer = fetch.assigned;
       if (peer == null && peers.isEmpty() && fetch.idleRounds >= NO_PEER_TIMEOUT_ROUNDS) {
         fail(fetch);
-      } else if (peer != null && fetch.idleRounds >= GIVE_UP_AFTER_ROUNDS) {
-        reassign(peer, fetch);
-      } else if (peer != null && fetch.idleRounds % RETRY_AFTER_ROUNDS == 0) {
-        peer.requestChunk(fetch.name, fetch.bytesReceived);
+      } else if (peer != null && fetch.idleRounds >= RETRY_AFTER_ROUNDS) {
+        onOverdue(fetch, peer);
       }
     }
     scheduleRound();
+  }
+
+  private void onOverdue(Fetch fetch, ChunkExchange peer) {
+    boolean isMissing = peer.confirmTimeout(fetch.requestedAt);
+    if (fetch.idleRounds < GIVE_UP_AFTER_ROUNDS) {
+      if (isMissing && fetch.idleRounds % RETRY_AFTER_ROUNDS == 0) {
+        request(fetch, peer);
+      }
+    } else if (isMissing) {
+      giveUp(fetch, peer);
+    } else if (fetch.idleRounds >= SLOW_PEER_ROUNDS
+        && !fetch.waitsForSlowPeers
+        && hasOtherCandidate(fetch, peer)) {
+      fetch.slowPeers.add(peer);
+      reassign(peer, fetch);
+    }
+  }
+
+  /**
+   * Stops waiting for a peer that does not answer. The peer gets the next requests together, so
+   * that their timeouts overlap.
+   */
+  private void giveUp(Fetch fetch, ChunkExchange peer) {
+    reassign(peer, fetch);
+    waiting.stream()
+        .filter(other -> other.mayAsk(peer) && !hasOtherCandidate(other, peer))
+        .limit(Math.max(0, MAX_REQUESTS_PER_PEER - fetchesAssignedTo(peer).size()))
+        .toList()
+        .forEach(other -> assign(other, peer));
+  }
+
+  private boolean hasOtherCandidate(Fetch fetch, ChunkExchange peer) {
+    return peers.keySet().stream().anyMatch(other -> other != peer && fetch.mayAsk(other));
   }
 
   /** Fails all pending fetches. Called when the replica closes. */

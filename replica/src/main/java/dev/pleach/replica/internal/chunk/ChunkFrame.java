@@ -5,6 +5,7 @@ import dev.pleach.dag.sync.FrameCodec;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A frame of the chunk protocol, which has frame kind 3. The layout is: frame kind (1 byte), {@link
@@ -43,6 +44,27 @@ record ChunkFrame(Kind kind, Digest chunk, int offset, int length, byte[] bytes)
 
   static byte[] want(Digest chunk, int offset) {
     return header(Kind.WANT, chunk, Integer.BYTES).putInt(offset).array();
+  }
+
+  /**
+   * Returns a probe, which requests a chunk that cannot exist: the hash is 24 zero bytes and the
+   * number. Every release answers with LACK, after its earlier responses.
+   */
+  static byte[] probe(long number) {
+    return want(
+        Digest.of(ByteBuffer.allocate(HASH_BYTES).putLong(HASH_BYTES - Long.BYTES, number).array()),
+        0);
+  }
+
+  /** Returns the number of the probe that a hash denotes, or empty for the hash of a chunk. */
+  static OptionalLong probeNumber(Digest chunk) {
+    ByteBuffer hash = ByteBuffer.wrap(chunk.bytes());
+    for (int i = 0; i < HASH_BYTES - Long.BYTES; i++) {
+      if (hash.get() != 0) {
+        return OptionalLong.empty();
+      }
+    }
+    return OptionalLong.of(hash.getLong());
   }
 
   static byte[] lack(Digest chunk) {

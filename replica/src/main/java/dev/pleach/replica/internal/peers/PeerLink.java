@@ -9,6 +9,7 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.sync.Delivery;
 import dev.pleach.dag.sync.DeliveryResult;
 import dev.pleach.dag.sync.Flow;
+import dev.pleach.dag.sync.LinkMonitor;
 import dev.pleach.dag.sync.PeerSession;
 import dev.pleach.dag.sync.SessionOptions;
 import dev.pleach.dag.sync.SessionOutput;
@@ -59,6 +60,9 @@ public final class PeerLink {
    * sync.
    */
   private static final long PROGRESS_TIMEOUT_NANOS = 60_000_000_000L;
+
+  /** Replaces {@link #PROGRESS_TIMEOUT_NANOS} while a slow link delivers queued blocks. */
+  private static final long TRANSFER_TIMEOUT_NANOS = 600_000_000_000L;
 
   /**
    * The number of bytes sent in one step that indicates that the peer is fetching blocks.
@@ -117,6 +121,7 @@ public final class PeerLink {
 
   private final LinkProblemReporter problems;
   private final PeerSession session;
+  private final LinkMonitor monitor;
   private final BlockSink sink;
   private final Replicators replicators;
   private final PeerFaultLog faultLog;
@@ -201,11 +206,6 @@ public final class PeerLink {
     this.executor = executor;
     this.runAfterQueuedFrames = runAfterQueuedFrames;
     this.fetcher = fetcher;
-    this.chunks =
-        fetcher.newExchange(
-            connection.frameBytesMax(),
-            () -> executor.run(() -> step(() -> {})),
-            frame -> listener.requestReceived(this, frame));
     this.syncStates = syncStates;
     this.connection = connection;
     this.replica = replica;
@@ -234,6 +234,15 @@ public final class PeerLink {
               return ByteBuffer.wrap(bytes).getLong();
             },
             new SubsetAwareMemory(connection.remote(), syncStates, subscriptions, replica));
+    this.monitor = session.linkMonitor();
+    monitor.probeWhile(() -> session.isPeerServingChunks() && !connection.isLossy());
+    this.chunks =
+        fetcher.newExchange(
+            connection.frameBytesMax(),
+            monitor,
+            ports.ticker(),
+            () -> executor.run(() -> step(() -> {})),
+            frame -> listener.requestReceived(this, frame));
   }
 
   PeerId peer() {
@@ -281,9 +290,14 @@ public final class PeerLink {
   }
 
   private void receive(byte[] frame) {
+    monitor.recordReceived(frame, now());
     if (!ChunkExchange.isFrame(frame)) {
       session.frame(frame, now());
-    } else if (chunks.receive(frame)) {
+      return;
+    }
+    session.chunkFrameReceived(now());
+    if (chunks.receive(frame)) {
+
       sliceResult.recordDelivery(1, 1); // requested chunk bytes count like blocks
     } else if (ChunkExchange.isRequest(frame)) {
       replica.events().notifyListeners(any -> any.chunkRequested(peer()));
@@ -587,7 +601,9 @@ public final class PeerLink {
           sliceResult.recordServingTime(now() - began);
         }
       } else {
-        Optional<byte[]> frame = isBlocked || isYielding ? Optional.empty() : chunks.nextFrame();
+        // The answer to a probe must follow the acknowledgements of the buffered blocks.
+        boolean mustWait = isBlocked || isYielding || !arrived.isEmpty();
+        Optional<byte[]> frame = mustWait ? Optional.empty() : chunks.nextFrame();
         if (frame.isEmpty()) {
           return;
         }
@@ -677,6 +693,7 @@ public final class PeerLink {
 
   private void send(byte[] frame) {
     bytesOut += frame.length;
+    monitor.recordSent(frame, now());
     sliceResult.recordSent(frame.length);
     if (!connection.send(frame)) {
       isBlocked = true;
@@ -776,11 +793,13 @@ public final class PeerLink {
 
   /**
    * Returns false if the peer has violated the protocol and has not been in sync since, or if it
-   * has made no progress during one minute of waiting. A dishonest peer could claim forever to have
-   * more data.
+   * has made no progress during one minute of waiting, or ten minutes if blocks are in transit. A
+   * dishonest peer could claim forever to have more data.
    */
   boolean isWorthAwaiting(long sinceNanos) {
-    return !isSuspect && now() - Math.max(sinceNanos, progressNanos) < PROGRESS_TIMEOUT_NANOS;
+    boolean isInTransit = monitor.isAwaitingProbe(now()) && monitor.isTransferring(now());
+    long timeout = isInTransit ? TRANSFER_TIMEOUT_NANOS : PROGRESS_TIMEOUT_NANOS;
+    return !isSuspect && now() - Math.max(sinceNanos, progressNanos) < timeout;
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.sync.LinkMonitor;
 import dev.pleach.replica.ChunkUnavailableException;
 import dev.pleach.replica.ManualScheduler;
 import java.nio.ByteBuffer;
@@ -39,9 +40,11 @@ class ChunkFetcherProperties {
     private final ChunkExchange responder;
 
     Link(ChunkFetcher fetcher, ChunkTable remoteTable, int frameBytes) {
-      requester = fetcher.newExchange(frameBytes, () -> {}, frame -> {});
+      requester =
+          fetcher.newExchange(frameBytes, new LinkMonitor(), () -> 0, () -> {}, frame -> {});
       responder =
-          new ChunkFetcher(scheduler, remoteTable).newExchange(frameBytes, () -> {}, frame -> {});
+          new ChunkFetcher(scheduler, remoteTable)
+              .newExchange(frameBytes, new LinkMonitor(), () -> 0, () -> {}, frame -> {});
     }
 
     /** Transfers one frame in each direction, unless the frame is lost. */

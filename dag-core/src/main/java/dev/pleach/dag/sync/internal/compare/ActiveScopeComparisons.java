@@ -123,10 +123,10 @@ public final class ActiveScopeComparisons {
     return next;
   }
 
-  /** Retries or abandons the comparisons whose deadline has passed. */
-  public void retry(boolean isBusy) {
+  /** Retries or abandons the comparisons whose deadline is at most {@code expired}. */
+  public void retry(long expired, boolean isBusy) {
     for (ScopeComparison comparison : List.copyOf(open.values())) {
-      if (comparison.deadline() <= context.now() && !comparison.retry(isBusy)) {
+      if (comparison.deadline() <= expired && !comparison.retry(isBusy)) {
         end(comparison);
       }
     }

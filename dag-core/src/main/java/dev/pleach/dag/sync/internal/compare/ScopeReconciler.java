@@ -16,6 +16,7 @@ import dev.pleach.dag.sync.internal.session.SharedScope;
 import dev.pleach.dag.sync.internal.session.SharedScopes;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -41,6 +42,14 @@ public final class ScopeReconciler {
   private final DocumentExchangeManager documents;
   private final ScopeSketchReconciler sketches;
   private final ActiveScopeComparisons comparisons;
+
+  /**
+   * The scopes whose difference the blocks in transit may explain. A comparison would request those
+   * blocks again.
+   */
+  private final Set<SharedScope> awaitingTransfer = new LinkedHashSet<>();
+
+  private long awaitsTransferSince = Long.MAX_VALUE;
 
   public ScopeReconciler(
       SessionContext context, SharedScopes scopes, DocumentExchangeManager documents) {
@@ -178,6 +187,10 @@ public final class ScopeReconciler {
 
   /** Compares the scopes for which the peer has sent a DIGEST. */
   private void compareAfterDigest(List<SharedScope> found) {
+    compareAfterDigest(found, context.link().isTransferring(context.now()));
+  }
+
+  private void compareAfterDigest(List<SharedScope> found, boolean isTransferring) {
     List<SharedScope> sketched = new ArrayList<>();
     for (SharedScope scope : found) {
       if (reportIfEqual(scope) || scope.isBusy()) {
@@ -185,6 +198,9 @@ public final class ScopeReconciler {
       }
       if (scope.deferForLivePush(context.now())) {
         scope.recordLivePush(context.now(), context.randomize(ExchangeTimers.SECOND));
+      } else if (isTransferring) {
+        awaitingTransfer.add(scope);
+        awaitsTransferSince = Math.min(awaitsTransferSince, context.now());
       } else if (scope.oneWayState().isLeader()) {
         scopes.sendClaims(List.of(scope));
         scope.scheduleClaimResend(context.now(), context::randomize);
@@ -221,6 +237,9 @@ public final class ScopeReconciler {
   /** Records and reports that a scope is equal on both sides. The peer already knows this. */
   public void reportEqual(SharedScope scope) {
     scope.markEqual();
+    if (awaitingTransfer.remove(scope) && awaitingTransfer.isEmpty()) {
+      awaitsTransferSince = Long.MAX_VALUE;
+    }
     documents.onScopeEqual(scope);
     scope.releasePushThrottle(context.now());
     scope.view().ifPresent(sketches.estimator()::recordAgreement);
@@ -387,6 +406,19 @@ public final class ScopeReconciler {
 
   // ---- timers ----
 
+  /** Returns the time since which comparisons wait for a transfer, or {@code Long.MAX_VALUE}. */
+  public long awaitsTransferSince() {
+    return awaitsTransferSince;
+  }
+
+  /** Runs the comparisons that have waited for the blocks in transit. */
+  public void compareAfterTransfer() {
+    List<SharedScope> waiting = awaitingTransfer.stream().filter(scopes::isShared).toList();
+    awaitingTransfer.clear();
+    awaitsTransferSince = Long.MAX_VALUE;
+    compareAfterDigest(waiting, false);
+  }
+
   /** Returns the time at which {@link #compareDue} must be called. */
   public long compareAt() {
     long next = Long.MAX_VALUE;
@@ -452,7 +484,7 @@ public final class ScopeReconciler {
 
   /** Sends the digest immediately, but rate-limited if many documents arrive in succession. */
   private void sendClaimRateLimited(SharedScope scope) {
-    if (scope.tryAcquireIdleClaim(context.now())) {
+    if (scope.tryAcquireIdleClaim(context.now(), context.link().transferNanos(context.now()))) {
       scopes.sendClaims(List.of(scope));
     } else {
       scope.compareBy(scope.noIdleClaimBefore());

@@ -527,11 +527,11 @@ public final class DocumentExchangeManager {
     return next;
   }
 
-  /** Retries or abandons the exchanges whose deadline has passed. */
-  public void retry(boolean isBusy) {
+  /** Retries or abandons the exchanges whose deadline is at most {@code expired}. */
+  public void retry(long expired, boolean isBusy) {
     for (OpenExchange open : List.copyOf(byDocument.values())) {
       boolean isSlow = isBusy || requests.isQueuedAtPeer(open.lastRequest, context.now());
-      if (open.exchange.deadline() <= context.now()) {
+      if (open.exchange.deadline() <= expired) {
         step(open, () -> open.exchange.tick(context.now(), isSlow), Optional.empty());
       }
     }

@@ -4,6 +4,7 @@ import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sync.ErrorCode;
 import dev.pleach.dag.sync.Flow;
+import dev.pleach.dag.sync.LinkMonitor;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.ReplicaView;
 import dev.pleach.dag.sync.ScopeMemory;
@@ -38,6 +39,7 @@ public final class SessionContext {
   private final LongSupplier random;
   private final Outbox outbox;
   private final ScopeMemory memory;
+  private final LinkMonitor link = new LinkMonitor();
 
   /** True if the peer supports deflated packs. */
   private boolean isPeerInflating;
@@ -143,6 +145,10 @@ public final class SessionContext {
    */
   public long interruptedAt() {
     return outbox.isInterrupted() ? now : Long.MAX_VALUE;
+  }
+
+  public LinkMonitor link() {
+    return link;
   }
 
   public ScopeMemory memory() {

@@ -279,11 +279,14 @@ public final class SharedScope {
 
   /**
    * Returns true if the digest may be sent now that work has ended. After a true result, returns
-   * false for a short interval.
+   * false for a short interval. The interval grows during a long transfer, because a slow link
+   * would otherwise carry one digest for each document.
    */
-  public boolean tryAcquireIdleClaim(long now) {
+  public boolean tryAcquireIdleClaim(long now, long transferNanos) {
+    long interval =
+        Math.max(IDLE_CLAIM_INTERVAL, Math.min(ExchangeTimers.SECOND, transferNanos / 20));
     boolean isAllowed = now >= noIdleClaimBefore;
-    noIdleClaimBefore = isAllowed ? now + IDLE_CLAIM_INTERVAL : noIdleClaimBefore;
+    noIdleClaimBefore = isAllowed ? now + interval : noIdleClaimBefore;
     return isAllowed;
   }
 
