@@ -11,7 +11,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.hosting.HostingMessage;
-import dev.pleach.replica.internal.hosting.HostingMessage.Type;
+import dev.pleach.replica.internal.hosting.HostingMessage.MessageType;
 import dev.pleach.replica.internal.hosting.HostingRequests;
 import java.lang.reflect.Field;
 import java.time.Duration;
@@ -75,19 +75,19 @@ class AttachmentHostTest {
     Replica removed = invite(Role.ADMIN);
     Cid member = scheduler.await(members.state()).member(peerOf(removed).key()).orElseThrow().id();
     scheduler.await(members.decide(member, Optional.empty(), Set.of()));
-    assertThat(send(writer, store(writer, 100, 100))).isEqualTo(Type.DONE);
+    assertThat(send(writer, store(writer, 100, 100))).isEqualTo(MessageType.DONE);
     HostingMessage release =
         HostingMessage.request(
-            Type.RELEASE, 0, Digest.sha256(engineOf(host).digest(log).bytes()), List.of(ID));
+            MessageType.RELEASE, 0, Digest.sha256(engineOf(host).digest(log).bytes()), List.of(ID));
 
     for (Replica sender : List.of(writer, removed, device())) {
-      assertThat(send(sender, release)).isEqualTo(Type.DENIED);
+      assertThat(send(sender, release)).isEqualTo(MessageType.DENIED);
     }
-    assertThat(send(owner, HostingMessage.request(Type.RELEASE, 0, ID, List.of(ID))))
-        .isEqualTo(Type.RETRY);
+    assertThat(send(owner, HostingMessage.request(MessageType.RELEASE, 0, ID, List.of(ID))))
+        .isEqualTo(MessageType.RETRY);
     assertThat(usedBytes).isPositive();
 
-    assertThat(send(owner, release)).isEqualTo(Type.DONE);
+    assertThat(send(owner, release)).isEqualTo(MessageType.DONE);
     assertThat(usedBytes).isZero();
   }
 
@@ -96,24 +96,26 @@ class AttachmentHostTest {
     Replica reader = invite(Role.READ);
     HostingMessage chunkOfReader = store(reader, 100, 100);
 
-    assertThat(send(reader, chunkOfReader)).isEqualTo(Type.DENIED);
-    assertThat(send(owner, chunkOfReader)).isEqualTo(Type.FAILED);
-    assertThat(send(owner, store(owner, QUOTA_BYTES, 1))).isEqualTo(Type.NO_SPACE);
-    assertThat(send(owner, store(owner, 1, Long.MAX_VALUE))).isEqualTo(Type.DENIED);
-    assertThat(send(owner, store(owner, 1, -1))).isEqualTo(Type.DENIED);
-    assertThat(send(owner, new HostingMessage(Type.STORE, 1, List.of()))).isEqualTo(Type.DENIED);
+    assertThat(send(reader, chunkOfReader)).isEqualTo(MessageType.DENIED);
+    assertThat(send(owner, chunkOfReader)).isEqualTo(MessageType.FAILED);
+    assertThat(send(owner, store(owner, QUOTA_BYTES, 1))).isEqualTo(MessageType.NO_SPACE);
+    assertThat(send(owner, store(owner, 1, Long.MAX_VALUE))).isEqualTo(MessageType.DENIED);
+    assertThat(send(owner, store(owner, 1, -1))).isEqualTo(MessageType.DENIED);
+    assertThat(send(owner, new HostingMessage(MessageType.STORE, 1, List.of())))
+        .isEqualTo(MessageType.DENIED);
     assertThat(usedBytes).isZero();
   }
 
   private HostingMessage store(Replica source, int bytes, long declaredBytes) {
     return HostingMessage.request(
-        Type.STORE,
+        MessageType.STORE,
         declaredBytes,
         ID,
         scheduler.await(source.chunks().put(List.of(new byte[bytes]))));
   }
 
-  private Type send(Replica sender, HostingMessage request) throws ReflectiveOperationException {
+  private MessageType send(Replica sender, HostingMessage request)
+      throws ReflectiveOperationException {
     connect(sender, host);
     return scheduler
         .await(

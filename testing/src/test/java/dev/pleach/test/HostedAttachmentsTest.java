@@ -73,6 +73,23 @@ class HostedAttachmentsTest {
   }
 
   @Test
+  void sync_hostRestartsDuringTheUpload_keepsTheReceivedChunks() throws IOException {
+    hostWithQuota(1_000_000);
+    network.limitBandwidth(50_000);
+    attach(ann, "photo", 600_000);
+
+    assertThat(ann.pleach().sync(Duration.ofSeconds(6)).outcome())
+        .isEqualTo(SyncResult.Outcome.TIMED_OUT);
+    network.disconnectAll();
+    host.restart();
+
+    assertThat(usedBytes()).isBetween(100_000L, 500_000L);
+    assertThat(team.database(ann).syncState().unsentAttachments()).isOne();
+    assertThat(sync(ann).outcome()).isEqualTo(SyncResult.Outcome.COMPLETE);
+    assertThat(usedBytes()).isBetween(600_000L, 620_000L);
+  }
+
+  @Test
   void sync_quotaExceeded_reportsTheQuotaUntilAnErasureFreesSpace() throws IOException {
     attach(ann, "first", PHOTO_BYTES);
     hostWithQuota(200_000);

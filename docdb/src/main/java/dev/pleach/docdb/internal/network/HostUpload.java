@@ -129,7 +129,7 @@ final class HostUpload {
   private void finish(HostedUser usage, UploadOutcome outcome) {
     if (outcome != UploadOutcome.STORED && !usage.isFull()) {
       throw ApiBridge.newNotHostedException(
-          "the node " + node + " has accepted the database, but " + outcome.explanation());
+          "the node " + node + " has accepted the database; " + outcome.explanation());
     }
     result.complete(usage);
   }

@@ -147,7 +147,7 @@ public final class ChunkFetcher {
     if (running != null) {
       return running
           .result
-          .handleAsync((bytes, failure) -> name, scheduler::run)
+          .handle((bytes, failure) -> name)
           .thenCompose(same -> fetchFrom(source, name));
     }
     Fetch fetch = new Fetch(name, nextNumber++);

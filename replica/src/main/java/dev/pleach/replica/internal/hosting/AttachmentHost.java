@@ -10,7 +10,7 @@ import dev.pleach.replica.AttachmentQuota;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.hosting.HostingMessage.Envelope;
-import dev.pleach.replica.internal.hosting.HostingMessage.Type;
+import dev.pleach.replica.internal.hosting.HostingMessage.MessageType;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
@@ -24,9 +24,9 @@ import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -112,7 +112,7 @@ public final class AttachmentHost implements ReplicaEvents.Listener {
 
   private static HostingMessage onFailure(Throwable failure) {
     LOG.debug("a request about hosted attachments has failed", failure);
-    return HostingMessage.of(Type.FAILED);
+    return HostingMessage.of(MessageType.FAILED);
   }
 
   /** Handles an untrusted request of an authenticated peer. */
@@ -123,13 +123,13 @@ public final class AttachmentHost implements ReplicaEvents.Listener {
         || request.hashes().isEmpty()
         || request.amount() < 0
         || request.amount() > DECLARED_BYTES_MAX) {
-      return respond(Type.DENIED);
+      return respond(MessageType.DENIED);
     }
     return switch (request.type()) {
       case LIST -> CompletableFuture.completedFuture(list(log, request));
       case STORE -> store(peer, log, quota, request);
       case PREPARE_RELEASE, RELEASE -> respond(release(peer, log, quota, request));
-      default -> respond(Type.DENIED);
+      default -> respond(MessageType.DENIED);
     };
   }
 
@@ -138,25 +138,25 @@ public final class AttachmentHost implements ReplicaEvents.Listener {
     return chunks.roleOf(peer, log).filter(Role::mayWrite).flatMap(role -> quotas.apply(log));
   }
 
-  private static CompletableFuture<HostingMessage> respond(Type type) {
+  private static CompletableFuture<HostingMessage> respond(MessageType type) {
     return CompletableFuture.completedFuture(HostingMessage.of(type));
   }
 
   private HostingMessage list(ScopeId log, HostingMessage request) {
     String prefix =
         request.subject().hex().substring(0, (int) Math.min(request.amount(), IdRanges.PREFIX_MAX));
-    SortedMap<String, Boolean> ids = chunks.list(log, prefix);
+    NavigableMap<String, Boolean> ids = chunks.list(log, prefix);
     List<Digest> hashes = new ArrayList<>();
     if (ids.size() > HostingMessage.ITEMS_MAX) {
       for (int i = 0; i < IdRanges.FAN_OUT; i++) {
         hashes.add(IdRanges.hash(IdRanges.withPrefix(ids, IdRanges.subrange(prefix, i))));
       }
-      return new HostingMessage(Type.RANGES, 0, hashes);
+      return new HostingMessage(MessageType.RANGES, 0, hashes);
     }
     ids.forEach(
         (id, isComplete) -> hashes.add(isComplete ? 0 : hashes.size(), Digest.of(Hex.parse(id))));
     return new HostingMessage(
-        Type.IDS, ids.values().stream().filter(isComplete -> isComplete).count(), hashes);
+        MessageType.IDS, ids.values().stream().filter(isComplete -> isComplete).count(), hashes);
   }
 
   private CompletableFuture<HostingMessage> store(
@@ -168,35 +168,36 @@ public final class AttachmentHost implements ReplicaEvents.Listener {
     long count = Math.max(missing.size(), remaining / ChunkTable.BYTES_MAX);
     if (!missing.isEmpty()
         && !admits(quota, remaining + count * HostedChunks.CHUNK_OVERHEAD_BYTES)) {
-      return respond(Type.NO_SPACE);
+      return respond(MessageType.NO_SPACE);
     }
-    CompletableFuture<Type> all = CompletableFuture.completedFuture(Type.DONE);
+    CompletableFuture<MessageType> all = CompletableFuture.completedFuture(MessageType.DONE);
     for (Digest hash : missing) {
       all =
           all.thenCombine(
               links
                   .fetchChunk(peer, hash)
                   .thenCompose(chunk -> executor.call(() -> add(peer, log, request, hash, chunk))),
-              (first, next) -> first == Type.DONE ? next : first);
+              (first, next) -> first == MessageType.DONE ? next : first);
     }
     return all.thenApply(
         type -> new HostingMessage(type, chunks.entry(log, id).bytes(), List.of()));
   }
 
   /** Checks the role and the quota again, because both may have changed during the download. */
-  private Type add(PeerId peer, ScopeId log, HostingMessage request, Digest hash, byte[] chunk) {
+  private MessageType add(
+      PeerId peer, ScopeId log, HostingMessage request, Digest hash, byte[] chunk) {
     AttachmentQuota quota = quotaFor(peer, log).orElse(null);
     if (quota == null) {
-      return Type.DENIED;
+      return MessageType.DENIED;
     }
     if (!chunks.contains(log, request.subject(), hash)) {
       if (!admits(quota, (long) chunk.length + HostedChunks.CHUNK_OVERHEAD_BYTES)) {
-        return Type.NO_SPACE;
+        return MessageType.NO_SPACE;
       }
       chunks.add(log, request.subject(), request.amount(), hash, chunk);
       quota.setAttachmentBytes(chunks.chargedBytes(log));
     }
-    return Type.DONE;
+    return MessageType.DONE;
   }
 
   private boolean admits(AttachmentQuota quota, long bytes) {
@@ -206,17 +207,18 @@ public final class AttachmentHost implements ReplicaEvents.Listener {
   /**
    * Deletes attachments only if the admin has examined exactly the documents that are stored here.
    */
-  private Type release(PeerId peer, ScopeId log, AttachmentQuota quota, HostingMessage request) {
+  private MessageType release(
+      PeerId peer, ScopeId log, AttachmentQuota quota, HostingMessage request) {
     if (chunks.roleOf(peer, log).filter(Role::mayInvite).isEmpty()) {
-      return Type.DENIED;
+      return MessageType.DENIED;
     }
     DatabaseId database = scopes.require(log).closedDatabase().orElseThrow();
     if (!stored.hashOfDatabase(database).equals(Optional.of(request.subject()))) {
       quota.setReleasableBytes(
           request.items().stream().mapToLong(id -> chunks.entry(log, id).chargedBytes()).sum());
-      return Type.RETRY;
+      return MessageType.RETRY;
     }
-    if (request.type() == Type.RELEASE) {
+    if (request.type() == MessageType.RELEASE) {
       quota.setReleasableBytes(0);
       try {
         request.items().forEach(id -> chunks.delete(log, id));
@@ -224,7 +226,7 @@ public final class AttachmentHost implements ReplicaEvents.Listener {
         quota.setAttachmentBytes(chunks.chargedBytes(log));
       }
     }
-    return Type.DONE;
+    return MessageType.DONE;
   }
 
   /** Continues the deletions of databases that a crash has interrupted. */

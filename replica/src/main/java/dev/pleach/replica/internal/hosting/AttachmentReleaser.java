@@ -7,7 +7,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.attachment.AttachmentInventory;
-import dev.pleach.replica.internal.hosting.HostingMessage.Type;
+import dev.pleach.replica.internal.hosting.HostingMessage.MessageType;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -48,7 +48,7 @@ public final class AttachmentReleaser {
    */
   public CompletableFuture<Boolean> release(
       PeerId host, DatabaseId database, AttachmentInventory inventory, List<Digest> ids) {
-    Function<Type, CompletableFuture<Boolean>> send =
+    Function<MessageType, CompletableFuture<Boolean>> send =
         type -> {
           LocalMemberLog log = scopes.logs().log(database);
           Set<ScopeId> all = new HashSet<>(scopes.scopesOf(database));
@@ -72,14 +72,15 @@ public final class AttachmentReleaser {
                   request ->
                       requests
                           .send(host, log.name().scope(), request)
-                          .thenApply(response -> response.type() == Type.DONE))
+                          .thenApply(response -> response.type() == MessageType.DONE))
               .orElseGet(() -> CompletableFuture.completedFuture(false));
         };
-    return send.apply(Type.PREPARE_RELEASE)
+    return send.apply(MessageType.PREPARE_RELEASE)
         .thenCompose(
             isEqual ->
                 isEqual
-                    ? rescan(database, inventory).thenCompose(done -> send.apply(Type.RELEASE))
+                    ? rescan(database, inventory)
+                        .thenCompose(done -> send.apply(MessageType.RELEASE))
                     : CompletableFuture.completedFuture(false));
   }
 

@@ -3,10 +3,10 @@ package dev.pleach.replica.internal.hosting;
 import dev.pleach.dag.Digest;
 import dev.pleach.replica.internal.attachment.AttachmentInventory;
 import dev.pleach.replica.internal.attachment.AttachmentInventory.Reference;
-import dev.pleach.replica.internal.hosting.HostingMessage.Type;
+import dev.pleach.replica.internal.hosting.HostingMessage.MessageType;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -21,12 +21,12 @@ public final class HostComparison {
   private final boolean mayRelease;
 
   /** All referenced ids, in the form in which a host with all attachments lists them. */
-  private final SortedMap<String, Boolean> referenced = new TreeMap<>();
+  private final NavigableMap<String, Boolean> referenced = new TreeMap<>();
 
   /** The current references to attachments of which this device has chunks. */
-  private final SortedMap<String, Reference> available = new TreeMap<>();
+  private final NavigableMap<String, Reference> available = new TreeMap<>();
 
-  private final SortedMap<String, Reference> missing = new TreeMap<>();
+  private final NavigableMap<String, Reference> missing = new TreeMap<>();
   private final List<Digest> unreferenced = new ArrayList<>();
 
   public HostComparison(
@@ -64,7 +64,7 @@ public final class HostComparison {
   }
 
   /** Completes with {@code DONE}, or with the response that has ended the comparison. */
-  public CompletableFuture<Type> run() {
+  public CompletableFuture<MessageType> run() {
     return compare("");
   }
 
@@ -72,36 +72,36 @@ public final class HostComparison {
     return mayRelease && unreferenced.size() < HostingMessage.ITEMS_MAX;
   }
 
-  private CompletableFuture<Type> compare(String prefix) {
+  private CompletableFuture<MessageType> compare(String prefix) {
     if (!wantsUnreferenced() && IdRanges.withPrefix(available, prefix).isEmpty()) {
-      return CompletableFuture.completedFuture(Type.DONE);
+      return CompletableFuture.completedFuture(MessageType.DONE);
     }
     return host.apply(HostingMessage.list(prefix))
         .thenCompose(
             response -> {
-              if (response.type() == Type.RANGES
+              if (response.type() == MessageType.RANGES
                   && response.hashes().size() == IdRanges.FAN_OUT
                   && prefix.length() < IdRanges.PREFIX_MAX) {
                 return compareSubranges(prefix, response.hashes());
               }
-              if (response.type() == Type.IDS) {
+              if (response.type() == MessageType.IDS) {
                 compareIds(prefix, response);
-                return CompletableFuture.completedFuture(Type.DONE);
+                return CompletableFuture.completedFuture(MessageType.DONE);
               }
               return CompletableFuture.completedFuture(
-                  response.type() == Type.RETRY ? Type.RETRY : Type.FAILED);
+                  response.type() == MessageType.RETRY ? MessageType.RETRY : MessageType.FAILED);
             });
   }
 
-  private CompletableFuture<Type> compareSubranges(String prefix, List<Digest> hashes) {
-    CompletableFuture<Type> all = CompletableFuture.completedFuture(Type.DONE);
+  private CompletableFuture<MessageType> compareSubranges(String prefix, List<Digest> hashes) {
+    CompletableFuture<MessageType> all = CompletableFuture.completedFuture(MessageType.DONE);
     for (int i = 0; i < IdRanges.FAN_OUT; i++) {
       String subrange = IdRanges.subrange(prefix, i);
       if (!IdRanges.hash(IdRanges.withPrefix(referenced, subrange)).equals(hashes.get(i))) {
         all =
             all.thenCompose(
                 previous ->
-                    previous == Type.DONE
+                    previous == MessageType.DONE
                         ? compare(subrange)
                         : CompletableFuture.completedFuture(previous));
       }

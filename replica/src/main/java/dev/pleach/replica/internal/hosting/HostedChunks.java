@@ -19,8 +19,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -131,8 +131,8 @@ public final class HostedChunks {
   }
 
   /** Returns the ids with a hexadecimal prefix, each with true if the attachment is complete. */
-  SortedMap<String, Boolean> list(ScopeId log, String prefix) {
-    SortedMap<String, Boolean> found = new TreeMap<>();
+  NavigableMap<String, Boolean> list(ScopeId log, String prefix) {
+    NavigableMap<String, Boolean> found = new TreeMap<>();
     byte[] wholeBytes = Hex.parse(prefix.substring(0, prefix.length() / 2 * 2));
     store
         .indexes()

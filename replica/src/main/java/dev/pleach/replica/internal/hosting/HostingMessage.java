@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  *
  * @param amount a number whose meaning depends on the type
  */
-public record HostingMessage(Type type, long amount, List<Digest> hashes) {
+public record HostingMessage(MessageType type, long amount, List<Digest> hashes) {
   /** The maximum number of attachments or chunks that one message lists. */
   public static final int ITEMS_MAX = 28;
 
@@ -22,7 +22,7 @@ public record HostingMessage(Type type, long amount, List<Digest> hashes) {
   private static final int HEADER_BYTES = 2 * Long.BYTES + HASH_BYTES + 1;
 
   /** The order of the constants is a part of the protocol. */
-  public enum Type {
+  public enum MessageType {
     LIST,
     STORE,
     PREPARE_RELEASE,
@@ -62,9 +62,10 @@ public record HostingMessage(Type type, long amount, List<Digest> hashes) {
       while (in.remaining() >= HASH_BYTES) {
         hashes.add(Digest.of(readHash(in)));
       }
-      return type < Type.values().length
+      return type < MessageType.values().length
           ? Optional.of(
-              new Envelope(number, log, new HostingMessage(Type.values()[type], amount, hashes)))
+              new Envelope(
+                  number, log, new HostingMessage(MessageType.values()[type], amount, hashes)))
           : Optional.empty();
     }
 
@@ -75,12 +76,13 @@ public record HostingMessage(Type type, long amount, List<Digest> hashes) {
     }
   }
 
-  static HostingMessage of(Type type) {
+  static HostingMessage of(MessageType type) {
     return new HostingMessage(type, 0, List.of());
   }
 
   /** Returns a request whose first hash is the subject. */
-  public static HostingMessage request(Type type, long amount, Digest subject, List<Digest> items) {
+  public static HostingMessage request(
+      MessageType type, long amount, Digest subject, List<Digest> items) {
     return new HostingMessage(
         type, amount, Stream.concat(Stream.of(subject), items.stream()).toList());
   }
@@ -91,7 +93,8 @@ public record HostingMessage(Type type, long amount, List<Digest> hashes) {
     while (padded.length() < 2 * HASH_BYTES) {
       padded.append('0');
     }
-    return request(Type.LIST, prefix.length(), Digest.of(Hex.parse(padded.toString())), List.of());
+    return request(
+        MessageType.LIST, prefix.length(), Digest.of(Hex.parse(padded.toString())), List.of());
   }
 
   Digest subject() {

@@ -51,7 +51,7 @@ public final class HostingRequests implements ReplicaEvents.Listener {
 
   private void sendWithRetry(Pending one, Duration delay) {
     if (!links.isLinked(one.host)) {
-      complete(one, HostingMessage.of(HostingMessage.Type.RETRY));
+      complete(one, HostingMessage.of(HostingMessage.MessageType.RETRY));
     } else if (!one.result.isDone()) {
       links.notices().send(one.host, PeerNotices.Kind.HOSTING_REQUEST, one.request.encode());
       var unused =
@@ -79,6 +79,6 @@ public final class HostingRequests implements ReplicaEvents.Listener {
   public void peerDisconnected(PeerId peer) {
     List.copyOf(pending.values()).stream()
         .filter(one -> one.host.equals(peer))
-        .forEach(one -> complete(one, HostingMessage.of(HostingMessage.Type.RETRY)));
+        .forEach(one -> complete(one, HostingMessage.of(HostingMessage.MessageType.RETRY)));
   }
 }

@@ -2,7 +2,9 @@ package dev.pleach.replica.internal.hosting;
 
 import dev.pleach.dag.Digest;
 import java.nio.charset.StandardCharsets;
-import java.util.SortedMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
  * Divides the hexadecimal ids of attachments into ranges, so that a member and a host transfer only
@@ -17,8 +19,14 @@ public final class IdRanges {
 
   private IdRanges() {}
 
-  public static <V> SortedMap<String, V> withPrefix(SortedMap<String, V> ids, String prefix) {
-    return ids.subMap(prefix, prefix + "g");
+  public static <V> NavigableMap<String, V> withPrefix(NavigableMap<String, V> ids, String prefix) {
+    NavigableMap<String, V> range = new TreeMap<>();
+    for (Map.Entry<String, V> entry = ids.ceilingEntry(prefix);
+        entry != null && entry.getKey().startsWith(prefix);
+        entry = ids.higherEntry(entry.getKey())) {
+      range.put(entry.getKey(), entry.getValue());
+    }
+    return range;
   }
 
   public static String subrange(String prefix, int index) {
@@ -26,7 +34,7 @@ public final class IdRanges {
   }
 
   /** Returns the hash of ids, each with true if the attachment is complete. */
-  public static Digest hash(SortedMap<String, Boolean> ids) {
+  public static Digest hash(NavigableMap<String, Boolean> ids) {
     StringBuilder text = new StringBuilder();
     ids.forEach((id, isComplete) -> text.append(id).append(isComplete ? '+' : '-'));
     return Digest.sha256(text.toString().getBytes(StandardCharsets.US_ASCII));

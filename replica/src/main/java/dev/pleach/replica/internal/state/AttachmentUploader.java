@@ -135,7 +135,7 @@ public final class AttachmentUploader implements ReplicaEvents.Listener {
     if (key.filter(this::mayUpload).isEmpty()) {
       return CompletableFuture.completedFuture(UploadOutcome.STORED);
     }
-    Target target = targets.computeIfAbsent(key.get(), Target::new);
+    Target target = targets.computeIfAbsent(key.orElseThrow(), Target::new);
     CompletableFuture<UploadOutcome> result = target.next.thenApply(outcome -> outcome);
     target.retryDelay = DELAY;
     start(target);

@@ -11,7 +11,7 @@ import dev.pleach.replica.internal.attachment.AttachmentInventory.Reference;
 import dev.pleach.replica.internal.hosting.AttachmentReleaser;
 import dev.pleach.replica.internal.hosting.HostComparison;
 import dev.pleach.replica.internal.hosting.HostingMessage;
-import dev.pleach.replica.internal.hosting.HostingMessage.Type;
+import dev.pleach.replica.internal.hosting.HostingMessage.MessageType;
 import dev.pleach.replica.internal.hosting.HostingRequests;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scheduling.JobRunner;
@@ -112,7 +112,7 @@ final class UploadRound {
         .run()
         .thenCompose(
             result -> {
-              if (result != Type.DONE) {
+              if (result != MessageType.DONE) {
                 report(toOutcome(result));
                 return done();
               }
@@ -203,14 +203,14 @@ final class UploadRound {
       }
       return done();
     }
-    return send(HostingMessage.request(Type.STORE, bytes, id, page))
+    return send(HostingMessage.request(MessageType.STORE, bytes, id, page))
         .thenCompose(
             response -> {
-              if (response.type() == Type.DONE) {
+              if (response.type() == MessageType.DONE) {
                 return sendChunks(
                     reference, bytes, Optional.of(page.get(page.size() - 1)), response.amount());
               }
-              if (response.type() == Type.NO_SPACE) {
+              if (response.type() == MessageType.NO_SPACE) {
                 smallestRefusedBytes = bytes;
               }
               report(toOutcome(response.type()));
@@ -218,7 +218,7 @@ final class UploadRound {
             });
   }
 
-  private static UploadOutcome toOutcome(Type refusal) {
+  private static UploadOutcome toOutcome(MessageType refusal) {
     return switch (refusal) {
       case RETRY -> UploadOutcome.INTERRUPTED;
       case NO_SPACE -> UploadOutcome.NO_SPACE;
