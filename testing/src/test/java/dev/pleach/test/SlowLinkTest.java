@@ -305,4 +305,22 @@ class SlowLinkTest {
           assertThat((double) network.bytesSent() - before).isLessThan(TRAFFIC_MAX * 1.5 * BYTES);
         });
   }
+
+  @Test
+  void exchange_opensDirectlyAfterAPush_doesNotRequestThePushedBlocks() {
+    TestNetwork.run(
+        1,
+        network -> {
+          Pair pair = new Pair(network, 100, 100);
+          network.limitBandwidth(Long.MAX_VALUE);
+          long before = network.bytesSent();
+          network.pauseConnections(PAUSE); // All frames then arrive together.
+          pair.there.updateOne(Filter.all(), Update.set("pushed", pair.bytes(60_000)));
+          pair.there.updateOne(Filter.all(), Update.set("tooLongToPush", pair.bytes(70_000)));
+
+          network.assertConverged();
+
+          assertThat((double) network.bytesSent() - before).isLessThan(TRAFFIC_MAX * 130_000);
+        });
+  }
 }

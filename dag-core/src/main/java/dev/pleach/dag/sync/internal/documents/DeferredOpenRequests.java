@@ -10,7 +10,8 @@ import java.util.Optional;
 
 /**
  * Queues the peer's DOC_OPEN requests, the latest for each document, until the memory use for the
- * peer drops. The credit for a queued request is withheld, which keeps the queue small.
+ * peer drops and the received blocks of the document are stored. The credit for a queued request is
+ * withheld, which keeps the queue small.
  */
 public final class DeferredOpenRequests {
   /**
@@ -49,8 +50,9 @@ public final class DeferredOpenRequests {
     return removed;
   }
 
-  boolean isEmpty() {
-    return waiting.isEmpty();
+  /** Returns the document of the oldest request, or empty if no request is queued. */
+  Optional<DocumentId> oldestDocument() {
+    return waiting.isEmpty() ? Optional.empty() : Optional.of(waiting.keySet().iterator().next());
   }
 
   /** Removes and returns the oldest request that has not expired. */

@@ -265,11 +265,16 @@ public final class DocumentExchangeManager {
     }
     if (open != null) {
       step(open, () -> open.exchange.onMessage(message, context.now()), Optional.of(charge));
-    } else if (!isOverBudget()) {
+    } else if (!isOverBudget() && !awaitsStore(message.document())) {
       answer(scope.get(), message, charge);
     } else if (!deferredOpens.add(message, charge, context.now())) {
       context.resetExchange(message.xid(), ErrorCode.BUSY);
     }
+  }
+
+  /** Returns true if an answer would request blocks of a large transfer that are being stored. */
+  private boolean awaitsStore(DocumentId document) {
+    return context.link().isTransferring(context.now()) && deliveries.contains(document);
   }
 
   private void answer(SharedScope scope, Message.DocOpen message, CreditCharge charge) {
@@ -278,9 +283,11 @@ public final class DocumentExchangeManager {
     step(opened, () -> opened.exchange.onMessage(message, context.now()), Optional.of(charge));
   }
 
-  /** Answers the DOC_OPEN requests that were deferred until the peer's memory use dropped. */
+  /** Answers the DOC_OPEN requests that no longer have to wait for memory or for the store. */
   private void answerDeferred() {
-    while (!deferredOpens.isEmpty() && byDocument.size() < OPEN_MAX && !isOverBudget()) {
+    while (deferredOpens.oldestDocument().filter(document -> !awaitsStore(document)).isPresent()
+        && byDocument.size() < OPEN_MAX
+        && !isOverBudget()) {
       deferredOpens.next(context.now()).ifPresent(this::answer);
     }
   }

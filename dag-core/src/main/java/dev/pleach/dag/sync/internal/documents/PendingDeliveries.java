@@ -109,4 +109,9 @@ final class PendingDeliveries {
   boolean isEmpty() {
     return pending.isEmpty();
   }
+
+  /** Returns true if blocks of a document are being stored. */
+  boolean contains(DocumentId document) {
+    return pending.values().stream().anyMatch(delivery -> delivery.document().equals(document));
+  }
 }
