@@ -255,6 +255,10 @@ public final class DocumentExchangeManager {
       context.resetExchange(message.xid(), ErrorCode.NO_DOC);
       return;
     }
+    boolean isNewRequest = !isLocalXid && (open == null || open.exchange.isOpening());
+    if (isNewRequest && pusher.precedesLargePack(message)) {
+      return; // The peer reopens the exchange with its new heads.
+    }
     if (open == null && byDocument.size() >= OPEN_MAX) {
       context.resetExchange(message.xid(), ErrorCode.BUSY);
       return;

@@ -10,6 +10,7 @@ import dev.pleach.dag.sync.internal.pack.Chains;
 import dev.pleach.dag.sync.internal.pack.PackBody;
 import dev.pleach.dag.sync.internal.pack.PackBuilder;
 import dev.pleach.dag.sync.internal.pack.SendPlan;
+import dev.pleach.dag.sync.internal.session.BoundedFifoMap;
 import dev.pleach.dag.sync.internal.session.BulkSource;
 import dev.pleach.dag.sync.internal.session.ExchangeCredit;
 import dev.pleach.dag.sync.internal.session.SessionContext;
@@ -17,6 +18,7 @@ import dev.pleach.dag.sync.internal.session.SharedScope;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -36,6 +38,9 @@ final class DocumentPusher implements BulkSource {
    */
   private static final int COLLISIONS_MAX = 16;
 
+  private static final int LARGE_PACK_BYTES = 16_384;
+  private static final int LARGE_PACKS_MAX = 64;
+
   /** An additional document with the same id prefix as a queue entry. */
   private record Collision(PushQueue.Entry entry, DocumentId document) {}
 
@@ -47,6 +52,9 @@ final class DocumentPusher implements BulkSource {
   private final Consumer<DocumentId> open;
   private final PushQueue queue = new PushQueue();
   private final Deque<Collision> collisions = new ArrayDeque<>();
+
+  /** The block count of each document whose newer blocks were recently sent in a large pack. */
+  private final Map<DocumentId, Long> countsAfterLargePack = new BoundedFifoMap<>(LARGE_PACKS_MAX);
 
   /**
    * Creates a pusher with an empty queue.
@@ -90,6 +98,17 @@ final class DocumentPusher implements BulkSource {
         && queue.add(new PushQueue.Kind(scope, key), document.prefix64(), state8)) {
       scope.beginWork();
     }
+  }
+
+  /**
+   * Returns true, once for each large pack, if the peer has sent a DOC_OPEN before the pack
+   * arrived. An answer would send the blocks of the pack again.
+   */
+  boolean precedesLargePack(Message.DocOpen message) {
+    Long count = countsAfterLargePack.remove(message.document());
+    return count != null
+        && message.blocks() < count
+        && context.link().isTransferring(context.now());
   }
 
   int size() {
@@ -181,6 +200,9 @@ final class DocumentPusher implements BulkSource {
     }
     withheld.recordPeerHasStubs(scope, view.id());
     pushes.markKnownToPeer(view.id());
+    if (body.body().length >= LARGE_PACK_BYTES) {
+      countsAfterLargePack.put(view.id(), view.blockCount());
+    }
     return Optional.of(pack(view, Optional.empty(), body));
   }
 
