@@ -240,7 +240,7 @@ public final class DocumentState {
   }
 
   /**
-   * Returns the number of containers that this instance has created or restored, for estimating its
+   * Returns the number of containers that this state has created or restored, for estimating its
    * memory. Each field and list element has a container.
    *
    * @hidden

@@ -1,10 +1,12 @@
 package dev.pleach.replica;
 
+import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.history.BlockColumns;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
@@ -13,10 +15,12 @@ import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LogicalStore;
 import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.replica.internal.store.UnpackedBlocks;
+import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Identifies the blocks that a store contains only because they authenticate earlier blocks. The
@@ -77,5 +81,33 @@ public final class StoredMarks {
   /** Returns the stub that an index row stores, or empty for any other row. */
   public static Optional<SignedBlock> stub(IndexRow row) {
     return stubCid(row).flatMap(cid -> row.value().map(value -> UnpackedBlocks.decode(cid, value)));
+  }
+
+  /** Returns the number of blocks in the packs that a batch writes. */
+  public static long packedBlocks(Batch batch) {
+    // The key of each part of a pack starts with the document and the position of the pack.
+    int idBytes = 32;
+    int prefixBytes = idBytes + Long.BYTES;
+    Map<byte[], ByteArrayOutputStream> packs = new TreeMap<>(Backports::compareUnsigned);
+    for (IndexRow row : batch.indexRows()) {
+      if (row.index().equals(StoreSchema.Tables.PACKS) && row.key().length >= prefixBytes) {
+        row.value()
+            .ifPresent(
+                part ->
+                    packs
+                        .computeIfAbsent(
+                            Arrays.copyOf(row.key(), prefixBytes),
+                            key -> new ByteArrayOutputStream())
+                        .write(part, 0, part.length));
+      }
+    }
+    return packs.entrySet().stream()
+        .mapToLong(
+            pack ->
+                BlockColumns.read(
+                        DocumentId.of(Arrays.copyOf(pack.getKey(), idBytes)),
+                        pack.getValue().toByteArray())
+                    .size())
+        .sum();
   }
 }

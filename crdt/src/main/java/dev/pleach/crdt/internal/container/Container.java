@@ -56,7 +56,6 @@ public abstract class Container {
     type = original.type;
     this.causality = causality;
     makes = original.makes.copy();
-    causality.onContainerCreated();
     node = original.node;
     greatest = original.greatest;
     clearedBy = original.clearedBy;

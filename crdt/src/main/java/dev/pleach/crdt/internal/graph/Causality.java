@@ -84,6 +84,7 @@ public final class Causality {
     copy.incarnations = incarnations == null ? null : incarnations.copy();
     copy.purges.copyFrom(purges);
     copy.firstNumbers.putAll(firstNumbers);
+    copy.containersCreated = containersCreated;
     return copy;
   }
 

@@ -39,21 +39,17 @@ class OutOfMemoryWatchdogTest {
 
   @Tag("long")
   @Test
-  void sort_largerThanHeap_exitsWithOneLineAndLosesNoData() throws IOException {
+  void sort_largerThanHeap_isRefusedAndLosesNoData() throws IOException {
     Path data = folder.resolve("data");
     Path log = folder.resolve("node.log");
     List<String> stored = new ArrayList<>();
     try (NodeProcess node =
         NodeProcess.start(List.of("-Xmx48m", "-XX:+UseSerialGC"), data, log, List.of("--no-p2p"))) {
       fill(node, stored);
-      assertThatThrownBy(() -> sort(node)).isInstanceOf(RuntimeException.class);
-      assertThat(node.stop()).contains(Failures.OUT_OF_MEMORY);
+      assertThatThrownBy(() -> sort(node)).hasMessageContaining("memory budget");
+      assertThat(node.stop()).contains(0);
     }
-    assertThat(Files.readAllLines(log))
-        .filteredOn(line -> !line.contains("the node is up"))
-        .singleElement()
-        .asString()
-        .matches(MESSAGE_PATTERN);
+    assertThat(Files.readAllLines(log)).noneMatch(line -> line.matches(MESSAGE_PATTERN));
     try (NodeProcess node = NodeProcess.start(data, log, List.of("--no-p2p"))) {
       List<String> found = new ArrayList<>();
       node.client().stream(

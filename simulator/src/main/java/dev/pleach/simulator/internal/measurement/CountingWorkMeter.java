@@ -60,6 +60,7 @@ public final class CountingWorkMeter implements FloodCase.WorkMeter {
           COMMIT_NANOS
               + BLOCK_WRITE_NANOS
                   * Math.max(batch.blocks().size(), StoredMarks.changedDocuments(batch));
+      totalNanos += BLOCK_WRITE_NANOS * StoredMarks.packedBlocks(batch);
       return store.commit(batch);
     }
 

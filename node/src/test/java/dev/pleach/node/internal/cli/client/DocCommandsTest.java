@@ -274,7 +274,9 @@ class DocCommandsTest {
     assertThat(created.values()).hasToString("[{\"paths\":[\"n\",\"at.x\"],\"ready\":true}]");
     assertThat(client("index", "list", plants).values()).isEqualTo(created.values());
     assertThat(values("find", "{\"n\": 2}", "--explain"))
-        .hasToString("[{\"plan\":\"reads part of the index on n, at.x, then sorts\"}]");
+        .hasToString(
+            "[{\"plan\":\"reads part of the index on n, at.x, then sorts\","
+                + "\"keysExamined\":2,\"documentsExamined\":2}]");
     assertThat(ids(values("find", "{\"n\": 2}"))).containsExactly("hedge", "lawn");
     assertThat(client("index", "drop", plants, "n,at.x").exitCode()).isZero();
     CommandRun again = client("index", "drop", plants, "n,at.x");
