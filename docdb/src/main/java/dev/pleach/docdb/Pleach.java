@@ -203,9 +203,9 @@ public final class Pleach implements AutoCloseable {
    * {@code keys}. The node connects to peers over libp2p, and discovers peers on the local network.
    * This method requires the artifact {@code dev.pleach:pleach}.
    *
-   * <p>By default, the node listens on all IPv4 interfaces, and uses the same port at every start
-   * if that port is free. The system property {@code pleach.listen} specifies other listen
-   * addresses. A peer receives the data of a database only if the peer knows that database.
+   * <p>By default, the node listens on all interfaces, and uses the same port at every start if
+   * that port is free. The system property {@code pleach.listen} specifies other listen addresses.
+   * A peer receives the data of a database only if the peer knows that database.
    *
    * @param folder a folder that only this device uses; the folder must not be synced between
    *     devices by another tool

@@ -77,9 +77,9 @@ public final class DeviceStarter implements Starter {
 
   /**
    * Returns the comma-separated addresses in the system property {@code pleach.listen}, or
-   * otherwise an address on all IPv4 interfaces. The port is derived from the key, so that existing
-   * invite links still work after a restart. If another program is using that port, any free port
-   * is used.
+   * otherwise addresses on all IPv4 and IPv6 interfaces. The port is derived from the key, so that
+   * existing invite links still work after a restart. If another program is using that port, any
+   * free port is used.
    */
   @Override
   public List<PeerAddress> listen(SigningKey peerKey) {
@@ -91,7 +91,9 @@ public final class DeviceStarter implements Starter {
           .map(PeerAddress::new)
           .collect(Collectors.toList());
     }
-    return List.of(new PeerAddress("/ip4/0.0.0.0/tcp/" + portIfFree(port(peerKey))));
+    int port = portIfFree(port(peerKey));
+    return List.of(
+        new PeerAddress("/ip4/0.0.0.0/tcp/" + port), new PeerAddress("/ip6/::/tcp/" + port));
   }
 
   static int port(SigningKey peerKey) {
