@@ -5,6 +5,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.replica.NotAllowedException;
 import dev.pleach.simulator.SeededRandom;
 import java.util.HashSet;
 import java.util.Optional;
@@ -41,12 +42,16 @@ final class RemovalActions {
         .filter(one -> one.location().equals(location) && one.scope().equals(current.scope()))
         .forEach(documents::add);
     int earlier = run.recorder.blocksSince(0).size();
+    boolean isRefused = false;
     boolean isAcknowledged = false;
     try {
       collection.orElseThrow().eraseById(location.id());
       isAcknowledged = true;
+    } catch (NotAllowedException e) {
+      isRefused = true; // Any new blocks come from other devices.
+      throw e;
     } finally {
-      if (isAcknowledged || !run.recorder.blocksSince(earlier).isEmpty()) {
+      if (isAcknowledged || (!isRefused && !run.recorder.blocksSince(earlier).isEmpty())) {
         run.model.erasures.add(new Model.Erasure(peer.name(), documents, isAcknowledged));
         run.sequential.erase(location);
       }

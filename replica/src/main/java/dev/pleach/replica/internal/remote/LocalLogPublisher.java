@@ -12,6 +12,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.NameSystem;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.StorageException;
+import dev.pleach.port.StoreException;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.internal.remote.LogWriter.AppendResult;
@@ -494,12 +495,21 @@ final class LocalLogPublisher {
                 : Optional.of(Digest.sha256(last.record())),
             position.orElse(last.position()),
             replaced);
-    engineCalls.run(
-        () -> {
-          List<IndexRow> rows = new ArrayList<>(List.of(syncState.put(next)));
-          stored.forEach((document, ranges) -> rows.add(syncState.put(document, ranges)));
-          syncState.write(rows);
-        });
+    try {
+      engineCalls.run(
+          () -> {
+            List<IndexRow> rows = new ArrayList<>(List.of(syncState.put(next)));
+            stored.forEach((document, ranges) -> rows.add(syncState.put(document, ranges)));
+            syncState.write(rows);
+          });
+    } catch (StoreException e) {
+      // The store may have the rows, which mark blocks as uploaded. Only the stored record lists
+      // these blocks, so the next sync must load the record as after a restart.
+      own = Optional.empty();
+      isPageLoaded = false;
+      isChecked = false;
+      throw e;
+    }
     own = Optional.of(next);
     page = written.page();
     Optional<String> version = put(last.version());
