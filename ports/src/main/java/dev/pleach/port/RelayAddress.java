@@ -57,6 +57,7 @@ public record RelayAddress(PeerAddress address, Optional<String> token) {
     if (!TOKEN.matcher(token).matches()) {
       throw new IllegalArgumentException(
           "a relay token has 20 to 64 letters, digits, hyphens or underscores;"
+              + " copy the server's value exactly; for a new relay,"
               + " 'openssl rand -hex 16' generates a token");
     }
   }

@@ -234,7 +234,9 @@ public final class DatabaseHost {
   private CompletionStage<byte[]> acceptDatabase(
       Optional<String> name, Invite invite, boolean hasData) {
     if (name.isEmpty()) {
-      return refusal("it does not know the token; ask its operator for one");
+      return refusal(
+          "it does not know the token; check that the token was copied exactly,"
+              + " or ask its operator for one");
     }
     if (name.get().getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX) {
       return refusal("the user's name has more than " + NAME_BYTES_MAX + " bytes");
