@@ -60,7 +60,10 @@ public final class CountingWorkMeter implements FloodCase.WorkMeter {
           COMMIT_NANOS
               + BLOCK_WRITE_NANOS
                   * Math.max(batch.blocks().size(), StoredMarks.changedDocuments(batch));
-      totalNanos += BLOCK_WRITE_NANOS * StoredMarks.packedBlocks(batch);
+      // A block is counted when it is first stored. Packing stored blocks changes no document.
+      if (StoredMarks.changedDocuments(batch) > 0) {
+        totalNanos += BLOCK_WRITE_NANOS * StoredMarks.packedBlocks(batch);
+      }
       return store.commit(batch);
     }
 
