@@ -180,7 +180,7 @@ class HostedAttachmentsTest {
   }
 
   @Test
-  void removedAdminAndStranger_canNeitherDownloadNorFree() throws IOException {
+  void removedAdminAndNonMember_canNeitherDownloadNorFree() throws IOException {
     TestDevice bob = team.join("bob", Role.ADMIN, "*");
     TestDevice cat = team.join("cat", Role.READ, "*");
     Attachment photo = attach(ann, "photo", PHOTO_BYTES);
@@ -192,7 +192,7 @@ class HostedAttachmentsTest {
     till(bob).eraseById("photo");
 
     assertThat(canDownload(bob, photo)).isFalse();
-    assertThat(canDownload(network.device("stranger"), photo)).isFalse();
+    assertThat(canDownload(network.device("nonmember"), photo)).isFalse();
     assertThat(canDownload(cat, photo)).isTrue();
   }
 
