@@ -838,6 +838,42 @@ public final class Collection {
   }
 
   /**
+   * Returns the next entries of the change feed, or an empty list if there are none. A reader that
+   * applies the entries in order has the same documents as this device. Store the position of the
+   * last entry in the transaction that applies the entries; each entry then takes effect exactly
+   * once, across crashes of both sides. See docs/how-to/change-feed.md.
+   *
+   * <p>An entry has the latest state of a document, so several writes may give one entry. The list
+   * is shorter than the limit if the documents are large. The feed contains only committed changes,
+   * also inside a transaction.
+   *
+   * <p>After the first call, this device keeps the {@code _id} of an erased document of this
+   * collection for seven days, or until {@link Pleach#compact}.
+   *
+   * @param position {@link FeedEntry#START}, or the position of an entry. If the feed cannot
+   *     continue there, the first entry is a {@link FeedEntry.Kind#RESET}
+   * @param limit the maximum number of entries, from 1 to {@link FeedEntry#LIMIT_MAX}
+   * @throws IllegalArgumentException if the position is malformed, or the limit is out of range
+   */
+  public List<FeedEntry> changes(String position, int limit) {
+    return changes(position, limit, Duration.ZERO);
+  }
+
+  /**
+   * Returns entries like {@link #changes(String, int)}, but waits up to a timeout for the first
+   * entry.
+   */
+  public List<FeedEntry> changes(String position, int limit, Duration timeout) {
+    return await(() -> changesAsync(position, limit, timeout));
+  }
+
+  /** Reads the change feed without blocking. See {@link #changes(String, int, Duration)}. */
+  public CompletionStage<List<FeedEntry>> changesAsync(
+      String position, int limit, Duration timeout) {
+    return start(() -> local.changes(position, limit, timeout));
+  }
+
+  /**
    * Exports a document with its complete history, so that another device of this database can
    * {@linkplain #importDocument import} the document. Deleted documents can be exported too. The
    * export contains the references to attachments, but not their content.

@@ -973,12 +973,14 @@ public final class Pleach implements AutoCloseable {
    * automatically after some time.
    *
    * <p>Attachments that were referenced only by the removed documents are deleted too, without the
-   * usual delay of one day.
+   * usual delay of one day. The {@linkplain Collection#changes change feeds} forget the ids of
+   * removed documents.
    *
    * @throws dev.pleach.port.StoreException if the storage medium fails or is full; no data is lost
    *     in that case
    */
   public void compact() {
+    executor.await(replica.feeds()::expireRemovals);
     executor.await(chunkSets::collect);
     options.store().compact();
   }

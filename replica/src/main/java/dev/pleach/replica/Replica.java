@@ -219,6 +219,16 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
+   * Returns the change feeds of collections.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Feeds feeds() {
+    return new Feeds(executor, engine.feedReader(), engine.feedWriter());
+  }
+
+  /**
    * Returns the operations on the sync state.
    *
    * @hidden

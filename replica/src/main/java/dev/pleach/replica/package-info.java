@@ -56,7 +56,7 @@
  *   <li>{@code chunk} stores and transfers chunks, and {@code attachment} garbage-collects them.
  *   <li>{@code scope} presents the joined scopes to sync sessions.
  *   <li>{@code store} maintains the index rows of blocks and tracks corruption.
- *   <li>{@code view} maintains the views.
+ *   <li>{@code view} maintains the views, and {@code feed} the change feeds.
  *   <li>{@code archive} reads and writes archives.
  *   <li>{@code legacy} applies the history generations that earlier releases write.
  *   <li>{@code migration} upgrades stores of earlier formats.

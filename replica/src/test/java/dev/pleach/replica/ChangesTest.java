@@ -75,7 +75,10 @@ class ChangesTest {
     Changes changes = await(replica.changes(scope, position, 100));
     while (!changes.documents().isEmpty()) {
       for (DocumentId document : changes.documents()) {
-        search.put(document, await(replica.read(document)).orElseThrow().toValue().toString());
+        await(replica.read(document)) // An erased document has no state.
+            .ifPresentOrElse(
+                state -> search.put(document, state.toValue().toString()),
+                () -> search.remove(document));
       }
       position = changes.next();
       await(replica.putState(StateRecord.put("search/position", position.bytes())));
@@ -194,5 +197,20 @@ class ChangesTest {
     device.await(device.replica().leave(StandaloneReplica.ID));
     assertThatThrownBy(() -> changes(Position.START, 1))
         .hasCauseInstanceOf(UnknownScopeException.class);
+  }
+
+  @Test
+  void changes_documentIsErased_readerRemovesTheDocument() {
+    Map<DocumentId, String> search = new HashMap<>();
+    List.of("a", "b").forEach(name -> device.set(name, "n", "1"));
+    follow(device.replica(), StandaloneReplica.ID, search);
+    await(
+        device
+            .replica()
+            .erasures()
+            .erase(StandaloneReplica.ID, StandaloneReplica.SCOPE, List.of(Histories.name("a"))));
+    follow(device.replica(), StandaloneReplica.ID, search);
+
+    assertThat(search).containsKey(ids("b").get(0)).doesNotContainKey(ids("a").get(0));
   }
 }

@@ -31,6 +31,7 @@ enum Feature {
   MEMBERS,
   SCHEMAS,
   INDEXES,
+  /** Follows each collection with a watch, a live list and the change feed. */
   LIVE_QUERIES,
   ATTACHMENTS,
   BACKUPS,

@@ -49,6 +49,8 @@ enum Invariant {
   INDEX_EQUALS_SCAN,
   /** A watch and a live list equal their query. */
   LIVE_EQUALS_QUERY,
+  /** A copy that applies the change feed equals the collection. */
+  FEED_EQUALS_QUERY,
   /** Each change event begins at the state where the previous event has ended. */
   EVENT_SEQUENCE,
   /** A device returns the same documents before and after a restart. */

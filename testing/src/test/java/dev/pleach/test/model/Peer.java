@@ -28,6 +28,7 @@ final class Peer {
   /** The live queries of the current process, by collection. */
   final Map<String, LiveQueries> liveQueries = new TreeMap<>();
 
+  final Map<String, FeedCopy> feedCopies = new TreeMap<>();
   final List<Watch> conflictHandlers = new ArrayList<>();
   Optional<UndoManager> undo = Optional.empty();
   Optional<DeviceSnapshot> snapshot = Optional.empty();

@@ -82,6 +82,9 @@ final class QueryChecks {
       }
     }
     LiveQueries.checkAll(peer);
+    if (run.has(Feature.LIVE_QUERIES)) {
+      FeedCopy.checkAll(run, peer);
+    }
     checkStatus(run, peer);
   }
 

@@ -328,6 +328,7 @@ final class Run {
     }
     if (has(Feature.LIVE_QUERIES)) {
       LiveQueries.openMissing(this, peer);
+      FeedCopy.advanceAll(peer);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.FeedEntry;
 import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.access.DirectAccess;
 import dev.pleach.docdb.internal.access.TransactionRunner;
@@ -21,6 +22,7 @@ import dev.pleach.docdb.internal.store.OpenResources;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.watch.CollectionObservers;
+import dev.pleach.docdb.internal.watch.FeedPage;
 import dev.pleach.docdb.internal.write.CollectionWriter;
 import dev.pleach.docdb.internal.write.DocumentLocks;
 import dev.pleach.docdb.internal.write.UpdateRunner;
@@ -30,6 +32,7 @@ import dev.pleach.port.WallClock;
 import dev.pleach.replica.Replica;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -132,6 +135,10 @@ public final class LocalCollection {
 
   public DocumentEraser eraser() {
     return new DocumentEraser(scope, access, indexes, replica, executor);
+  }
+
+  public CompletionStage<List<FeedEntry>> changes(String position, int limit, Duration timeout) {
+    return resources.keepLoadedDuring(FeedPage.read(scope, replica, position, limit, timeout));
   }
 
   public DocumentArchiver archiver() {

@@ -43,6 +43,7 @@ public final class CollectionScope {
   private final PrimaryIndex primaryIndex;
   private volatile @Nullable CollectionView view;
   private volatile boolean closed;
+  private @Nullable Integer readVersion;
 
   public CollectionScope(
       Replica replica,
@@ -169,6 +170,14 @@ public final class CollectionScope {
     return resources
         .openView(id(), view, rules.viewVersion(membership, version), function)
         .thenApply(opened -> new CollectionView(executor, opened));
+  }
+
+  /** Returns a number that changes with the write rule, on which the visible documents depend. */
+  public synchronized int readVersion() {
+    if (readVersion == null) {
+      readVersion = rules.viewVersion(membership, PrimaryIndex.VERSION);
+    }
+    return readVersion;
   }
 
   /** Calls {@link OpenResources#retryOnStoreFailure} for the scope of this collection. */

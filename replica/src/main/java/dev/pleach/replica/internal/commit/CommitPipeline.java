@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.commit;
 
 import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
+import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.internal.scheduling.JobRunner;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Writes the changes to documents: new blocks, removals, releases of transactions and
@@ -62,6 +64,23 @@ public final class CommitPipeline {
     commit.publish();
   }
 
+  /** Writes rows that need no publishing, but that later commits read. */
+  public void commitRows(Supplier<List<IndexRow>> rows) {
+    commit(
+        new PendingCommit() {
+          @Override
+          public Batch toBatch() {
+            return new Batch(List.of(), List.of(), rows.get(), List.of());
+          }
+
+          @Override
+          public void publish() {}
+
+          @Override
+          public void recover() {}
+        });
+  }
+
   /** Returns true while the store may contain a commit that has not been published. */
   public boolean isInDoubt() {
     return !inDoubt.isEmpty();
@@ -72,7 +91,7 @@ public final class CommitPipeline {
    *
    * @throws StoreException if the store accepts no writes yet
    */
-  void recoverInDoubtCommits() {
+  public void recoverInDoubtCommits() {
     if (inDoubt.isEmpty() || isRecovering) { // A listener of a recovered commit may commit.
       return;
     }

@@ -42,23 +42,27 @@ public final class DerivedRows {
   private final TransactionGate gate;
   private final IndexMaintainer indexes;
   private final Function<DocumentId, List<IndexRow>> snapshotDeletions;
+  private final Function<Collection<DocumentName>, List<IndexRow>> feedRemovals;
 
   /**
    * Creates an instance.
    *
    * @param snapshotDeletions returns the deletions of a document's cached snapshot
+   * @param feedRemovals returns the rows that report removed documents in the change feeds
    */
   public DerivedRows(
       DocumentCache documents,
       HistoryReader histories,
       TransactionGate gate,
       IndexMaintainer indexes,
-      Function<DocumentId, List<IndexRow>> snapshotDeletions) {
+      Function<DocumentId, List<IndexRow>> snapshotDeletions,
+      Function<Collection<DocumentName>, List<IndexRow>> feedRemovals) {
     this.documents = documents;
     this.histories = histories;
     this.gate = gate;
     this.indexes = indexes;
     this.snapshotDeletions = snapshotDeletions;
+    this.feedRemovals = feedRemovals;
   }
 
   /** Returns the updates for the new blocks of the documents that {@code isVisible} accepts. */
@@ -130,6 +134,7 @@ public final class DerivedRows {
     List<IndexRow> deletions = new ArrayList<>();
     removed.forEach(name -> deletions.addAll(snapshotDeletions(name.documentId())));
     deletions.addAll(indexes.delete(removed));
+    deletions.addAll(feedRemovals.apply(removed));
     List<PendingDocument> pending = new ArrayList<>();
     visible.stream()
         .filter(name -> indexes.isIndexed(name.scope()))

@@ -45,7 +45,9 @@ public record StandaloneCommitter(
         new TransactionGate(local, scopes, histories, documents, () -> 0, (peer, scope) -> true);
     var pipeline = new CommitPipeline(local.store(), jobs);
     var replica = new StoredReplica(local, scopes, events, () -> 0, pipeline::isInDoubt);
-    var derived = new DerivedRows(documents, histories, gate, new NoIndexes(), id -> List.of());
+    var derived =
+        new DerivedRows(
+            documents, histories, gate, new NoIndexes(), id -> List.of(), names -> List.of());
     var publisher =
         new ChangePublisher(local, histories, documents, pins, gate, new Subscriptions(), events);
     var releaser = new TransactionReleaser(local, gate, pipeline, derived, publisher, jobs);

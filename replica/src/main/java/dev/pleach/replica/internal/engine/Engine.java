@@ -67,6 +67,8 @@ import dev.pleach.replica.internal.erasure.ErasureWriter;
 import dev.pleach.replica.internal.erasure.LocalEditRebaser;
 import dev.pleach.replica.internal.erasure.ScopeRebase;
 import dev.pleach.replica.internal.erasure.UnseenEditFinder;
+import dev.pleach.replica.internal.feed.FeedReader;
+import dev.pleach.replica.internal.feed.FeedWriter;
 import dev.pleach.replica.internal.hosting.AttachmentHost;
 import dev.pleach.replica.internal.hosting.HostedChunks;
 import dev.pleach.replica.internal.ingest.BlockReceiver;
@@ -152,7 +154,9 @@ public final class Engine {
   private final ChunkFetcher fetches;
   private final HostedChunks hostedChunks;
   private final AttachmentHost attachmentHost;
-  private final ChangeFeed changes;
+  private final ChangeLogReader changes;
+  private final FeedWriter feedWriter;
+  private final FeedReader feedReader;
   private final ViewManager views;
   private final HistoryCompactor compactor;
   private final DocumentReader reader;
@@ -192,13 +196,14 @@ public final class Engine {
         new ViewManager(
             local.store(), executor, jobs, scopes, histories, documents, reader::visible);
     roots = new RootHashCalculator(jobs, local, scopes, documents, compactor);
-    changes = new ChangeFeed(scopes, new ChangeLog(store.indexes()), local.hidden());
+    changes = new ChangeLogReader(scopes, new ChangeLog(store.indexes()), local.hidden());
 
     // The commit pipeline.
     pipeline = new CommitPipeline(local.store(), jobs);
     stored = new StoredReplica(local, scopes, events, ports.wallClock(), pipeline::isInDoubt);
-    var derived =
-        new DerivedRows(documents, histories, gate, views, compactor::snapshotCacheDeletes);
+    feedWriter = new FeedWriter(local, pipeline, jobs, ports.wallClock());
+    feedReader = new FeedReader(local, scopes, feedWriter, pipeline, documents, ports.entropy());
+    var derived = newDerivedRows();
     var publisher =
         new ChangePublisher(local, histories, documents, pins, gate, subscriptions, events);
     var reevaluator = new Reevaluator(local, documents, gate, pipeline, derived, publisher);
@@ -232,6 +237,24 @@ public final class Engine {
     addListeners(publisher);
   }
 
+  private DerivedRows newDerivedRows() {
+    return new DerivedRows(
+        documents,
+        histories,
+        gate,
+        views,
+        compactor::snapshotCacheDeletes,
+        feedWriter::recordRemovals);
+  }
+
+  public FeedReader feedReader() {
+    return feedReader;
+  }
+
+  public FeedWriter feedWriter() {
+    return feedWriter;
+  }
+
   private UnconfirmedScopes newUnconfirmedScopes() {
     return new UnconfirmedScopes(
         ports.ticker(), jobs, stored.completeness(), gate, releaser, links);
@@ -252,7 +275,7 @@ public final class Engine {
 
   /** Listeners are notified in this order. */
   private void addListeners(ChangePublisher publisher) {
-    List.of(roots, publisher, releaser, links, partial, quotas, changes, views)
+    List.of(roots, publisher, releaser, links, partial, quotas, changes, views, feedReader)
         .forEach(events::addListener);
     List.of(new ResyncTrigger(executor, links), compactor, members, erasures)
         .forEach(events::addListener);
@@ -645,6 +668,7 @@ public final class Engine {
     pins.resume();
     pins.all().forEach(this::load);
     views.resume();
+    feedWriter.resume();
     compactor.resume();
     releaser.releaseExpired();
     erasures.resume();

@@ -9,6 +9,7 @@ import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.FeedTable;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.ArrayList;
@@ -75,9 +76,10 @@ final class ScopeDiscarder {
 
   void step() {
     ScopeId scope = pending.keySet().iterator().next();
-    List<IndexRow> evicted = local.evictedWrites().deleteFirstPage(scope);
-    if (!evicted.isEmpty()) {
-      local.store().commit(new Batch(List.of(), List.of(), evicted, List.of()));
+    List<IndexRow> deletions = new ArrayList<>(local.evictedWrites().deleteFirstPage(scope));
+    deletions.addAll(new FeedTable(local.store().indexes()).deleteFirstPage(scope));
+    if (!deletions.isEmpty()) {
+      local.store().commit(new Batch(List.of(), List.of(), deletions, List.of()));
       return;
     }
     List<DocumentId> page =

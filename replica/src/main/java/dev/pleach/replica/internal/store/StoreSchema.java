@@ -71,6 +71,12 @@ public final class StoreSchema {
     /** The documents of each scope in the order of their last change. */
     public static final String CHANGE_LOG = "moved";
 
+    /** The change feeds of collections. */
+    public static final String FEED = "feed";
+
+    /** The removals in the change feeds, oldest first. */
+    public static final String FEED_EXPIRY = "feed-expiry";
+
     /** The names of erased and replaced documents. */
     public static final String TOMBSTONES = "erased";
 

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
  * Serves reads of the change log, and completes waiting reads when a scope changes. Must be used
  * only on the engine thread.
  */
-final class ChangeFeed implements ReplicaEvents.Listener {
+final class ChangeLogReader implements ReplicaEvents.Listener {
   private record Reader(Position after, int max, CompletableFuture<Changes> result) {}
 
   private final Scopes scopes;
@@ -30,7 +30,7 @@ final class ChangeFeed implements ReplicaEvents.Listener {
 
   private final HiddenDocuments hidden;
 
-  ChangeFeed(Scopes scopes, ChangeLog changeLog, HiddenDocuments hidden) {
+  ChangeLogReader(Scopes scopes, ChangeLog changeLog, HiddenDocuments hidden) {
     this.hidden = hidden;
     this.scopes = scopes;
     this.changeLog = changeLog;
