@@ -3,9 +3,8 @@ package dev.pleach.browser.engine;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ChangeEvent;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.CollectionRequest;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.Find;
-import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.WatchStart;
 import java.util.List;
 import java.util.Map;
@@ -31,49 +30,28 @@ final class QueryCalls {
         "watch",
         this::watch,
         "aggregate",
-        in ->
-            CallResults.ofDocuments(
-                collections
-                    .apply(in)
-                    .aggregate(in.documents("stages"))
-                    .collation(in.collation())
-                    .stream()),
+        in -> CallResults.ofDocuments(request(in).aggregate().stream()),
         "explain",
-        in -> Value.of(query(in).explain().toString()),
+        in -> Value.of(request(in).find().explain().toString()),
         "count",
-        in -> Value.of(query(in).count()),
+        in -> Value.of(request(in).count()),
         "distinct",
-        in -> Value.of(collections.apply(in).distinct(in.string("path"), in.filter())));
+        in -> Value.of(request(in).distinct()));
   }
 
-  /** Returns the query that the arguments describe. */
-  private Find query(Arguments in) {
-    Find find = collections.apply(in).find(in.filter()).collation(in.collation());
-    find = in.has("sort") ? find.sort(sort(in)) : find;
-    if (in.has("projection")) {
-      find = find.projection(in.document("projection"));
-    }
-    find = in.optionalLong("skip").map(find::skip).orElse(find);
-    return in.optionalLong("limit").map(find::limit).orElse(find);
-  }
-
-  /**
-   * Returns the sort order. The order is passed as a JSON string, because the sequence of its paths
-   * matters.
-   */
-  static Sort sort(Arguments in) {
-    return in.optionalString("sort").map(Sort::parse).orElse(Sort.ascending(Document.ID));
+  private CollectionRequest request(Arguments in) {
+    return new CollectionRequest(collections.apply(in), in);
   }
 
   private Value find(Arguments in) {
-    try (Stream<Document> found = query(in).stream()) {
+    try (Stream<Document> found = request(in).find().stream()) {
       return CallResults.ofDocuments(found);
     }
   }
 
   private Value observe(Arguments in) {
     String name = ObservationRegistry.name(in);
-    observations.begin(name, query(in).watch(new LiveListSender(observations, name)));
+    observations.begin(name, request(in).find().watch(new LiveListSender(observations, name)));
     return CallHandler.noResult();
   }
 

@@ -1,21 +1,20 @@
 package dev.pleach.node.internal.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Aggregation;
-import dev.pleach.docdb.Collation;
+import dev.pleach.docdb.BulkWriteException;
+import dev.pleach.docdb.BulkWriteResult;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.CollectionRequest;
 import dev.pleach.docdb.DeleteResult;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.FeedEntry;
 import dev.pleach.docdb.Find;
 import dev.pleach.docdb.QueryPlan;
 import dev.pleach.docdb.RequestMemory;
-import dev.pleach.docdb.Sort;
-import dev.pleach.docdb.Stage;
-import dev.pleach.docdb.Update;
-import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.docdb.UpdateResult;
 import dev.pleach.files.DocumentFiles;
 import dev.pleach.node.internal.text.Failures;
@@ -23,7 +22,9 @@ import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -32,6 +33,9 @@ import java.util.stream.Stream;
 final class DocumentApi {
   /** A result of this size in the heap is written without building its JSON in memory. */
   private static final long STREAMED_BYTES_MIN = 128 << 10;
+
+  private static final int CHANGES_DEFAULT = 1_000;
+  private static final int AWAIT_MILLIS_MAX = 60_000;
 
   private final Function<JsonNode, Collection> collections;
   private final DocumentFiles files;
@@ -43,24 +47,32 @@ final class DocumentApi {
   }
 
   Map<String, AdminServer.Handler> handlers() {
-    return Map.of(
-        "doc/insert", this::insert,
-        "doc/import", this::importAll,
-        "doc/find", cancellable(this::find),
-        "doc/aggregate", cancellable(this::aggregate),
-        "doc/count", cancellable((in, out) -> out.send(Json.node("count", query(in).count()))),
-        "doc/distinct", cancellable(this::distinct),
-        "doc/update", this::update,
-        "doc/replace", this::replace,
-        "doc/delete", this::delete);
+    return Map.ofEntries(
+        Map.entry("doc/insert", this::insert),
+        Map.entry("doc/import", this::importAll),
+        Map.entry("doc/find", cancellable(this::find)),
+        Map.entry("doc/aggregate", cancellable(this::aggregate)),
+        Map.entry(
+            "doc/count",
+            cancellable((in, out) -> out.send(Json.node("count", request(in).count())))),
+        Map.entry("doc/distinct", cancellable(this::distinct)),
+        Map.entry("doc/update", (in, out) -> out.send(json(request(in).update()))),
+        Map.entry("doc/replace", (in, out) -> out.send(json(request(in).replace()))),
+        Map.entry("doc/delete", this::delete),
+        Map.entry("doc/find-one-and-update", returning(CollectionRequest::findOneAndUpdate)),
+        Map.entry("doc/find-one-and-replace", returning(CollectionRequest::findOneAndReplace)),
+        Map.entry("doc/find-one-and-delete", returning(CollectionRequest::findOneAndDelete)),
+        Map.entry("doc/bulk-write", (in, out) -> out.send(json(request(in).bulkWrite()))),
+        Map.entry("doc/changes", this::changes));
   }
 
   private static AdminServer.Handler cancellable(AdminServer.Handler query) {
     return (in, out) -> out.runQueries(query, in);
   }
 
-  private static Duration maxTime(JsonNode in) {
-    return Duration.ofMillis(in.hasNonNull("maxTimeMS") ? integerArgument(in, "maxTimeMS") : 0);
+  private AdminServer.Handler returning(Function<CollectionRequest, Optional<Document>> write) {
+    return (in, out) ->
+        out.send(Json.node("document", write.apply(request(in)).map(DatabaseApi::json)));
   }
 
   private static void sendResults(Iterable<Value> results, AdminServer.ResponseWriter out)
@@ -75,10 +87,7 @@ final class DocumentApi {
   }
 
   private void distinct(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    List<Value> values =
-        collection(in)
-            .distinct(
-                AdminApi.requiredString(in, "path"), filter(withoutCollation(in)), maxTime(in));
+    List<Value> values = request(in).distinct();
     out.memory().reserve(RequestMemory.heapBytes(Value.of(values), Long.MAX_VALUE));
     sendResults(values, out);
   }
@@ -87,39 +96,8 @@ final class DocumentApi {
     return collections.apply(in);
   }
 
-  static Document document(JsonNode in, String name) {
-    JsonNode value = in.path(name);
-    if (!value.isObject()) {
-      throw new Failures.BadInputException("'" + name + "' is required and must be a JSON object");
-    }
-    return Document.parse(value.toString());
-  }
-
-  private Find query(JsonNode in) {
-    return collection(in).find(filter(in)).collation(collation(in)).maxTime(maxTime(in));
-  }
-
-  /** Rejects an option of MongoDB, because ignoring the option would select other documents. */
-  private static void reject(JsonNode in, String option, String remedy) {
-    if (in.has(option)) {
-      throw new Failures.BadInputException(
-          "this call does not support '" + option + "'; " + remedy);
-    }
-  }
-
-  private static JsonNode withoutCollation(JsonNode in) {
-    reject(in, "collation", "use doc/find with the collation, and then filter by _id");
-    return in;
-  }
-
-  private static Filter filterOfWrite(JsonNode in) {
-    reject(in, "multi", "use 'many'");
-    return Filter.parse(document(withoutCollation(in), "filter"));
-  }
-
-  private static Filter filter(JsonNode in) {
-    reject(in, "query", "use 'filter'");
-    return Filter.parse(in.has("filter") ? document(in, "filter") : Document.EMPTY);
+  private CollectionRequest request(JsonNode in) {
+    return new CollectionRequest(collection(in), new JsonFields(in));
   }
 
   private void insert(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
@@ -130,7 +108,7 @@ final class DocumentApi {
                 IntStream.range(0, given.size())
                     .mapToObj(i -> Document.parse(given.get(i).toString()))
                     .iterator()
-            : List.of(document(in, "document"));
+            : List.of(new JsonFields(in).document("document"));
     // An insert must work offline, so it does not wait for the existing documents to be downloaded.
     InsertEndpoint.insert(collection(((ObjectNode) in).put("partial", true)), documents, out);
   }
@@ -153,25 +131,11 @@ final class DocumentApi {
   }
 
   private void find(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    Find find = query(in);
-    if (in.has("sort")) {
-      find = find.sort(Sort.parse(in.path("sort").toString()));
-    }
-    if (in.has("skip")) {
-      find = find.skip(integerArgument(in, "skip"));
-    }
-    if (in.has("limit")) {
-      find = find.limit(integerArgument(in, "limit"));
-    }
     List<String> fields = AdminApi.stringList(in, "fields");
-    if (in.has("projection")) {
-      if (!fields.isEmpty()) {
-        throw new Failures.BadInputException("use either 'fields' or 'projection', not both");
-      }
-      find = find.projection(document(in, "projection"));
-    } else if (!fields.isEmpty()) {
-      find = projected(find, fields);
+    if (in.hasNonNull("projection") && !fields.isEmpty()) {
+      throw new Failures.BadInputException("use either 'fields' or 'projection', not both");
     }
+    Find find = fields.isEmpty() ? request(in).find() : projected(request(in).find(), fields);
     if (in.path("explain").asBoolean()) {
       out.send(json(find.explain()));
       return;
@@ -182,11 +146,7 @@ final class DocumentApi {
   }
 
   private void aggregate(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    if (!in.path("stages").isArray()) {
-      throw new Failures.BadInputException("'stages' is required and must be a JSON array");
-    }
-    Aggregation plain = collection(in).aggregate(Stage.parseAll(in.path("stages").toString()));
-    Aggregation aggregation = plain.collation(collation(in)).maxTime(maxTime(in));
+    Aggregation aggregation = request(in).aggregate();
     if (in.path("explain").asBoolean()) {
       out.send(json(aggregation.explain()));
       return;
@@ -204,10 +164,6 @@ final class DocumentApi {
         plan.keysExamined(),
         "documentsExamined",
         plan.documentsExamined());
-  }
-
-  static Collation collation(JsonNode in) {
-    return in.has("collation") ? Collation.parse(document(in, "collation")) : Collation.SIMPLE;
   }
 
   /** Applies a projection. A leading minus excludes a field. */
@@ -230,40 +186,64 @@ final class DocumentApi {
     return find.without(excluded);
   }
 
-  private static long integerArgument(JsonNode in, String name) {
-    JsonNode value = in.path(name);
-    if (!value.isIntegralNumber() || !value.canConvertToLong()) {
-      throw new Failures.BadInputException("'" + name + "' must be an integer, got " + value);
-    }
-    return value.longValue();
-  }
-
-  private void update(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    Filter filter = filterOfWrite(in);
-    Update update =
-        in.path("update").isArray()
-            ? Update.pipeline(Stage.parseAll(in.path("update").toString()))
-            : Update.parse(document(in, "update"));
+  private void changes(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    JsonFields fields = new JsonFields(in);
+    String position = fields.has("position") ? fields.string("position") : FeedEntry.START;
+    int limit = integerInRange(fields, "limit", 1, FeedEntry.LIMIT_MAX).orElse(CHANGES_DEFAULT);
+    int millis = integerInRange(fields, "maxAwaitTimeMS", 0, AWAIT_MILLIS_MAX).orElse(0);
     Collection collection = collection(in);
-    boolean isMany = in.path("many").asBoolean();
-    if (isMany && in.path("upsert").asBoolean()) {
-      throw new Failures.BadInputException("'upsert' works with one document, not with 'many'");
+    if (millis > 0) {
+      out.markEndless();
     }
-    out.send(
-        json(
-            isMany
-                ? collection.updateMany(filter, update)
-                : collection.updateOne(filter, update, options(in))));
+    List<FeedEntry> entries = collection.changes(position, limit, Duration.ofMillis(millis));
+    entries.forEach(
+        entry ->
+            entry
+                .document()
+                .ifPresent(
+                    one ->
+                        out.memory()
+                            .reserve(RequestMemory.heapBytes(one.toValue(), Long.MAX_VALUE))));
+    out.sendEach(entries, DocumentApi::json);
   }
 
-  private void replace(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    Filter filter = filterOfWrite(in);
-    Document document = document(in, "document");
-    out.send(json(collection(in).replaceOne(filter, document, options(in))));
+  private static Optional<Integer> integerInRange(
+      JsonFields fields, String name, int min, int max) {
+    Optional<Long> given = fields.optionalLong(name);
+    if (given.isPresent() && (given.get() < min || given.get() > max)) {
+      throw new Failures.BadInputException(
+          "'" + name + "' must be from " + min + " to " + max + ", got " + given.get());
+    }
+    return given.map(Long::intValue);
   }
 
-  private static UpdateOptions options(JsonNode in) {
-    return in.path("upsert").asBoolean() ? UpdateOptions.upsert() : UpdateOptions.defaults();
+  private static ObjectNode json(FeedEntry entry) {
+    ObjectNode json =
+        Json.node(
+            "position", entry.position(), "kind", entry.kind().name().toLowerCase(Locale.ROOT));
+    if (entry.kind() != FeedEntry.Kind.RESET) {
+      json.set(Document.ID, DatabaseApi.json(entry.id()));
+    }
+    entry.document().ifPresent(document -> json.set("document", DatabaseApi.json(document)));
+    return json;
+  }
+
+  private static JsonNode json(BulkWriteResult result) {
+    return DatabaseApi.json(
+        CollectionRequest.toDocument(result)
+            .with("commits", DatabaseApi.toStrings(result.commits())));
+  }
+
+  /** Returns the fields that tell a client which writes of a failed bulk write are in effect. */
+  static ObjectNode json(BulkWriteException failure) {
+    ObjectNode json = Json.node("result", json(failure.result()));
+    ArrayNode errors = json.putArray("writeErrors");
+    failure
+        .failures()
+        .forEach(
+            (index, cause) ->
+                errors.addObject().put("index", index).put("error", cause.getMessage()));
+    return json;
   }
 
   private static ObjectNode json(UpdateResult result) {
@@ -280,10 +260,7 @@ final class DocumentApi {
   }
 
   private void delete(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    Filter filter = filterOfWrite(in);
-    Collection collection = collection(in);
-    DeleteResult result =
-        in.path("many").asBoolean() ? collection.deleteMany(filter) : collection.deleteOne(filter);
+    DeleteResult result = request(in).delete();
     out.send(
         Json.node(
             "deletedCount",

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.docdb.Collation;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.CollectionRequest;
 import dev.pleach.docdb.Index;
 import dev.pleach.docdb.IndexStatus;
 import dev.pleach.node.internal.text.Failures;
@@ -34,11 +35,8 @@ final class IndexApi {
         "index/drop", this::drop);
   }
 
-  private static Index index(JsonNode in) {
-    List<String> paths = AdminApi.stringList(in, "paths");
-    Index index =
-        in.path("text").asBoolean() ? Index.text(paths.toArray(String[]::new)) : Index.of(paths);
-    return index.withCollation(DocumentApi.collation(in));
+  private Index index(JsonNode in) {
+    return new CollectionRequest(collections.apply(in), new JsonFields(in)).index();
   }
 
   /**

@@ -33,7 +33,8 @@ final class SubscriptionApi {
             change(
                 (in, all) ->
                     all.subscribe(
-                        AdminApi.requiredString(in, "name"), DocumentApi.document(in, "filter"))),
+                        AdminApi.requiredString(in, "name"),
+                        new JsonFields(in).document("filter"))),
         "subscription/remove", change(SubscriptionApi::remove),
         "subscription/sync-all", change((in, all) -> all.syncAll()),
         "subscription/cache", change(SubscriptionApi::setCacheSize),
@@ -44,7 +45,8 @@ final class SubscriptionApi {
             (in, out) ->
                 out.send(
                     toJson(
-                        subscriptions(in).query(DocumentApi.document(in, "filter"), timeout(in)))));
+                        subscriptions(in)
+                            .query(new JsonFields(in).document("filter"), timeout(in)))));
   }
 
   private Subscriptions subscriptions(JsonNode in) {
@@ -95,7 +97,7 @@ final class SubscriptionApi {
 
   private static void setPeerFilter(JsonNode in, Subscriptions all) {
     PeerId peer = PeerId.parse(AdminApi.requiredString(in, "peer"));
-    Document filter = DocumentApi.document(in, "filter");
+    Document filter = new JsonFields(in).document("filter");
     if (filter.isEmpty()) {
       all.removePeerFilter(peer);
     } else {

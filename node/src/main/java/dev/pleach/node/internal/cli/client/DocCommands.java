@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
       ErasingCommand.PurgeHistory.class,
       DocAttachCommand.class,
       DocSaveCommand.class,
+      DocChangesCommand.class,
       DocEraseAttachmentCommand.class,
       DocImportCommand.class,
       DocExportCommand.class
