@@ -6,19 +6,26 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.adapter.webrtc.WebRtcTransports;
 import dev.pleach.node.internal.http.AdminClient;
 import dev.pleach.node.internal.process.NodeProcess;
 import dev.pleach.node.internal.text.HostPort;
 import dev.pleach.node.internal.text.Json;
+import java.awt.image.BufferedImage;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -140,7 +147,7 @@ class NodePageTest {
       checkDevices(tab, bob.peerId());
 
       click(tab, "#collections a");
-      tab.awaitValue(text("documents") + ".includes('due: 2026-05-01 08:00:00 UTC')", "true");
+      tab.awaitValue(text("documents") + ".includes('2026-05-01 08:00:00 UTC')", "true");
       tab.awaitValue("getComputedStyle(document.getElementById('after')).opacity < 1", "true");
       checkLayout(tab, "collection");
 
@@ -172,6 +179,112 @@ class NodePageTest {
       assertThatThrownBy(() -> requestInvite(bob.client(), "read"))
           .hasMessageContaining("requires 'admin'");
     }
+  }
+
+  @Test
+  void page_ordersWithPhotos_showsCountColumnsConflictsAndMembers() throws Exception {
+    try (NodeProcess alice = start("alice");
+        NodeProcess bob = start("bob");
+        Chromium browser = Chromium.start(folder);
+        BrowserTab tab = browser.open("http://" + alice.http() + "/")) {
+      createOrders(alice.client());
+      JsonNode invite =
+          alice.client().call("database/invite", Json.node("role", "write", "name", "Bob"));
+      alice.client().call("database/invite", Json.node("role", "read", "name", "<i>Eve</i>"));
+      bob.client().call("database/join", Json.node("address", invite.path("link")));
+      createConflict(alice, bob);
+      awaitRefreshed(tab, "#collections li", "6 documents");
+      checkLayout(tab, "orders-overview");
+
+      click(tab, "#collections a");
+      awaitRefreshed(tab, "#documents .bad", "1 conflict");
+      tab.awaitValue(texts("#documents th"), "_id|title|due|hours|status|<i>note</i>|photos");
+      tab.awaitValue(text("count"), "1 to 6 of 6 documents");
+      tab.awaitValue("document.querySelector('#documents img').naturalWidth", "320");
+      assertThat(tab.evaluateToString(text("documents"))).contains(HTML_INJECTION, "1 more");
+      checkLayout(tab, "orders");
+
+      click(tab, "#documents td:nth-child(2)");
+      tab.awaitValue(texts("#conflicts b"), "status");
+      assertThat(tab.evaluateToString(text("conflicts"))).contains("\"done\"", "<i>late</i>");
+      assertThat(tab.evaluateToString(text("branches"))).doesNotContain("merged");
+      awaitRefreshed(tab, "#attachments", "invalid image");
+      tab.awaitValue(
+          "[...document.querySelectorAll('#attachments img')].map(i => i.naturalWidth).join()",
+          "320");
+      assertThat(tab.evaluateToString(text("attachments"))).contains("image/svg+xml", "text/html");
+      checkLayout(tab, "order");
+      setStatus(alice, "closed");
+      awaitRefreshed(tab, "#text", "closed");
+      tab.awaitValue("document.getElementById('conflicts').checkVisibility()", "false");
+
+      click(tab, "#path span:nth-child(2) a");
+      tab.awaitValue(texts("#members b"), "Alice|Bob|<i>Eve</i>");
+      assertThat(tab.evaluateToString(text("members")))
+          .containsSubsequence("owner", "write", "1 device", "read", "invited until");
+      checkLayout(tab, "members");
+      assertThat(tab.evaluateToString("document.querySelectorAll('i').length")).isEqualTo("0");
+      assertThat(tab.evaluateToString("document.title")).isEqualTo("Pleach node");
+    }
+  }
+
+  private static String texts(String selector) {
+    return "[...document.querySelectorAll('" + selector + "')].map(e => e.textContent).join('|')";
+  }
+
+  /** Inserts nine orders, and deletes the last three. */
+  private static void createOrders(AdminClient client) throws IOException {
+    client.call(
+        "database/create", Json.node("closed", true, "name", "Alice", "databaseName", "service"));
+    client.call("collection/create", Json.node("collection", "orders"));
+    for (int i = 1; i <= 9; i++) {
+      ObjectNode order = Json.node("_id", i, "title", "Repair the boiler in flat " + i);
+      order.put("status", "open").put("hours", i * 1.5);
+      order.set("due", Json.node("$date", "2026-05-0" + i + "T08:00:00Z"));
+      if (i == 1) {
+        order.put("<i>note</i>", HTML_INJECTION).putArray("photos").addAll(uploadPhotos(client));
+      }
+      client.call("doc/insert", Json.node("collection", "orders", "document", order));
+      if (i > 6) {
+        client.call("doc/delete", Json.node("collection", "orders", "filter", Json.node("_id", i)));
+      }
+    }
+  }
+
+  /** Uploads a PNG image, and an SVG image with a script under three media types. */
+  private static List<JsonNode> uploadPhotos(AdminClient client) throws IOException {
+    BufferedImage image = new BufferedImage(320, 200, BufferedImage.TYPE_INT_RGB);
+    for (int i = 0; i < 320 * 200; i++) {
+      image.setRGB(i % 320, i / 320, 0x4090ff - i / 320);
+    }
+    ByteArrayOutputStream png = new ByteArrayOutputStream();
+    ImageIO.write(image, "png", png);
+    List<JsonNode> photos = new ArrayList<>();
+    photos.add(client.putAttachment(new ByteArrayInputStream(png.toByteArray()), 0, "image/png"));
+    byte[] svg =
+        "<svg xmlns='http://www.w3.org/2000/svg' onload='top.document.title=1'/>"
+            .getBytes(StandardCharsets.UTF_8);
+    for (String type : List.of("image/svg+xml", "text/html", "image/png")) {
+      photos.add(client.putAttachment(new ByteArrayInputStream(svg), 0, type));
+    }
+    return photos;
+  }
+
+  private static void createConflict(NodeProcess alice, NodeProcess bob) {
+    await("Bob can write the order").ignoreExceptions().until(() -> setStatus(bob, "begun"));
+    ObjectNode replicator = Json.node("address", bob.address());
+    alice.client().call("p2p/replicator/add", replicator);
+    alice.client().call("p2p/replicator/pause", replicator);
+    setStatus(alice, "done");
+    setStatus(bob, "<i>late</i>");
+    alice.client().call("p2p/replicator/resume", replicator);
+  }
+
+  /** Updates the first order, and returns false if the node lacks the order. */
+  private static boolean setStatus(NodeProcess node, String status) {
+    ObjectNode request = Json.node("collection", "orders", "filter", Json.node("_id", 1));
+    request.set("update", Json.node("$set", Json.node("status", status)));
+    return node.client().call("doc/update", request).path("matchedCount").asInt() == 1;
   }
 
   private static void checkDevices(BrowserTab tab, String bob) throws Exception {
@@ -239,7 +352,7 @@ class NodePageTest {
 
   /** Asserts that the page fits the width of a phone and of a desktop, and saves screenshots. */
   private static void checkLayout(BrowserTab tab, String name) throws Exception {
-    for (int width : new int[] {375, 1100}) {
+    for (int width : new int[] {375, 1280}) {
       tab.sendCommand(
           "Emulation.setDeviceMetricsOverride",
           Json.node("width", width, "height", 760, "deviceScaleFactor", 1, "mobile", false));

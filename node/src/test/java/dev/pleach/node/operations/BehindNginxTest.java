@@ -216,7 +216,7 @@ class BehindNginxTest {
         .containsPattern("\npleach_received_bytes_total [1-9]");
 
     assertThat(curl(site + "/admin")).contains("src=\"node.js\"").endsWith(" 200");
-    assertThat(curl(site + "/admin/node.js")).contains("fetch('v1/'").endsWith(" 200");
+    assertThat(curl(site + "/admin/api.js")).contains("fetch('v1/'").endsWith(" 200");
     assertThat(requestAsPage(TOKEN)).contains(device.peerId()).endsWith(" 200");
     assertThat(requestAsPage("wrong")).endsWith(" 401");
   }

@@ -13,6 +13,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Conflict;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
@@ -25,9 +26,13 @@ import dev.pleach.node.internal.runtime.RequestDatabases;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.internal.text.MemberFormatter;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.Replica;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -50,7 +55,8 @@ final class PageApi {
    */
   private static final int GROUPS_MAX = 200;
 
-  private static final int PREVIEW_CHARS_MAX = 300;
+  private static final Duration COUNT_TIME_LIMIT = Duration.ofMillis(500);
+  private static final int ATTACHMENTS_MAX = 50;
   private static final int KEY_CHARS = 16;
 
   /** The status omits WebRTC addresses, because a room name gives access to the room. */
@@ -72,6 +78,10 @@ final class PageApi {
         (in, out) -> out.send(status()),
         AdminServer.PAGE + "devices",
         this::devices,
+        AdminServer.PAGE + "members",
+        this::members,
+        AdminServer.PAGE + "image",
+        this::image,
         AdminServer.PAGE + "documents",
         this::documents,
         AdminServer.PAGE + "history",
@@ -96,6 +106,7 @@ final class PageApi {
         .map(address -> address.text())
         .filter(address -> !address.startsWith(ROOM_ADDRESS_PREFIX))
         .forEach(listen::add);
+    DocumentCounter counter = new DocumentCounter(COUNT_TIME_LIMIT);
     ArrayNode databases = all.putArray("databases");
     for (Database database : RequestDatabases.loaded(node.pleach())) {
       ObjectNode one = databases.addObject().put("key", key(database));
@@ -107,8 +118,7 @@ final class PageApi {
       one.set("syncState", SyncStateApi.toJson(database.syncState()));
       ArrayNode collections = one.putArray("collections");
       for (String name : database.localCollections()) {
-        long documents = AdminApi.await(replica.documentCount(database.scope(name).scopeId()));
-        collections.add(Json.node("name", name, "documents", documents));
+        collections.add(Json.node("name", name, "documents", counter.count(database, name)));
       }
     }
     return all;
@@ -125,6 +135,29 @@ final class PageApi {
             .map(device -> device.remove(List.of("memberId", "removed")))
             .toList();
     out.send(Json.node("devices", devices));
+  }
+
+  /** Sends the members of a database, without their ids and without removed members. */
+  private void members(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    Database database = database(in);
+    List<Member> all = database.isPrivate() ? database.members().list() : List.of();
+    List<ObjectNode> members =
+        all.stream()
+            .filter(member -> member.role().isPresent())
+            .map(PageApi::describeMember)
+            .toList();
+    out.send(Json.node("members", members));
+  }
+
+  private static ObjectNode describeMember(Member member) {
+    return Json.node(
+        "name", member.name(),
+        "role", member.role().map(MemberFormatter::name),
+        "collections", member.collections(),
+        "devices", member.devices().stream().filter(device -> !device.isOut()).count(),
+        "invited", member.isInvited(),
+        "expires", member.expires().map(Instant::toString),
+        "self", member.isSelf());
   }
 
   private static ObjectNode memberNamesByPeer(Database database) {
@@ -188,19 +221,20 @@ final class PageApi {
   private void documents(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     String searchString = in.path("sought").asText().toLowerCase(Locale.ROOT);
     Collection collection = collection(in);
-    ObjectNode answer = Json.node("total", collection.countDocuments(Filter.all()));
-    ArrayNode result = answer.putArray("documents");
+    DocumentTable table = new DocumentTable();
+    boolean hasMore;
     try (Stream<Document> all = collection.find().stream()) {
-      all.filter(document -> matches(document, searchString))
-          .skip(Math.max(0, in.path("skip").asLong()))
-          .limit(DOCUMENTS_MAX + 1L)
-          .forEach(document -> result.add(preview(document)));
+      Iterator<Document> found =
+          all.filter(document -> matches(document, searchString))
+              .skip(Math.max(0, in.path("skip").asLong()))
+              .iterator();
+      for (int i = 0; i < DOCUMENTS_MAX && found.hasNext(); i++) {
+        Document document = found.next();
+        table.add(document, conflicts(collection, document.id().orElseThrow()).size());
+      }
+      hasMore = found.hasNext();
     }
-    answer.put("more", result.size() > DOCUMENTS_MAX);
-    if (result.size() > DOCUMENTS_MAX) {
-      result.remove(DOCUMENTS_MAX);
-    }
-    out.send(answer);
+    out.send(table.toJson().put("total", collection.countDocuments()).put("more", hasMore));
   }
 
   private static boolean matches(Document document, String searchString) {
@@ -208,13 +242,24 @@ final class PageApi {
         || document.toJson().toLowerCase(Locale.ROOT).contains(searchString);
   }
 
-  private static ObjectNode preview(Document document) {
-    JsonNode id = DatabaseApi.json(document).path(Document.ID);
-    String fields = ValueFormatter.formatFields(DatabaseApi.json(document.without(Document.ID)));
-    return Json.node(
-        "id", id.toString(),
-        "label", ValueFormatter.format(id),
-        "text", ValueFormatter.truncate(fields, PREVIEW_CHARS_MAX));
+  private static List<Conflict> conflicts(Collection collection, Value id) {
+    try (Stream<Conflict> found = collection.conflicts(Filter.eq(Document.ID, id))) {
+      return found.toList();
+    } catch (CorruptDataException e) {
+      return List.of(); // the overview reports the document, and the other rows must still appear
+    }
+  }
+
+  private static ObjectNode describeConflict(Conflict conflict) {
+    List<String> values =
+        conflict.values().stream().map(DatabaseApi::json).map(ValueFormatter::format).toList();
+    return Json.node("path", conflict.path(), "values", values);
+  }
+
+  private void image(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    Document document = collection(in).findById(id(in)).orElse(Document.EMPTY);
+    String key = AdminApi.requiredString(in, "image");
+    AttachmentPreviews.sendImage(node.pleach().attachments(), document, key, out);
   }
 
   /**
@@ -249,7 +294,13 @@ final class PageApi {
       ArrayNode commits = answer.putArray("commits");
       groups.subList(older, groups.size()).forEach(group -> commits.add(toJson(group)));
       answer.put("branches", heads.size());
-      answer.put("document", prettyJson(collection.findById(id)).orElse(""));
+      Optional<Document> document = collection.findById(id);
+      answer.put("document", prettyJson(document).orElse(""));
+      answer.set(
+          "attachments",
+          AttachmentPreviews.describe(document.orElse(Document.EMPTY).toValue(), ATTACHMENTS_MAX));
+      ArrayNode conflicts = answer.putArray("conflicts");
+      conflicts(collection, id).forEach(conflict -> conflicts.add(describeConflict(conflict)));
     }
     out.send(answer);
   }

@@ -4,6 +4,8 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -14,20 +16,42 @@ import java.util.Objects;
 final class StaticPage {
   private record File(String resource, String type) {}
 
-  private static final Map<String, File> FILES =
-      Map.of(
-          "/", new File("node.html", "text/html; charset=utf-8"),
-          "/node.js", new File("node.js", "text/javascript; charset=utf-8"));
+  private static final List<String> SCRIPTS =
+      List.of(
+          "node",
+          "api",
+          "attachments",
+          "collection",
+          "database",
+          "document",
+          "dom",
+          "format",
+          "graph",
+          "invite",
+          "overview",
+          "route");
+
+  private static final Map<String, File> FILES = files();
 
   /**
-   * The content security policy allows the inline styles of the page, and prevents scripts in
-   * document contents from running.
+   * The content security policy prevents scripts in document contents from running. Images are
+   * blobs, because only a script can send the token.
    */
   private static final String POLICY =
-      "default-src 'none'; script-src 'self'; connect-src 'self'; style-src 'unsafe-inline';"
+      "default-src 'none'; script-src 'self'; connect-src 'self'; style-src 'self'; img-src blob:;"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
   private StaticPage() {}
+
+  private static Map<String, File> files() {
+    Map<String, File> files = new HashMap<>();
+    files.put("/", new File("node.html", "text/html; charset=utf-8"));
+    files.put("/node.css", new File("node.css", "text/css; charset=utf-8"));
+    for (String script : SCRIPTS) {
+      files.put("/" + script + ".js", new File(script + ".js", "text/javascript; charset=utf-8"));
+    }
+    return Map.copyOf(files);
+  }
 
   static boolean has(String path) {
     return FILES.containsKey(path);

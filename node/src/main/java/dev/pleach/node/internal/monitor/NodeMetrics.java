@@ -134,7 +134,7 @@ final class NodeMetrics {
         status.replicators().stream().filter(one -> !one.isConnected() && !one.isPaused()).count());
     page.gauge(
         "pleach_documents",
-        "Documents of all databases, including their catalogues.",
+        "Stored documents of all databases, including deleted and internal documents.",
         status.documents());
     page.gauge(
         "pleach_documents_in_memory", "Documents whose state is in memory.", status.documentsHot());

@@ -171,5 +171,6 @@ async function start () {
 
 // The link of a restarted demo differs only in its fragment, for which the browser does not load the page again.
 addEventListener('hashchange', () => location.reload())
-document.querySelector('details').open = DEVICE === 1
+// On a phone, the open instructions would push the list below the first screen.
+document.querySelector('details').open = DEVICE === 1 && matchMedia('(min-width: 44rem)').matches
 start().catch(fail)

@@ -203,7 +203,8 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
               .formatted(
                   collection,
                   switch (found.get(0).path("state").asText()) {
-                    case "here" -> "Documents on this node: " + count + ".";
+                    case "here" ->
+                        "Documents on this node, including deleted documents: " + count + ".";
                     case "unlisted" ->
                         "No collection of this name is listed; the"
                             + " collection may have been dropped.";

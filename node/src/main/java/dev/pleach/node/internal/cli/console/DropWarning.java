@@ -46,6 +46,8 @@ public final class DropWarning {
 
   private static String documents(JsonNode status) {
     long count = status.path("documents").asLong();
-    return count + (count == 1 ? " document" : " documents");
+    return count
+        + (count == 1 ? " document" : " documents")
+        + " (including any that were deleted earlier)";
   }
 }
