@@ -1,8 +1,10 @@
 package dev.pleach.node;
 
 import dev.pleach.node.internal.cli.CodecCommand;
+import dev.pleach.node.internal.cli.CompletionCommand;
 import dev.pleach.node.internal.cli.DemoCommand;
 import dev.pleach.node.internal.cli.ExportCommand;
+import dev.pleach.node.internal.cli.HelpCommand;
 import dev.pleach.node.internal.cli.HostTokenCommand;
 import dev.pleach.node.internal.cli.ImportCommand;
 import dev.pleach.node.internal.cli.JoinCommand;
@@ -14,6 +16,7 @@ import dev.pleach.node.internal.cli.SimulateCommand;
 import dev.pleach.node.internal.cli.StartCommand;
 import dev.pleach.node.internal.cli.Subcommands;
 import dev.pleach.node.internal.cli.SyncCommand;
+import dev.pleach.node.internal.cli.UsageErrors;
 import dev.pleach.node.internal.cli.VerifyCommand;
 import dev.pleach.node.internal.cli.client.ClientCommand;
 import dev.pleach.node.internal.cli.client.JsonArguments;
@@ -29,7 +32,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Spec;
@@ -107,7 +109,8 @@ public final class Main implements Runnable {
             HostTokenCommand.class,
             ReplayCommand.class,
             CodecCommand.class,
-            SimulateCommand.class);
+            SimulateCommand.class,
+            CompletionCommand.class);
     ClientCommand.addGroups(all, subcommands);
     addHelp(all);
     return JoinCommand.withOneValueForEachOption(all)
@@ -116,7 +119,7 @@ public final class Main implements Runnable {
         .registerConverter(Path.class, TextDecoder::path)
         .registerConverter(Long.class, Main::parseInteger)
         .registerConverter(WebOrigin.class, Main::webOrigin)
-        .setParameterExceptionHandler(Failures::badUsage)
+        .setParameterExceptionHandler(new UsageErrors(() -> commandLine("--help")))
         .setExecutionExceptionHandler(Failures::failed);
   }
 
@@ -137,10 +140,8 @@ public final class Main implements Runnable {
             .build();
     // The map contains a command once for each alias.
     for (CommandLine subcommand : new LinkedHashSet<>(command.getSubcommands().values())) {
-      if (!subcommand.getCommandSpec().helpCommand()) {
-        subcommand.getCommandSpec().addOption(help).addOption(version);
-        addHelp(subcommand);
-      }
+      subcommand.getCommandSpec().addOption(help).addOption(version);
+      addHelp(subcommand);
     }
   }
 
@@ -162,7 +163,8 @@ public final class Main implements Runnable {
 
   @Override
   public void run() {
+    spec.commandLine().usage(System.err);
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "a command is needed; 'pleach --help' lists them");
+        spec.commandLine(), "a command is needed; 'pleach COMMAND --help' describes each command");
   }
 }

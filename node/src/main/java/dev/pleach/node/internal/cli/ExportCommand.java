@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
       "Also works while a node is running. Includes the attachments that the node"
           + " has. The archive contains the addresses of its databases, so anyone who has"
           + " the archive can read and write those databases. In private databases, the"
-          + " archive grants the rights of this device."
+          + " archive grants the rights of this device.",
+      "In the result, 'documents' includes deleted and internal documents."
     })
 public final class ExportCommand implements Callable<Integer> {
   @Option(

@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
       "Imports an archive that 'pleach export' wrote, and joins its databases.",
       "Verifies every hash, signature and rule. The import can be repeated, and"
           + " resumes after an interruption. The data directory is created if needed. No"
-          + " node may use the directory during the import."
+          + " node may use the directory during the import.",
+      "In the result, 'documents' includes deleted and internal documents."
     })
 public final class ImportCommand implements Callable<Integer> {
   private static final int BUFFER_BYTES = 1 << 16;

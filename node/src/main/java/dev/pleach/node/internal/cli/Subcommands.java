@@ -12,8 +12,9 @@ import picocli.CommandLine.Model.CommandSpec;
  * takes longer than most commands run.
  */
 public final class Subcommands {
-  /** The help output needs all subcommands. */
-  private static final Set<String> HELP_ARGUMENTS = Set.of("help", "--help", "-h");
+  /** The help output and the completion script need all subcommands. */
+  private static final Set<String> HELP_ARGUMENTS =
+      Set.of("help", "--help", "-h", CompletionCommand.NAME);
 
   private final List<String> arguments;
   private final boolean isAllNeeded;
@@ -21,8 +22,9 @@ public final class Subcommands {
   public Subcommands(String... arguments) {
     this.arguments = List.of(arguments);
     this.isAllNeeded =
-        this.arguments.stream()
-            .anyMatch(one -> HELP_ARGUMENTS.contains(one) || isArgumentFile(one));
+        this.arguments.isEmpty()
+            || this.arguments.stream()
+                .anyMatch(one -> HELP_ARGUMENTS.contains(one) || isArgumentFile(one));
   }
 
   /**

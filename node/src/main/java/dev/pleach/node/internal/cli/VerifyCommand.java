@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
     name = "verify",
     description = {
       "Checks every hash, signature and invariant of a data directory. No node may be using the directory.",
-      "With --archive, restores a backup into a temporary directory instead, and lists what the backup contains and lacks."
+      "With --archive, restores a backup into a temporary directory instead, and lists what the backup contains and lacks.",
+      "In the result, 'documents' includes deleted and internal documents."
     })
 public final class VerifyCommand implements Callable<Integer> {
   @Option(names = "--data", paramLabel = "DIR", description = "The data directory.")

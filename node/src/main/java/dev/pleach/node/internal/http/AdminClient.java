@@ -134,6 +134,13 @@ public final class AdminClient {
         "the node at " + address + " has stopped, or the connection was lost");
   }
 
+  private Failures.FailedException noHttpResponse() {
+    return new Failures.FailedException(
+        address
+            + " sent no HTTP response: use the node's --http address, not a --listen port"
+            + " for peers; if the address is right, the node has stopped or the connection was lost");
+  }
+
   private InputStream send(String path, ObjectNode arguments) {
     String text = arguments.toString();
     Value.of(text); // rejects an unpaired surrogate, which would be sent as a question mark
@@ -154,7 +161,9 @@ public final class AdminClient {
       return new LengthCheckedResponse(call);
     } catch (ConnectException | NoRouteToHostException e) {
       throw new Failures.FailedException(
-          "no node answers at " + address + "; is the node running?");
+          "no node answers at "
+              + address
+              + "; start the node with --http, or select another node with --http or PLEACH_HTTP");
     } catch (UnknownHostException e) {
       throw new Failures.FailedException("the host of " + address + " is unknown");
     } catch (SSLHandshakeException e) {
@@ -167,7 +176,7 @@ public final class AdminClient {
               + " 'keytool -importcert', and set PLEACH_OPTS='-Djavax.net.ssl.trustStore=FILE"
               + " -Djavax.net.ssl.trustStorePassword=PASSWORD'");
     } catch (SocketException e) {
-      throw connectionLost();
+      throw noHttpResponse();
     } catch (IOException e) {
       throw new UncheckedIOException("the request to " + address + " failed: " + e.getMessage(), e);
     }
@@ -205,6 +214,9 @@ public final class AdminClient {
 
   private RuntimeException failure(HttpURLConnection call) throws IOException {
     int status = call.getResponseCode();
+    if (status < 0) {
+      return noHttpResponse();
+    }
     String message =
         status == UNAUTHORIZED
             ? AdminServer.WRONG_TOKEN

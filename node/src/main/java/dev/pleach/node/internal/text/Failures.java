@@ -56,24 +56,6 @@ public final class Failures {
     }
   }
 
-  public static int badUsage(CommandLine.ParameterException e, String[] args) {
-    boolean isArgument =
-        e instanceof CommandLine.UnmatchedArgumentException unmatched
-            && !unmatched.isUnknownOption();
-    return badInput(isArgument ? unknownArgument((CommandLine.UnmatchedArgumentException) e) : e);
-  }
-
-  private static BadInputException unknownArgument(CommandLine.UnmatchedArgumentException e) {
-    CommandLine command = e.getCommandLine();
-    String name = command.getCommandSpec().qualifiedName();
-    String given = e.getUnmatched().get(0);
-    return new BadInputException(
-        command.getSubcommands().isEmpty()
-            ? "'%s' does not take '%s'; see '%s --help'".formatted(name, given, name)
-            : "'%s' has no command '%s'; the commands are: %s"
-                .formatted(name, given, String.join(", ", command.getSubcommands().keySet())));
-  }
-
   public static int badInput(RuntimeException e) {
     Log.report(Level.ERROR, oneLine(String.valueOf(e.getMessage())));
     return BAD_USAGE;

@@ -149,11 +149,7 @@ public final class MemberFormatter {
                 + " for further devices; use 'revoke' to cancel the invite");
       }
       if (member.path("devices").isEmpty() && member.hasNonNull("role")) {
-        lines.add(
-            "  invited"
-                + (member.hasNonNull("expires")
-                    ? " until " + StatusFormatter.time(member.path("expires"), now, zone)
-                    : ""));
+        lines.add("  " + describeInvite(member.path("expires"), now, zone));
       }
     }
     if (members.stream().mapToLong(MemberFormatter::ownerDevices).sum() == 1) {
@@ -161,6 +157,16 @@ public final class MemberFormatter {
       lines.add("  → " + StatusFormatter.SINGLE_OWNER_REMEDY);
     }
     return lines;
+  }
+
+  private static String describeInvite(JsonNode expires, Instant now, ZoneId zone) {
+    if (!expires.isTextual()) {
+      return "invited";
+    }
+    String time = StatusFormatter.time(expires, now, zone);
+    return Instant.parse(expires.asText()).isAfter(now)
+        ? "invited until " + time
+        : "the invite expired at " + time + "; 'database invite' creates a new invite";
   }
 
   private static long ownerDevices(JsonNode member) {

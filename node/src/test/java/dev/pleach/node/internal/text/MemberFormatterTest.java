@@ -52,6 +52,14 @@ class MemberFormatterTest {
   }
 
   @Test
+  void list_expiredInvite_saysExpired() {
+    JsonNode bob = json("{'name': 'Bob', 'role': 'read', 'expires': '2030-05-06T04:09:00Z'}");
+    Instant now = Instant.parse("2030-05-06T12:00:00Z");
+    assertThat(MemberFormatter.list(List.of(bob), now, ZoneOffset.UTC))
+        .endsWith("  the invite expired at 04:09; 'database invite' creates a new invite");
+  }
+
+  @Test
   void list_printsRolesAndDevices() {
     List<JsonNode> members =
         List.of(

@@ -172,7 +172,8 @@ public final class ClientCommand extends CommandGroup {
         name = "status",
         description =
             "Prints how many documents of a collection are on this node, including deleted"
-                + " documents, and which connected peers and remote storages have all of them.")
+                + " and internal documents, and which connected peers and remote storages have all"
+                + " of them. 'doc count' counts only the documents that queries find.")
     void status(@Parameters(paramLabel = "COLLECTION") String name) {
       call("collection/status", "collection", name);
     }

@@ -98,6 +98,7 @@ final class DocCommands extends CommandGroup {
               names = "--explain",
               description = "Prints the query plan, including the index that the query would use.")
           boolean isExplained) {
+    MissingDocument.rejectComparison(client(), collection, filter);
     ObjectNode arguments = withCollation(filterArguments(collection, filter), language);
     if (search != null) {
       JsonNode textFilter = Json.node("$text", Json.node("$search", search));

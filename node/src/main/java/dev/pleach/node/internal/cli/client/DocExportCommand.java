@@ -95,6 +95,7 @@ final class DocExportCommand extends NodeCommand implements Callable<Integer> {
   }
 
   private long write(OutputStream to) {
+    MissingDocument.rejectComparison(client(), collection, filter);
     JsonNode query = JsonArguments.filter(filter);
     if (isRevokedOnly) {
       query = Json.node("$and", List.of(query, revokedWritesFilter(client())));

@@ -9,12 +9,14 @@ import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.internal.text.NodeUrl;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * Defines the options of {@code pleach client}, and sends requests to the node that the options
@@ -24,6 +26,8 @@ final class NodeClient {
   static final String SUBSCRIBE = "p2p/pubsub/subscribe";
   static final String WATCH = "watch";
   static final String WATCH_SYNC_STATE = "database/watch-sync-state";
+
+  private static final String DEFAULT_ADDRESS = "127.0.0.1:8001";
 
   /**
    * The requests that run until they are interrupted. The node sends an empty object as a heartbeat
@@ -37,9 +41,11 @@ final class NodeClient {
       paramLabel = "HOST:PORT",
       converter = NodeUrl.OrHostPort.class,
       description =
-          "Required. The address of the node, which the node prints as 'http' in its"
+          "The address of the node, which the node prints as 'http' in its"
               + " first line. Behind a proxy, the URL of the node, such as"
-              + " https://node.example.org/admin.")
+              + " https://node.example.org/admin. Default: PLEACH_HTTP, or else "
+              + DEFAULT_ADDRESS
+              + ".")
   private @Nullable NodeUrl http;
 
   @Option(
@@ -120,12 +126,23 @@ final class NodeClient {
    * and a large file needs many requests.
    */
   AdminClient adminClient() {
-    if (http == null) {
-      throw new Failures.BadInputException("--http HOST:PORT is needed");
-    }
     if (adminClient == null) {
-      adminClient = new AdminClient(http, Optional.ofNullable(token));
+      NodeUrl address = http == null ? defaultAddress(System.getenv()) : http;
+      adminClient = new AdminClient(address, Optional.ofNullable(token));
     }
     return adminClient;
+  }
+
+  /**
+   * Returns the address to use without {@code --http}. An empty variable is an error, so that a
+   * script whose address is missing does not change another node.
+   */
+  static NodeUrl defaultAddress(Map<String, String> environment) {
+    try {
+      return new NodeUrl.OrHostPort()
+          .convert(environment.getOrDefault("PLEACH_HTTP", DEFAULT_ADDRESS));
+    } catch (TypeConversionException e) {
+      throw new Failures.BadInputException("PLEACH_HTTP is invalid: " + e.getMessage());
+    }
   }
 }

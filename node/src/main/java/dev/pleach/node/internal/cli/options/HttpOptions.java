@@ -19,7 +19,9 @@ public final class HttpOptions {
       names = "--http",
       paramLabel = "HOST:PORT",
       converter = HostPort.Converter.class,
-      description = "The address of the HTTP API, which 'pleach client' uses. Default: disabled.")
+      description =
+          "The address of the HTTP API and the admin page. 'pleach client' looks for a node at"
+              + " 127.0.0.1:8001. Default: disabled.")
   private @Nullable HostPort http;
 
   @Option(

@@ -19,6 +19,11 @@ public final class StandardNamesHelp extends Help {
     super(command, colors);
   }
 
+  /** Returns true if the help shows this name of an option. */
+  public static boolean isStandardName(OptionSpec option, String name) {
+    return List.of(withoutFormerNames(option).names()).contains(name);
+  }
+
   static OptionSpec withoutFormerNames(OptionSpec option) {
     List<String> formerNames =
         Arrays.stream(option.names()).filter(name -> name.startsWith("--")).skip(1).toList();

@@ -75,6 +75,19 @@ class DocCommandsTest {
   }
 
   @Test
+  void find_comparisonInsteadOfFilter_failsUnlessADocumentHasTheId() {
+    CommandRun run = doc("find", "tech=tech1");
+    assertThat(run.exitCode()).isEqualTo(2);
+    assertThat(run.messages()).contains("'{\"tech\":\"tech1\"}'");
+    assertThat(doc("count", "n>=2").messages()).contains("'{\"n\":{\"$gte\":2}}'");
+    assertThat(values("find", "\"tech=tech1\"")).isEmpty();
+    assertThat(values("find", "YQ==")).isEmpty();
+
+    values("insert", "{\"_id\": \"tech=tech1\"}");
+    assertThat(values("find", "tech=tech1")).hasSize(1);
+  }
+
+  @Test
   void aggregate_groupAndSort_printsGroupsOrReportsUnknownStage() {
     insertThree();
     String stages =

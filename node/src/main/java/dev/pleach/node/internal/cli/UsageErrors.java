@@ -1,0 +1,76 @@
+package dev.pleach.node.internal.cli;
+
+import dev.pleach.node.internal.cli.options.StandardNamesHelp;
+import dev.pleach.node.internal.text.Failures;
+import java.util.List;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** Reports invalid usage in one line, with the commands or options that the user may have meant. */
+public final class UsageErrors implements CommandLine.IParameterExceptionHandler {
+  private final Supplier<CommandLine> allCommands;
+
+  /**
+   * Creates the handler.
+   *
+   * @param allCommands builds the complete command line, which is too slow to do at every start
+   */
+  public UsageErrors(Supplier<CommandLine> allCommands) {
+    this.allCommands = allCommands;
+  }
+
+  @Override
+  public int handleParseException(ParameterException e, String[] arguments) {
+    return Failures.badInput(
+        e instanceof UnmatchedArgumentException unmatched && !unmatched.getUnmatched().isEmpty()
+            ? new Failures.BadInputException(describe(unmatched))
+            : e);
+  }
+
+  private String describe(UnmatchedArgumentException e) {
+    CommandSpec command = e.getCommandLine().getCommandSpec();
+    String name = command.qualifiedName();
+    String given = e.getUnmatched().get(0);
+    if (e.isUnknownOption()) {
+      List<String> options =
+          e.getSuggestions().stream()
+              .filter(
+                  option -> StandardNamesHelp.isStandardName(command.findOption(option), option))
+              .toList();
+      return "%s%s; see '%s --help'".formatted(e.getMessage(), suggest(options), name);
+    }
+    if (command.subcommands().isEmpty()) {
+      return "'%s' does not take '%s'; see '%s --help'".formatted(name, given, name);
+    }
+    List<String> elsewhere = findCommands(List.of(allCommands.get()), given);
+    return "'%s' has no command '%s'%s; the commands are: %s"
+        .formatted(
+            name,
+            given,
+            suggest(
+                elsewhere.isEmpty() ? e.getSuggestions().stream().limit(1).toList() : elsewhere),
+            String.join(", ", command.subcommands().keySet()));
+  }
+
+  /** Returns the qualified names of the least nested subcommands that have a name. */
+  private static List<String> findCommands(List<CommandLine> parents, String name) {
+    List<CommandLine> children =
+        parents.stream()
+            .flatMap(parent -> parent.getSubcommands().values().stream())
+            .distinct()
+            .toList();
+    List<String> found =
+        children.stream()
+            .filter(child -> child.getCommandName().equals(name))
+            .map(child -> child.getCommandSpec().qualifiedName())
+            .toList();
+    return found.isEmpty() && !children.isEmpty() ? findCommands(children, name) : found;
+  }
+
+  private static String suggest(List<String> names) {
+    return names.isEmpty() ? "" : " (did you mean '" + String.join("' or '", names) + "'?)";
+  }
+}
