@@ -2,7 +2,9 @@ package dev.pleach.node.docs;
 
 import static java.util.stream.Collectors.joining;
 
-import dev.pleach.node.docs.ApiEntry.Field;
+import dev.pleach.node.internal.http.ApiEntry;
+import dev.pleach.node.internal.http.ApiEntry.Field;
+import dev.pleach.node.internal.http.ApiEntry.ResponseKind;
 import java.util.List;
 
 /** Generates the tables of the HTTP reference. */
@@ -29,10 +31,19 @@ public final class HttpPage {
 
   private static void addRoute(Markdown page, ApiEntry route) {
     page.row(
-        Markdown.code("POST " + route.path()),
+        Markdown.code((route.isJsonRoute() ? "" : "/v1/") + route.name()),
         route.description(),
         cell(route.request()),
-        (route.hasManyLines() ? "Each line: " : "") + cell(route.response()));
+        label(route.responseKind()) + cell(route.response()));
+  }
+
+  private static String label(ResponseKind kind) {
+    return switch (kind) {
+      case RESPONSE -> "";
+      case LINES -> "List: ";
+      case PROGRESS -> "Progress: ";
+      case STREAM -> "Stream: ";
+    };
   }
 
   private static String cell(List<Field> fields) {

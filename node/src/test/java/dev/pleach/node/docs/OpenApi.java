@@ -5,25 +5,26 @@ import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pleach.node.docs.ApiEntry.Field;
+import dev.pleach.node.internal.http.ApiDescription;
+import dev.pleach.node.internal.http.ApiEntry;
+import dev.pleach.node.internal.http.ApiEntry.Field;
+import dev.pleach.node.internal.http.ApiEntry.ResponseKind;
 import dev.pleach.node.internal.text.Json;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Generates the OpenAPI 3.1 description of the HTTP API. */
+/** Generates the OpenAPI 3.1 description of the routes under {@code /v2/}. */
 public final class OpenApi {
-  private static final Set<String> JSON_TYPES =
-      Set.of("string", "integer", "boolean", "object", "null");
-
   /** Objects at this depth take one line, which keeps the file and the diffs short. */
   private static final int SINGLE_LINE_DEPTH = 4;
 
   private static final String TEMPLATE =
       """
       {"openapi": "3.1.0",
-       "info": {"title": "Pleach node", "version": "1", "description":
-         "A response schema describes one line. A late failure adds a line with the field $failure."},
+       "info": {"title": "Pleach node", "version": "2", "description":
+         "A failure after status 200 makes the body invalid JSON, and the last line gives the reason."},
        "servers": [{"url": "http://{address}", "variables": {"address":
          {"default": "127.0.0.1:8001", "description": "The value of --http."}}}],
        "security": [{"token": []}, {}],
@@ -33,27 +34,28 @@ public final class OpenApi {
          "parameters": {"MediaType": {"name": "type", "in": "query", "schema": {"type": "string"},
            "description": "The media type to store instead of the Content-Type."}},
          "responses": {"Error": {"description": "The request failed.",
-           "content": {"application/json": {"schema": {"type": "object",
-             "properties": {"error": {"type": "string"}}, "required": ["error"]}}}}}}}
+           "content": {"application/json": {"schema": {"$ref": "#/components/schemas/ErrorResponse"}}}}},
+         "schemas": {
+           "ErrorResponse": {"type": "object", "properties": {"error": {"type": "string"}}, "required": ["error"]},
+           "JsonObject": {"type": "object", "additionalProperties": true}}}}
       """;
 
-  private final List<ApiEntry> entries;
+  private final ApiDescription description;
+  private final Map<String, ObjectNode> schemas = new TreeMap<>();
 
-  public OpenApi(List<ApiEntry> entries) {
-    this.entries = entries;
+  public OpenApi(ApiDescription description) {
+    this.description = description;
   }
 
   /** Returns the description as JSON. */
   public String render() {
     JsonNode root = Json.parse("the template", TEMPLATE);
-    for (ApiEntry entry : entries) {
-      if (entry.isRoute()) {
-        root.withObject("/paths").set(entry.path(), node("post", operation(entry)));
-      } else {
-        root.withObject("/components/schemas")
-            .set(entry.name(), schema(entry.fields()).put("description", entry.description()));
+    for (ApiEntry entry : description.entries()) {
+      if (entry.isJsonRoute()) {
+        root.withObject("/paths").set("/v2/" + entry.name(), node("post", operation(entry)));
       }
     }
+    root.withObject("/components/schemas").setAll(schemas);
     return format(root, 0) + "\n";
   }
 
@@ -61,16 +63,14 @@ public final class OpenApi {
     ObjectNode operation =
         node(
             "operationId", route.name().replaceAll("[/-]", "_"),
-            "tags", List.of(route.section()),
+            "tags", List.of(route.section().split(" ", 2)[0]),
             "description", route.description());
     if (isBinary(route.request())) {
       operation.putArray("parameters").add(reference("parameters/MediaType"));
     }
     // The body is always required, because clients omit the Content-Type together with the body.
-    operation.set("requestBody", body("application/json", route.request()).put("required", true));
-    ObjectNode success =
-        body("application/x-ndjson", route.response())
-            .put("description", route.hasManyLines() ? "One value per line." : "One value.");
+    operation.set("requestBody", request(route).put("required", true));
+    ObjectNode success = response(route).put("description", "The request succeeded.");
     return operation.set(
         "responses", node("200", success, "default", reference("responses/Error")));
   }
@@ -79,25 +79,48 @@ public final class OpenApi {
     return fields.stream().anyMatch(field -> field.type().equals("binary"));
   }
 
-  private ObjectNode body(String mediaType, List<Field> fields) {
-    return node(
-        "content",
-        isBinary(fields)
-            ? node("application/octet-stream", node(), "*/*", node())
-            : node(mediaType, node("schema", schema(fields))));
+  private ObjectNode request(ApiEntry route) {
+    if (isBinary(route.request())) {
+      return binaryBody();
+    }
+    ObjectNode schema = objectSchema(route.request()).put("additionalProperties", false);
+    return jsonBody(define(className(route) + "Request", schema));
   }
 
-  private ObjectNode schema(List<Field> fields) {
-    if (fields.size() == 1 && !fields.get(0).hasName()) {
-      return typeSchema(fields.get(0).type());
+  private ObjectNode response(ApiEntry route) {
+    if (isBinary(route.response())) {
+      return binaryBody();
     }
-    ObjectNode schema = node("type", "object");
-    for (Field field : fields) {
-      if (field.hasName()) {
-        schema.withObjectProperty("properties").set(field.name(), typeSchema(field.type()));
-      } else {
-        schema.withArrayProperty("allOf").add(typeSchema(field.type()));
-      }
+    ObjectNode schema =
+        ApiEntry.soleType(route.response())
+            .map(this::typeSchema)
+            .orElseGet(() -> define(className(route) + "Result", objectSchema(route.response())));
+    return jsonBody(
+        route.responseKind() == ResponseKind.LINES
+            ? node("type", "array", "items", schema)
+            : schema);
+  }
+
+  private static ObjectNode jsonBody(ObjectNode schema) {
+    return node("content", node("application/json", node("schema", schema)));
+  }
+
+  private static ObjectNode binaryBody() {
+    ObjectNode schema = node("type", "string", "format", "binary");
+    return node("content", node("application/octet-stream", node("schema", schema)));
+  }
+
+  private static String className(ApiEntry route) {
+    return Stream.of(route.name().split("[/-]", -1))
+        .map(word -> Character.toUpperCase(word.charAt(0)) + word.substring(1))
+        .collect(joining());
+  }
+
+  /** Copies the fields of included types, because generators disagree about {@code allOf}. */
+  private ObjectNode objectSchema(List<Field> fields) {
+    ObjectNode schema = node("type", "object", "properties", node());
+    for (Field field : description.flatten(fields)) {
+      schema.withObjectProperty("properties").set(field.name(), typeSchema(field.type()));
       if (field.isRequired()) {
         schema.withArrayProperty("required").add(field.name());
       }
@@ -110,20 +133,43 @@ public final class OpenApi {
       return node("type", "string", "enum", List.of(type.replace("'", "").split("\\|", -1)));
     }
     if (type.contains("|")) {
-      return node("anyOf", Stream.of(type.split("\\|", -1)).map(this::typeSchema).toList());
+      return unionSchema(List.of(type.split("\\|", -1)));
     }
     if (type.endsWith("[]")) {
-      return node("type", "array", "items", typeSchema(type.substring(0, type.length() - 2)));
+      return node("type", "array", "items", typeSchema(ApiEntry.elementType(type)));
     }
-    if (JSON_TYPES.contains(type)) {
-      return node("type", type);
+    if (type.endsWith("{}")) {
+      return node("type", "object", "additionalProperties", typeSchema(ApiEntry.elementType(type)));
     }
-    return type.equals("any") ? node() : namedType(type);
+    return switch (type) {
+      case "any" -> node();
+      case "string", "boolean", "null" -> node("type", type);
+      case "integer" -> node("type", type, "format", "int64");
+      case "object" -> reference("schemas/JsonObject");
+      default -> namedType(description.type(type));
+    };
   }
 
-  private ObjectNode namedType(String name) {
-    if (entries.stream().noneMatch(entry -> !entry.isRoute() && entry.name().equals(name))) {
-      throw new IllegalArgumentException(ApiEntry.SOURCE + " does not define the type " + name);
+  private ObjectNode unionSchema(List<String> types) {
+    ObjectNode schema = node("anyOf", types.stream().map(this::typeSchema).toList());
+    // OpenAPI Generator writes invalid Java for this union. The name lets users map the union to
+    // Object.
+    return types.equals(List.of("object", "object[]")) ? define("ObjectOrArray", schema) : schema;
+  }
+
+  private ObjectNode namedType(ApiEntry type) {
+    ObjectNode schema =
+        ApiEntry.soleType(type.fields())
+            .map(this::typeSchema)
+            .orElseGet(() -> objectSchema(type.fields()));
+    return define(type.name(), schema.put("description", type.description()));
+  }
+
+  /** Names a schema, so that generators derive a stable class name. */
+  private ObjectNode define(String name, ObjectNode schema) {
+    ObjectNode earlier = schemas.put(name, schema);
+    if (earlier != null && !earlier.equals(schema)) {
+      throw new IllegalArgumentException("two schemas have the name " + name);
     }
     return reference("schemas/" + name);
   }

@@ -1,11 +1,8 @@
 package dev.pleach.node.internal.http;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.pleach.docdb.QueryMemoryException;
 import dev.pleach.docdb.RequestMemory;
 import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.runtime.Counters.Count;
@@ -13,12 +10,9 @@ import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.runtime.RequestDatabases;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.HostPort;
-import dev.pleach.node.internal.text.Json;
-import dev.pleach.port.Ticker;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +21,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -41,6 +34,9 @@ import org.slf4j.LoggerFactory;
  * response has one JSON value per line. A failure before the first value produces an HTTP error
  * status with {@code {"error": "..."}}. A later failure produces a last line {@code {"$failure":
  * "..."}}.
+ *
+ * <p>{@code POST /v2/<path>} runs the same handler after the same checks. The request must also
+ * match the {@link ApiDescription}, and the response is one JSON value ({@link JsonEncoder}).
  *
  * <p>The API is for programs, not for web pages. The server rejects requests that have an {@code
  * Origin}, that have a foreign {@code Host} (DNS rebinding), or that lack {@code Content-Type:
@@ -59,6 +55,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AdminServer implements AutoCloseable {
   static final String PREFIX = "/v1/";
+  private static final String JSON_PREFIX = "/v2/";
   static final String JSON = "application/json";
   static final String FAILURE = "$failure";
 
@@ -185,6 +182,8 @@ public final class AdminServer implements AutoCloseable {
     /**
      * Marks this response as endless. When the node stops, the server interrupts the thread of the
      * response instead of waiting for the response.
+     *
+     * @throws Failures.BadInputException if the request is for {@code /v2/}
      */
     void markEndless();
   }
@@ -318,15 +317,6 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  /** Ends a query whose client has disconnected. */
-  private static final class DisconnectedException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
-    DisconnectedException(IOException cause) {
-      super(cause);
-    }
-  }
-
   private record Rejection(int status, String message) {}
 
   private static boolean isStaticFileRequest(HttpExchange exchange) {
@@ -381,9 +371,23 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private static <T> Optional<T> find(Map<String, T> all, HttpExchange exchange) {
+    return routeName(exchange).flatMap(name -> Optional.ofNullable(all.get(name)));
+  }
+
+  private static Optional<String> routeName(HttpExchange exchange) {
+    return pathAfter(PREFIX, exchange).or(() -> jsonRoute(exchange).map(ApiEntry::name));
+  }
+
+  private static Optional<ApiEntry> jsonRoute(HttpExchange exchange) {
+    // A method reference would load the description for the requests of /v1/ too.
+    return pathAfter(JSON_PREFIX, exchange)
+        .flatMap(name -> ApiDescription.INSTANCE.jsonRoute(name));
+  }
+
+  private static Optional<String> pathAfter(String prefix, HttpExchange exchange) {
     String path = exchange.getRequestURI().getPath();
-    return path.startsWith(PREFIX)
-        ? Optional.ofNullable(all.get(path.substring(PREFIX.length())))
+    return path.startsWith(prefix)
+        ? Optional.of(path.substring(prefix.length()))
         : Optional.empty();
   }
 
@@ -401,7 +405,12 @@ public final class AdminServer implements AutoCloseable {
     }
     Optional<Handler> handler = find(handlers, exchange);
     if (handler.isEmpty()) {
-      error(exchange, 404, "unknown path '" + exchange.getRequestURI().getPath() + "'");
+      String remedy =
+          pathAfter(JSON_PREFIX, exchange)
+              .filter(handlers::containsKey)
+              .map(name -> "; this route exists only as " + PREFIX + name)
+              .orElse("");
+      error(exchange, 404, "unknown path '" + exchange.getRequestURI().getPath() + "'" + remedy);
       return;
     }
     int bytes = declaredBytes(exchange);
@@ -421,7 +430,7 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private void handleUpload(HttpExchange exchange, UploadHandler uploadHandler) throws IOException {
-    ExchangeResponseWriter response = new ExchangeResponseWriter(exchange);
+    ExchangeResponseWriter response = responseWriter(exchange);
     InputStream body = workers.withReadTimeout(exchange.getRequestBody());
     try {
       uploadHandler.handleUpload(MediaTypes.mediaType(exchange), body, response);
@@ -463,7 +472,7 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private void dispatch(HttpExchange exchange, Handler handler) throws IOException {
-    ExchangeResponseWriter response = new ExchangeResponseWriter(exchange);
+    ExchangeResponseWriter response = responseWriter(exchange);
     RequestDatabases.beginRequest();
     boolean isReceived = false;
     try (RequestMemory memory = response.memory()) {
@@ -475,8 +484,11 @@ public final class AdminServer implements AutoCloseable {
       }
       isReceived = true;
       workers.markReceived();
-      String path = exchange.getRequestURI().getPath().substring(PREFIX.length());
-      handler.handle(RequestBody.parse(path, text.get(), memory), response);
+      JsonNode arguments = RequestBody.parse(routeName(exchange).orElseThrow(), text.get(), memory);
+      jsonRoute(exchange)
+          .ifPresent(
+              route -> new RequestValidator(ApiDescription.INSTANCE).validate(route, arguments));
+      handler.handle(arguments, response);
       response.end();
     } catch (RuntimeException e) {
       if (!isReceived) {
@@ -505,160 +517,11 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private void error(HttpExchange exchange, int status, String message) throws IOException {
-    byte[] body = bytes(Json.object("error", message) + "\n");
-    exchange.getResponseHeaders().set("Content-Type", JSON);
-    sendHeaders(exchange, status, body.length);
-    exchange.getResponseBody().write(body);
+    responseWriter(exchange).error(status, message);
   }
 
-  /**
-   * Sends the response headers. While the node is stopping, the response also closes the
-   * connection.
-   */
-  private void sendHeaders(HttpExchange exchange, int status, long length) throws IOException {
-    if (requests.isShuttingDown()) {
-      exchange.getResponseHeaders().set("Connection", "close");
-    }
-    exchange.sendResponseHeaders(status, length);
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
-  }
-
-  /**
-   * Writes a response to an HTTP exchange. The status is sent with the first value, so that an
-   * early failure can still set an error status.
-   */
-  private final class ExchangeResponseWriter implements ResponseWriter {
-    private final HttpExchange exchange;
-    private final RequestMemory memory = new RequestMemory();
-    private boolean hasStarted;
-    private boolean isBinary;
-
-    ExchangeResponseWriter(HttpExchange exchange) {
-      this.exchange = exchange;
-    }
-
-    @Override
-    public void send(JsonNode value) throws IOException {
-      begin();
-      OutputStream out = exchange.getResponseBody();
-      out.write(AdminServer.bytes(value + "\n"));
-      out.flush();
-    }
-
-    @Override
-    public void sendLine(Line line) throws IOException {
-      begin();
-      Writer out = new OutputStreamWriter(exchange.getResponseBody(), StandardCharsets.UTF_8);
-      try {
-        line.writeTo(out);
-      } catch (JsonProcessingException e) {
-        out.append('\n').flush();
-        throw new Failures.BadInputException(
-            "a result cannot be written as JSON: " + e.getOriginalMessage());
-      }
-      out.write('\n');
-      out.flush();
-    }
-
-    @Override
-    public RequestMemory memory() {
-      return memory;
-    }
-
-    @Override
-    public void runQueries(Handler handler, JsonNode arguments) throws IOException {
-      ClientConnection connection = new ClientConnection(exchange, Ticker.system());
-      try {
-        var unused =
-            memory.runQueries(
-                () -> requireConnected(connection),
-                () -> {
-                  try {
-                    handler.handle(arguments, this);
-                    return true;
-                  } catch (IOException e) {
-                    throw new DisconnectedException(e);
-                  }
-                });
-      } catch (DisconnectedException e) {
-        throw new IOException(e.getMessage(), e);
-      }
-    }
-
-    /**
-     * A client that has closed only its output still reads, so only a failed write proves a
-     * disconnection. JSON allows the spaces that such a client receives.
-     */
-    private void requireConnected(ClientConnection connection) {
-      try {
-        if (connection.pollEndOfInput()) {
-          begin();
-          exchange.getResponseBody().write(' ');
-          exchange.getResponseBody().flush();
-        }
-      } catch (IOException e) {
-        throw new DisconnectedException(e);
-      }
-    }
-
-    @Override
-    public OutputStream bytes(String mediaType, long length) throws IOException {
-      hasStarted = true;
-      isBinary = true;
-      Headers headers = exchange.getResponseHeaders();
-      headers.set("Content-Type", MediaTypes.sanitize(mediaType));
-      headers.set("X-Content-Type-Options", "nosniff");
-      headers.set("Content-Disposition", "attachment");
-      sendHeaders(exchange, 200, length == 0 ? -1 : length);
-      return exchange.getResponseBody();
-    }
-
-    @Override
-    public void markEndless() {
-      exchange.getResponseHeaders().set("X-Accel-Buffering", "no"); // nginx would buffer the stream
-      requests.markEndless();
-    }
-
-    private void begin() throws IOException {
-      if (!hasStarted) {
-        hasStarted = true;
-        exchange.getResponseHeaders().set("Content-Type", "application/x-ndjson");
-        sendHeaders(exchange, 200, 0);
-      }
-    }
-
-    void end() throws IOException {
-      begin();
-    }
-
-    void fail(RuntimeException failure) throws IOException {
-      Throwable cause = failure;
-      while (cause instanceof CompletionException && cause.getCause() != null) {
-        cause = cause.getCause();
-      }
-      String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
-      boolean isInput = Failures.isUserError(cause);
-      if (!isInput) {
-        LOG.warn("{}: {}", exchange.getRequestURI(), message);
-        LOG.debug("stack trace of the failure", cause);
-        counters.add(Count.CALL_ERRORS, hasStarted ? 1 : 0); // else counted by its status
-      }
-      if (isBinary) {
-        // JDK 25 buffers the headers and the body, and discards the buffer of an incomplete
-        // response.
-        exchange.getResponseBody().flush();
-        throw new IOException(message); // closes the connection to signal an incomplete body
-      }
-      if (hasStarted) {
-        send(Json.node(FAILURE, message));
-      } else if (cause instanceof QueryMemoryException exceeded && exceeded.isRetryable()) {
-        error(exchange, 503, message);
-      } else {
-        error(exchange, Failures.isPermissionDenied(cause) ? 403 : isInput ? 400 : 500, message);
-      }
-    }
+  private ExchangeResponseWriter responseWriter(HttpExchange exchange) {
+    return new ExchangeResponseWriter(
+        exchange, jsonRoute(exchange).map(ApiEntry::responseKind), requests, counters);
   }
 }

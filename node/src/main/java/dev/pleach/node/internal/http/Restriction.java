@@ -78,7 +78,7 @@ enum Restriction {
         || (isSimilar && (this != READ_ONLY || text.equals("read")));
   }
 
-  private static String normalize(String name) {
+  static String normalize(String name) {
     return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
   }
 
@@ -86,7 +86,7 @@ enum Restriction {
    * Returns true if at most the given number of insertions, deletions, substitutions and
    * transpositions makes the strings equal.
    */
-  private static boolean isWithinEdits(String a, String b, int edits) {
+  static boolean isWithinEdits(String a, String b, int edits) {
     if (Math.abs(a.length() - b.length()) > edits) {
       return false;
     }

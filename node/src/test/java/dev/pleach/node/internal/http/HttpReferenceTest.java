@@ -3,11 +3,10 @@ package dev.pleach.node.internal.http;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.node.docs.ApiEntry;
-import dev.pleach.node.docs.ApiEntry.Field;
 import dev.pleach.node.docs.HttpPage;
 import dev.pleach.node.docs.OpenApi;
 import dev.pleach.node.docs.ReferenceFile;
+import dev.pleach.node.internal.http.ApiEntry.Field;
 import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import java.io.IOException;
@@ -34,13 +33,18 @@ class HttpReferenceTest {
   private static final Pattern STRING_LITERAL = Pattern.compile("\"(\\w+)\"");
   private static final Set<String> FIELDS_READ_BY_CONSTANT = Set.of("databaseName", "attachment");
   private static final Set<String> FIELDS_WRITTEN_BY_LIBRARY =
-      Set.of("_id", "$attachment", "insert", "attributes");
+      Set.of(
+          "_id",
+          "$attachment",
+          "insert",
+          "attributes",
+          "chunk",
+          "length",
+          "type",
+          "creatorOnly",
+          "insertOnly");
 
-  private final List<ApiEntry> entries;
-
-  HttpReferenceTest() throws IOException {
-    entries = ApiEntry.readAll();
-  }
+  private final List<ApiEntry> entries = ApiDescription.INSTANCE.entries();
 
   @Test
   void descriptions_routeTableOfNode_haveTheSameRoutes(@TempDir Path folder) {
@@ -52,7 +56,7 @@ class HttpReferenceTest {
       routes.addAll(api.uploadHandlers().keySet());
 
       assertThat(entries.stream().filter(ApiEntry::isRoute).map(ApiEntry::name))
-          .as("the routes in " + ApiEntry.SOURCE)
+          .as("the routes in " + ApiDescription.SOURCE)
           .containsExactlyInAnyOrderElementsOf(routes);
     }
   }
@@ -65,7 +69,7 @@ class HttpReferenceTest {
     assertThat(
             fieldNames(
                 entry -> entry.name().endsWith("Request") ? entry.fields() : entry.request()))
-        .as("the request fields in " + ApiEntry.SOURCE)
+        .as("the request fields in " + ApiDescription.SOURCE)
         .hasSameElementsAs(read);
   }
 
@@ -75,7 +79,7 @@ class HttpReferenceTest {
     literals.addAll(FIELDS_WRITTEN_BY_LIBRARY);
 
     assertThat(fieldNames(entry -> entry.isRoute() ? entry.response() : entry.fields()))
-        .as("the response fields in " + ApiEntry.SOURCE)
+        .as("the response fields in " + ApiDescription.SOURCE)
         .isSubsetOf(literals);
   }
 
@@ -86,7 +90,7 @@ class HttpReferenceTest {
 
   @Test
   void openApi_currentDescriptions_isUpToDate() throws IOException {
-    new ReferenceFile("openapi.json").assertOrUpdate(new OpenApi(entries).render());
+    new ReferenceFile("openapi.json").assertOrUpdate(new OpenApi(ApiDescription.INSTANCE).render());
   }
 
   private Set<String> fieldNames(Function<ApiEntry, List<Field>> fields) {

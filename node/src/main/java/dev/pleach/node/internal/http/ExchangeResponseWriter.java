@@ -1,0 +1,216 @@
+package dev.pleach.node.internal.http;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import dev.pleach.docdb.QueryMemoryException;
+import dev.pleach.docdb.RequestMemory;
+import dev.pleach.node.internal.http.AdminServer.Handler;
+import dev.pleach.node.internal.http.AdminServer.Line;
+import dev.pleach.node.internal.http.ApiEntry.ResponseKind;
+import dev.pleach.node.internal.runtime.Counters;
+import dev.pleach.node.internal.runtime.Counters.Count;
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.Json;
+import dev.pleach.port.Ticker;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes a response to an HTTP exchange. The status is sent with the first byte of the body, so
+ * that an early failure can still set an error status.
+ */
+final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+
+  private final HttpExchange exchange;
+  private final ActiveRequests requests;
+  private final Counters counters;
+  private final ResponseEncoder encoder;
+  private final RequestMemory memory = new RequestMemory();
+  private boolean hasStarted;
+  private boolean isBinary;
+
+  /**
+   * Creates a writer for one exchange.
+   *
+   * @param jsonKind the kind of a response of {@code /v2/}, or empty for one value per line
+   */
+  ExchangeResponseWriter(
+      HttpExchange exchange,
+      Optional<ResponseKind> jsonKind,
+      ActiveRequests requests,
+      Counters counters) {
+    this.exchange = exchange;
+    this.requests = requests;
+    this.counters = counters;
+    this.encoder =
+        jsonKind.isPresent()
+            ? new JsonEncoder(this::openBody, jsonKind.get())
+            : new NdjsonEncoder(this::openBody);
+  }
+
+  @Override
+  public void send(JsonNode value) throws IOException {
+    encoder.beginValue().write(utf8(value.toString()));
+    encoder.endValue();
+  }
+
+  @Override
+  public void sendLine(Line line) throws IOException {
+    Writer out = new OutputStreamWriter(encoder.beginValue(), StandardCharsets.UTF_8);
+    try {
+      line.writeTo(out);
+    } catch (JsonProcessingException e) {
+      out.flush();
+      encoder.endValue();
+      throw new Failures.BadInputException(
+          "a result cannot be written as JSON: " + e.getOriginalMessage());
+    }
+    out.flush();
+    encoder.endValue();
+  }
+
+  @Override
+  public RequestMemory memory() {
+    return memory;
+  }
+
+  @Override
+  public void runQueries(Handler handler, JsonNode arguments) throws IOException {
+    ClientConnection connection = new ClientConnection(exchange, Ticker.system());
+    try {
+      var unused =
+          memory.runQueries(
+              () -> requireConnected(connection),
+              () -> {
+                try {
+                  handler.handle(arguments, this);
+                  return true;
+                } catch (IOException e) {
+                  throw new DisconnectedException(e);
+                }
+              });
+    } catch (DisconnectedException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * A client that has closed only its output still reads, so only a failed write proves a
+   * disconnection. JSON allows the spaces that such a client receives.
+   */
+  private void requireConnected(ClientConnection connection) {
+    try {
+      if (connection.pollEndOfInput()) {
+        encoder.sendSpace();
+      }
+    } catch (IOException e) {
+      throw new DisconnectedException(e);
+    }
+  }
+
+  @Override
+  public OutputStream bytes(String mediaType, long length) throws IOException {
+    hasStarted = true;
+    isBinary = true;
+    Headers headers = exchange.getResponseHeaders();
+    headers.set("Content-Type", MediaTypes.sanitize(mediaType));
+    headers.set("X-Content-Type-Options", "nosniff");
+    headers.set("Content-Disposition", "attachment");
+    sendHeaders(200, length == 0 ? -1 : length);
+    return exchange.getResponseBody();
+  }
+
+  @Override
+  public void markEndless() {
+    if (encoder instanceof JsonEncoder) {
+      throw new Failures.BadInputException(
+          "an endless response cannot be one JSON value: send this request to "
+              + AdminServer.PREFIX);
+    }
+    exchange.getResponseHeaders().set("X-Accel-Buffering", "no"); // nginx would buffer the stream
+    requests.markEndless();
+  }
+
+  private OutputStream openBody(String mediaType) throws IOException {
+    if (!hasStarted) {
+      hasStarted = true;
+      exchange.getResponseHeaders().set("Content-Type", mediaType);
+      sendHeaders(200, 0);
+    }
+    return exchange.getResponseBody();
+  }
+
+  void end() throws IOException {
+    if (!isBinary) {
+      encoder.end();
+    }
+  }
+
+  void fail(RuntimeException failure) throws IOException {
+    Throwable cause = failure;
+    while (cause instanceof CompletionException && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+    boolean isInput = Failures.isUserError(cause);
+    if (!isInput) {
+      LOG.warn("{}: {}", exchange.getRequestURI(), message);
+      LOG.debug("stack trace of the failure", cause);
+      counters.add(Count.CALL_ERRORS, hasStarted ? 1 : 0); // else counted by its status
+    }
+    if (isBinary) {
+      // JDK 25 buffers the headers and the body, and discards the buffer of an incomplete
+      // response.
+      exchange.getResponseBody().flush();
+      throw new IOException(message); // closes the connection to signal an incomplete body
+    }
+    if (hasStarted) {
+      encoder.fail(message);
+    } else if (cause instanceof QueryMemoryException exceeded && exceeded.isRetryable()) {
+      error(503, message);
+    } else {
+      error(Failures.isPermissionDenied(cause) ? 403 : isInput ? 400 : 500, message);
+    }
+  }
+
+  void error(int status, String message) throws IOException {
+    byte[] body = utf8(Json.object("error", message) + "\n");
+    exchange.getResponseHeaders().set("Content-Type", AdminServer.JSON);
+    sendHeaders(status, body.length);
+    exchange.getResponseBody().write(body);
+  }
+
+  /**
+   * Sends the response headers. While the node is stopping, the response also closes the
+   * connection.
+   */
+  private void sendHeaders(int status, long length) throws IOException {
+    if (requests.isShuttingDown()) {
+      exchange.getResponseHeaders().set("Connection", "close");
+    }
+    exchange.sendResponseHeaders(status, length);
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Ends a query whose client has disconnected. */
+  private static final class DisconnectedException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    DisconnectedException(IOException cause) {
+      super(cause);
+    }
+  }
+}
