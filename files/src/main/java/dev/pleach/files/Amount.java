@@ -35,6 +35,16 @@ record Amount(String number, String unit) {
   /** Matches currencies that are also common abbreviations. */
   private static final Pattern ABBREVIATION = Pattern.compile("Fr\\.|Ft|TL|RM");
 
+  /**
+   * Matches amounts that have another common meaning: quantities ("1 TL", "2 CUP"), article numbers
+   * ("EUR-1001", "USD100") and groups of digits ("612 345 678").
+   */
+  private static final Pattern OTHER_MEANING =
+      Pattern.compile(
+          ".*(?:Ft|TL|RM|ALL|AMD|CUP|GEL|KGS|MOP|PEN|PHP|ROL|TOP|\\p{L}-|-\\p{L}+$|[A-Z]{3}\\d).*"
+              + "|\\+?\\d+(?: \\d+)+");
+
+  private static final Pattern TWO_DECIMALS = Pattern.compile(".*[.,]\\d{2}");
   private static final Pattern TWO_OR_THREE_DECIMALS = Pattern.compile(".*[.,]\\d{2,3}");
   private static final Set<String> CURRENCY_CODES =
       Currency.getAvailableCurrencies().stream()
@@ -60,7 +70,7 @@ record Amount(String number, String unit) {
     }
     String digits = parts.group(2);
     String unit = prefix.group(2) + suffix.group(2);
-    if (!unit.isEmpty() && GROUPED.matcher(digits).matches()) {
+    if (GROUPED.matcher(digits).matches()) {
       digits = GROUP_SEPARATOR.matcher(digits).replaceAll("");
     }
     String number = NumberStyle.normalize(digits);
@@ -74,13 +84,12 @@ record Amount(String number, String unit) {
         prefix.group(1) + prefix.group(3) + "0" + suffix.group(1) + suffix.group(3), number, unit);
   }
 
-  /** Applies the sign. The phone number "+49" and the open range "1990-" are not amounts. */
+  /** Applies the sign. The open range "1990-" is not an amount. */
   private static Optional<Amount> withSign(String notation, String number, String unit) {
     Optional<Amount> positive = Optional.of(new Amount(number, unit));
     Optional<Amount> negative = Optional.of(new Amount("-" + number, unit));
     return switch (notation) {
-      case "0" -> positive;
-      case "+0" -> unit.isEmpty() ? Optional.empty() : positive;
+      case "0", "+0" -> positive;
       case "-0", "(0)" -> negative;
       case "0-" ->
           unit.isEmpty() && !NumberStyle.dependsOnStyle(number) ? Optional.empty() : negative;
@@ -100,7 +109,25 @@ record Amount(String number, String unit) {
         || CURRENCY_CODES.contains(text);
   }
 
-  boolean isPercentage() {
-    return !unit.isEmpty() && "%％‰".contains(unit);
+  /** Returns true if the cell of this amount may be a code or a quantity instead. */
+  boolean isDoubtful(String cell) {
+    return !hasTwoDecimals() && OTHER_MEANING.matcher(cell).matches();
+  }
+
+  /** Returns true if the cell of this amount may be a phone number instead. */
+  boolean mayBePhoneNumber(String cell) {
+    return cell.startsWith("+") && unit.isEmpty() && !hasTwoDecimals();
+  }
+
+  private boolean hasTwoDecimals() {
+    return TWO_DECIMALS.matcher(number).matches();
+  }
+
+  boolean isZero() {
+    return number.chars().noneMatch(character -> character >= '1' && character <= '9');
+  }
+
+  boolean hasCurrency() {
+    return !unit.isEmpty() && !"%％‰".contains(unit);
   }
 }

@@ -42,7 +42,8 @@ final class CellCodec {
    *
    * @throws InvalidFileException if the column contains dates and the cell is not a date
    */
-  static Optional<Value> read(String cell, CsvColumn column, NumberStyle style) {
+  static Optional<Value> read(
+      String cell, CsvColumn column, NumberStyle style, NumberConverter numbers, long line) {
     if (cell.isBlank()) {
       return Optional.empty();
     }
@@ -53,20 +54,27 @@ final class CellCodec {
     if (column.kind() == CsvColumn.Kind.TEXT || unescaped.length() < cell.length()) {
       return Optional.of(Value.of(unescaped));
     }
-    Optional<Value> amount =
-        column
-            .amountStyle()
-            .flatMap(own -> Amount.parse(cell).map(Amount::number).flatMap(own::parse));
-    if (amount.isPresent()) {
-      return amount;
+    if (isJsonLike(cell)) {
+      JsonNumberRewriter rewriter = new JsonNumberRewriter(numbers, any -> column.isDecimal());
+      return parseJson(rewriter.rewrite(cell, column.name(), line))
+          .or(() -> Optional.of(Value.of(cell)));
     }
     boolean isMixed = column.kind() == CsvColumn.Kind.MIXED;
-    String number = isMixed ? cell : NumberStyle.normalize(cell);
+    Optional<String> number =
+        column
+            .amountStyle()
+            .flatMap(own -> Amount.parse(cell).map(Amount::number).flatMap(own::toPlain))
+            .or(
+                () ->
+                    style.toPlain(
+                        isMixed && !column.isDecimal() ? cell : NumberStyle.normalize(cell)));
     return Optional.of(
         parseKeyword(cell)
             .filter(keyword -> !isMixed || cell.equals(cell.toLowerCase(Locale.ROOT)))
-            .or(() -> parseJson(cell))
-            .or(() -> style.parse(number))
+            .or(
+                () ->
+                    number.flatMap(
+                        plain -> numbers.convert(plain, column.isDecimal(), column.name(), line)))
             .orElse(Value.of(cell)));
   }
 
@@ -82,7 +90,7 @@ final class CellCodec {
 
   /** Returns true if a cell contains digits and is neither escaped as a string nor JSON. */
   static boolean hasUnescapedDigits(String cell) {
-    return cell.chars().anyMatch(character -> character >= '0' && character <= '9')
+    return cell.chars().anyMatch(Character::isDigit)
         && cell.charAt(0) != ESCAPE
         && !isJsonLike(cell);
   }

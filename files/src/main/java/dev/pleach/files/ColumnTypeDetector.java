@@ -122,7 +122,7 @@ final class ColumnTypeDetector {
       notes.add(stats.textReason.get());
       return column.withKind(CsvColumn.Kind.TEXT);
     }
-    if (stats.hasUnevenDecimals()) {
+    if (stats.hasUnevenDecimals() && !column.isDecimal()) {
       String cause = stats.describeUnevenDecimals();
       String asText = OptionNames.text(column.name());
       if (isId || stats.hasDottedTexts || VERSION_NAME.matcher(column.name()).find()) {

@@ -19,13 +19,15 @@ import java.util.Set;
  * @param kind the type of the column's cells
  * @param date the date format, if the column contains dates
  * @param amountStyle the number style, if the column has {@link Amount amounts} that become numbers
+ * @param isDecimal whether the user requested decimals instead of integers and floats
  */
 record CsvColumn(
     String name,
     List<String> path,
     Kind kind,
     Optional<DateTimeFormatter> date,
-    Optional<NumberStyle> amountStyle) {
+    Optional<NumberStyle> amountStyle,
+    boolean isDecimal) {
   /** The type of the cells in a column. */
   enum Kind {
     /** Only numbers, {@code true} and {@code false} in any case, and JSON. */
@@ -58,7 +60,8 @@ record CsvColumn(
                     + " another name")
                 .formatted(fileName, other, position, name, header.line()));
       }
-      columns.add(new CsvColumn(name, path, Kind.VALUES, Optional.empty(), Optional.empty()));
+      columns.add(
+          new CsvColumn(name, path, Kind.VALUES, Optional.empty(), Optional.empty(), false));
     }
     options.dates().keySet().stream()
         .filter(name -> find(columns, name).isEmpty())
@@ -67,18 +70,37 @@ record CsvColumn(
             name -> {
               throw unknownColumn(fileName, name, columns);
             });
-    Set<CsvColumn> texts = new HashSet<>();
-    for (String given : options.texts()) { // either one name, which may contain commas, or a list
+    Set<CsvColumn> texts = select(fileName, columns, options.texts());
+    Set<CsvColumn> decimals = select(fileName, columns, options.decimalFields());
+    List<CsvColumn> declared = new ArrayList<>();
+    for (CsvColumn column : columns) {
+      CsvColumn typed =
+          texts.contains(column)
+              ? column.withKind(Kind.TEXT)
+              : column.withDateFormat(options.dates());
+      if (decimals.contains(column) && typed.kind() == Kind.TEXT) {
+        throw new InvalidFileException(
+            "%s: %s cannot be combined with --text or --date for the same column; choose one"
+                .formatted(fileName, OptionNames.asDecimal(column.name())));
+      }
+      declared.add(decimals.contains(column) ? typed.withDecimals() : typed);
+    }
+    return declared;
+  }
+
+  /**
+   * Returns the named columns. An entry is either one name, which may contain commas, or a list.
+   */
+  private static Set<CsvColumn> select(
+      String fileName, List<CsvColumn> columns, Set<String> entries) {
+    Set<CsvColumn> selected = new HashSet<>();
+    for (String given : entries) {
       boolean isSingleName = find(columns, given).isPresent();
       for (String name : isSingleName ? List.of(given) : List.of(given.split(","))) {
-        texts.add(find(columns, name).orElseThrow(() -> unknownColumn(fileName, name, columns)));
+        selected.add(find(columns, name).orElseThrow(() -> unknownColumn(fileName, name, columns)));
       }
     }
-    return columns.stream()
-        .map(
-            one ->
-                texts.contains(one) ? one.withKind(Kind.TEXT) : one.withDateFormat(options.dates()))
-        .toList();
+    return selected;
   }
 
   private static InvalidFileException unknownColumn(
@@ -108,11 +130,15 @@ record CsvColumn(
   }
 
   CsvColumn withKind(Kind other) {
-    return new CsvColumn(name, path, other, date, amountStyle);
+    return new CsvColumn(name, path, other, date, amountStyle, isDecimal);
   }
 
   CsvColumn withAmounts(NumberStyle style) {
-    return new CsvColumn(name, path, kind, date, Optional.of(style));
+    return new CsvColumn(name, path, kind, date, Optional.of(style), isDecimal);
+  }
+
+  private CsvColumn withDecimals() {
+    return new CsvColumn(name, path, kind, date, amountStyle, true);
   }
 
   /**
@@ -121,7 +147,9 @@ record CsvColumn(
    */
   private CsvColumn withDateFormat(Map<String, DateTimeFormatter> dates) {
     return Optional.ofNullable(dates.getOrDefault(name, dates.get(field())))
-        .map(format -> new CsvColumn(name, path, Kind.TEXT, Optional.of(format), amountStyle))
+        .map(
+            format ->
+                new CsvColumn(name, path, Kind.TEXT, Optional.of(format), amountStyle, isDecimal))
         .orElse(this);
   }
 

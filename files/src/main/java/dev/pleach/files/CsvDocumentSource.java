@@ -5,7 +5,6 @@ import dev.pleach.docdb.Document;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,7 @@ final class CsvDocumentSource implements DocumentSource {
   private final Optional<String> idColumn;
   private Optional<DetectedFormat> detected = Optional.empty();
 
-  /** The properties of the file that the first complete pass detects. */
+  /** The properties of the file that {@link #check} detects. */
   private record DetectedFormat(
       CsvLayout layout, List<CsvColumn> columns, NumberStyle style, CsvRowFilter filter) {}
 
@@ -44,23 +43,28 @@ final class CsvDocumentSource implements DocumentSource {
     ColumnTypeDetector kinds = new ColumnTypeDetector(columns, options.decimal().isPresent());
     MixedColumnDetector mixed = new MixedColumnDetector(options.style());
     CsvRowFilter filter = new CsvRowFilter(layout);
+    if (!layout.isExport() && !options.keepsAllRows()) {
+      forEachDataRow(layout, filter::inspect);
+      filter.finish();
+    }
     List<AmountColumnDetector> amounts =
         columns.stream().map(any -> new AmountColumnDetector()).toList();
     forEachDataRow(
         layout,
         row -> {
-          if (!layout.isExport()) {
-            inspectAmounts(row, filter, amounts);
-          }
           if (!filter.isSkipped(row)) {
             styles.inspect(row);
             kinds.inspect(row);
-            mixed.inspect(row);
+            mixed.inspect(row, columns);
+            for (int i = 0; i < columns.size(); i++) {
+              if (!layout.isExport() || columns.get(i).isDecimal()) {
+                amounts.get(i).inspect(row.cell(i), row.line());
+              }
+            }
           }
         });
     NumberStyle style = options.style().orElseGet(() -> styles.style(file.name()));
-    Optional<NumberStyle> knownStyle =
-        options.style().or(() -> styles.examples.keySet().stream().findFirst());
+    Optional<NumberStyle> knownStyle = styles.impliedStyle().or(() -> commonStyle(amounts));
     List<String> notes = headerNotes(layout, columns);
     notes.addAll(filter.notes());
     Optional<CsvColumn> id = CsvColumn.find(columns, idColumn.orElse(Document.ID));
@@ -68,31 +72,39 @@ final class CsvDocumentSource implements DocumentSource {
     for (int i = 0; i < columns.size(); i++) {
       boolean isId = id.equals(Optional.of(columns.get(i)));
       CsvColumn column = kinds.column(file.name(), i, isId, notes);
-      typed.add(isId ? column : amounts.get(i).apply(column, knownStyle, notes));
+      typed.add(isId ? column : amounts.get(i).apply(column, options.style(), knownStyle, notes));
     }
     notes.addAll(mixed.notes(typed));
     if (options.decimal().isEmpty()) {
       notes.addAll(styles.notes(style));
     }
     detected = Optional.of(new DetectedFormat(layout, typed, style, filter));
+    notes.addAll(numberNotes(detected.get()));
     return notes;
   }
 
-  /** Parses the amounts of a row once, for the row filter and for the detector of each column. */
-  private void inspectAmounts(
-      CsvRowReader.Row row, CsvRowFilter filter, List<AmountColumnDetector> detectors) {
-    List<Optional<Amount>> amounts = new ArrayList<>();
-    for (int i = 0; i < detectors.size(); i++) {
-      amounts.add(Amount.parse(row.cell(i)));
-    }
-    if (!options.keepsAllRows()) {
-      filter.inspect(row, amounts);
-    }
-    if (!filter.isSkipped(row)) {
-      for (int i = 0; i < detectors.size(); i++) {
-        detectors.get(i).inspect(row.cell(i), amounts.get(i), row.line());
-      }
-    }
+  /** Converts all cells once, to report the numbers that a float cannot reproduce. */
+  private List<String> numberNotes(DetectedFormat format) throws IOException {
+    NumberConverter numbers = new NumberConverter();
+    forEachDataRow(
+        format.layout(),
+        row -> {
+          for (int i = 0; i < format.columns().size(); i++) {
+            CsvColumn column = format.columns().get(i);
+            if (column.kind() != CsvColumn.Kind.TEXT && !format.filter().isSkipped(row)) {
+              Optional<Value> unused =
+                  CellCodec.read(row.cell(i), column, format.style(), numbers, row.line());
+            }
+          }
+        });
+    return numbers.notes();
+  }
+
+  /** Returns the number style on which the columns of amounts agree. */
+  private static Optional<NumberStyle> commonStyle(List<AmountColumnDetector> columns) {
+    List<NumberStyle> styles =
+        columns.stream().flatMap(column -> column.impliedStyle().stream()).distinct().toList();
+    return styles.size() == 1 ? Optional.of(styles.get(0)) : Optional.empty();
   }
 
   private List<String> headerNotes(CsvLayout layout, List<CsvColumn> columns) {
@@ -145,81 +157,6 @@ final class CsvDocumentSource implements DocumentSource {
     }
   }
 
-  /** Detects the one number style in which all numbers of the file can be parsed. */
-  private static final class NumberStyleDetector {
-    private final List<CsvColumn> columns;
-    private final boolean isCommaSeparated;
-    private final Map<NumberStyle, String> examples = new EnumMap<>(NumberStyle.class);
-    private Optional<String> ambiguous = Optional.empty();
-
-    NumberStyleDetector(List<CsvColumn> columns, boolean isCommaSeparated) {
-      this.columns = columns;
-      this.isCommaSeparated = isCommaSeparated;
-    }
-
-    void inspect(CsvRowReader.Row row) {
-      for (int i = 0; i < Math.min(columns.size(), row.cells().size()); i++) {
-        String cell = NumberStyle.normalize(row.cells().get(i));
-        if (columns.get(i).kind() == CsvColumn.Kind.TEXT || !NumberStyle.dependsOnStyle(cell)) {
-          continue;
-        }
-        boolean isAmbiguous = NumberStyle.isAmbiguous(cell);
-        Optional<NumberStyle> style =
-            isAmbiguous && isCommaSeparated && cell.indexOf(',') < 0
-                ? Optional.of(NumberStyle.POINT) // the usual output of programs
-                : isAmbiguous ? Optional.empty() : NumberStyle.impliedBy(cell);
-        String column = columns.get(i).name();
-        if (style.isPresent()) {
-          examples.computeIfAbsent(style.get(), any -> location(cell, row, column));
-        } else if (ambiguous.isEmpty()) {
-          ambiguous = Optional.of(location(cell, row, column));
-        }
-      }
-    }
-
-    private static String location(String cell, CsvRowReader.Row row, String column) {
-      return "'" + cell + "' in line " + row.line() + ", '" + column + "'";
-    }
-
-    private String example(NumberStyle style) {
-      return examples.getOrDefault(style, "");
-    }
-
-    List<String> notes(NumberStyle style) {
-      List<String> notes = new ArrayList<>();
-      if (style == NumberStyle.COMMA) {
-        notes.add("numbers have a decimal comma, such as " + example(style) + " (--decimal)");
-      }
-      ambiguous.ifPresent(
-          location -> notes.add(location + ", is read as thousands (--text COLUMN)"));
-      return notes;
-    }
-
-    NumberStyle style(String fileName) {
-      boolean isComma = examples.containsKey(NumberStyle.COMMA);
-      boolean isPoint = examples.containsKey(NumberStyle.POINT);
-      if (isComma && isPoint) {
-        throw ambiguityError(
-            "%s has numbers with both decimal separators, %s, and %s"
-                .formatted(fileName, example(NumberStyle.POINT), example(NumberStyle.COMMA)));
-      }
-      if (ambiguous.isPresent() && !isComma && !isPoint) {
-        throw ambiguityError(
-            fileName + ": " + ambiguous.get() + ", could have either thousands or decimals");
-      }
-      return isComma ? NumberStyle.COMMA : NumberStyle.POINT;
-    }
-
-    private static InvalidFileException ambiguityError(String problem) {
-      return new InvalidFileException(
-          problem
-              + "; specify the decimal separator with "
-              + OptionNames.DECIMAL
-              + " and the columns that are text with "
-              + OptionNames.text("COLUMN"));
-    }
-  }
-
   @Override
   public String field(String name) {
     return detected
@@ -230,6 +167,7 @@ final class CsvDocumentSource implements DocumentSource {
 
   @Override
   public void read(Receiver receiver) throws IOException {
+    NumberConverter numbers = new NumberConverter();
     DetectedFormat format =
         detected.orElseThrow(() -> new IllegalStateException("the file has not been checked"));
     forEachDataRow(
@@ -240,7 +178,7 @@ final class CsvDocumentSource implements DocumentSource {
           }
           Document document;
           try {
-            document = document(format, row);
+            document = document(format, row, numbers);
           } catch (IllegalArgumentException | InvalidFileException e) {
             receiver.onRejected(row.line(), String.valueOf(e.getMessage()));
             return;
@@ -249,7 +187,8 @@ final class CsvDocumentSource implements DocumentSource {
         });
   }
 
-  private static Document document(DetectedFormat format, CsvRowReader.Row row) {
+  private static Document document(
+      DetectedFormat format, CsvRowReader.Row row, NumberConverter numbers) {
     Map<String, Object> fields = new LinkedHashMap<>();
     List<CsvColumn> columns = format.columns();
     for (int i = 0; i < row.cells().size(); i++) {
@@ -266,7 +205,7 @@ final class CsvDocumentSource implements DocumentSource {
         continue;
       }
       CsvColumn column = columns.get(i);
-      Optional<Value> value = CellCodec.read(cell, column, format.style());
+      Optional<Value> value = CellCodec.read(cell, column, format.style(), numbers, row.line());
       if (value.isPresent()) {
         put(fields, column.path(), value.get(), column.name());
       } else if (column.path().equals(List.of(Document.ID))) {

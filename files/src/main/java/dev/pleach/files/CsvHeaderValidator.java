@@ -59,11 +59,15 @@ final class CsvHeaderValidator {
 
   /** Returns true if the header has a common column name, or a word above a column of values. */
   static boolean isDistinct(CsvRowReader.Row header, List<CsvRowReader.Row> data) {
-    return header.cells().stream().anyMatch(COMMON_NAME.asMatchPredicate())
+    return hasCommonName(header)
         || IntStream.range(0, header.cells().size())
             .filter(i -> !CellCodec.isPlaceholder(header.cell(i)) && !isValue(header.cell(i)))
             .anyMatch(
                 i -> data.stream().filter(row -> isValue(row.cell(i))).count() * 2 > data.size());
+  }
+
+  static boolean hasCommonName(CsvRowReader.Row header) {
+    return header.cells().stream().anyMatch(COMMON_NAME.asMatchPredicate());
   }
 
   private static boolean isValue(String cell) {

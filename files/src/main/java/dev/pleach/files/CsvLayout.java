@@ -84,7 +84,7 @@ record CsvLayout(
         options
             .headerLine()
             .<Predicate<CsvRowReader.Row>>map(line -> row -> row.line() == line)
-            .orElseGet(() -> notTitle(width(rows), hasSeparatorRow));
+            .orElseGet(() -> headerTest(rows, hasSeparatorRow, notes));
     CsvRowReader.Row header =
         rows.stream()
             .filter(isHeader)
@@ -120,8 +120,37 @@ record CsvLayout(
     return rows.stream().filter(row -> row.line() > header.line()).toList();
   }
 
-  private static Predicate<CsvRowReader.Row> notTitle(long width, boolean hasSeparatorRow) {
-    return row -> !isTitle(row, width) && !(hasSeparatorRow && row.line() == 1);
+  /**
+   * Returns a test whose first match is the header. A header with unnamed columns resembles a
+   * title. If the first full row resembles data, such a header is preferred, because no row is then
+   * lost.
+   */
+  private static Predicate<CsvRowReader.Row> headerTest(
+      List<CsvRowReader.Row> all, boolean hasSeparatorRow, List<String> notes) {
+    long width = width(all);
+    List<CsvRowReader.Row> rows = all.stream().skip(hasSeparatorRow ? 1 : 0).toList();
+    int index = (int) rows.stream().takeWhile(row -> isTitle(row, width)).count();
+    if (index == rows.size()) {
+      return row -> false;
+    }
+    CsvRowReader.Row full = rows.get(index);
+    while (index > 0
+        && rows.get(index - 1).line() == rows.get(index).line() - 1
+        && rows.get(index - 1).cells().size() == full.cells().size()) {
+      index--;
+    }
+    CsvRowReader.Row first = rows.get(index);
+    List<CsvRowReader.Row> data = below(full, rows);
+    boolean isSparse = data.stream().filter(row -> isTitle(row, width)).count() * 2 >= data.size();
+    if (first.equals(full)
+        || CsvHeaderValidator.isDistinct(full, data)
+        || !(isSparse || CsvHeaderValidator.hasCommonName(first))) {
+      return full::equals;
+    }
+    notes.add(
+        "line %s is used as the header, although some columns have no name; if the line is a title, use %s"
+            .formatted(first.line(), OptionNames.header(full.line())));
+    return first::equals;
   }
 
   /**

@@ -16,6 +16,7 @@ import java.util.Set;
  *     empty
  * @param texts the columns that are text regardless of their appearance; each entry is one name or
  *     a comma-separated list
+ * @param decimalFields the columns whose numbers become decimals, in the same form
  * @param dates the date columns and their formats
  * @param skippedLines the lines on which the rows begin that are not imported
  * @param keepsAllRows whether totals, units and repeated headers are imported as data
@@ -26,6 +27,7 @@ record CsvOptions(
     Optional<Long> headerLine,
     List<String> names,
     Set<String> texts,
+    Set<String> decimalFields,
     Map<String, DateTimeFormatter> dates,
     Set<Long> skippedLines,
     boolean keepsAllRows) {
@@ -33,6 +35,7 @@ record CsvOptions(
   public CsvOptions {
     names = List.copyOf(names);
     texts = Set.copyOf(texts);
+    decimalFields = Set.copyOf(decimalFields);
     dates = Map.copyOf(dates);
     skippedLines = Set.copyOf(skippedLines);
   }

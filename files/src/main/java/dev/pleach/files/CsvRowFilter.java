@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Finds the rows of a CSV file that are not data: totals, a row of units, and repeated headers. A
@@ -31,34 +32,30 @@ final class CsvRowFilter {
   /** The suspected content of each doubtful line. */
   private final Map<Long, String> doubtful = new LinkedHashMap<>();
 
-  private Optional<Long> doubtfulLastLine = Optional.empty();
-
   CsvRowFilter(CsvLayout layout) {
     this.layout = layout;
     this.totals = new TotalRowDetector(layout.header().cells().size());
   }
 
-  /** Inspects the next row. The list of amounts has one entry for each column. */
-  void inspect(CsvRowReader.Row row, List<Optional<Amount>> amounts) {
+  /** Inspects the next row. */
+  void inspect(CsvRowReader.Row row) {
+    List<Optional<Amount>> amounts =
+        IntStream.range(0, layout.header().cells().size())
+            .mapToObj(i -> Amount.parse(row.cell(i)))
+            .toList();
     if (row.nonBlankCount() > 1 && row.cells().equals(layout.header().cells())) {
       skipped.put(row.line(), "the column names");
     } else if (!layout.sample().isEmpty() && row.line() == layout.sample().get(0).line()) {
       inspectUnits(row, amounts);
     }
-    if (isSkipped(row)) {
-      return;
+    if (!isSkipped(row)) {
+      totals.inspect(row, amounts);
     }
-    TotalRowDetector.Result result = totals.inspect(row.cells(), amounts);
-    switch (result) {
-      case TOTAL -> skipped.put(row.line(), TOTALS);
-      case POSSIBLE -> doubtful.put(row.line(), TOTALS);
-      case POSSIBLE_IF_LAST -> doubtfulLastLine = Optional.of(row.line());
-      case DATA -> {
-        if (row.nonBlankCount() > 1 || amounts.size() == 1) { // a footnote may follow a total
-          doubtfulLastLine = Optional.empty();
-        }
-      }
-    }
+  }
+
+  /** Decides which rows are totals. Must be called after the last row. */
+  void finish() {
+    totals.finish().forEach((line, isTotal) -> (isTotal ? skipped : doubtful).put(line, TOTALS));
   }
 
   /** Checks whether the first row has no numbers, and has text above a column of numbers. */
@@ -98,9 +95,8 @@ final class CsvRowFilter {
     return skipped.containsKey(row.line());
   }
 
-  /** Returns the notes. Must be called after the last row. */
+  /** Returns the notes. Must be called after {@link #finish}. */
   List<String> notes() {
-    doubtfulLastLine.ifPresent(line -> doubtful.put(line, TOTALS));
     List<String> notes = new ArrayList<>();
     groupByContent(skipped)
         .forEach(

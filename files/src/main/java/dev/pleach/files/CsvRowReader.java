@@ -46,7 +46,9 @@ final class CsvRowReader implements AutoCloseable {
     }
 
     private boolean isFence() {
-      return cells.get(0).startsWith(FENCE) && nonBlankCount() == 1;
+      return cells.get(0).startsWith(FENCE)
+          && nonBlankCount() == 1
+          && cells.get(0).matches("`+ ?\\w*");
     }
   }
 

@@ -67,7 +67,8 @@ interface DocumentSource {
       throw new InvalidFileException(file.name() + " is read as JSON, but --skip-lines needs CSV");
     }
     boolean isJsonLines = declared.equals(Optional.of(DocumentForm.JSONL));
-    return new JsonDocumentSource(file, first == '[', isJsonLines, options.array);
+    return new JsonDocumentSource(
+        file, first == '[', isJsonLines, options.array, options.decimalFields);
   }
 
   /**

@@ -20,6 +20,7 @@ public final class ImportOptions {
   final Optional<String> id;
   final Optional<String> array;
   final Existing existing;
+  final Set<String> decimalFields;
   final CsvOptions csv;
   final ImportListener listener;
 
@@ -29,6 +30,7 @@ public final class ImportOptions {
     id = from.id;
     array = from.array;
     existing = from.existing;
+    decimalFields = Set.copyOf(from.decimalFields);
     csv =
         new CsvOptions(
             from.separator,
@@ -36,6 +38,7 @@ public final class ImportOptions {
             from.header,
             from.columns,
             from.texts,
+            decimalFields,
             from.dates,
             from.skippedLines,
             from.keepsAllRows);
@@ -58,6 +61,7 @@ public final class ImportOptions {
     private Optional<Long> header = Optional.empty();
     private List<String> columns = List.of();
     private final Set<String> texts = new HashSet<>();
+    private final Set<String> decimalFields = new HashSet<>();
     private final Map<String, DateTimeFormatter> dates = new HashMap<>();
     private final Set<Long> skippedLines = new HashSet<>();
     private boolean keepsAllRows;
@@ -120,6 +124,16 @@ public final class ImportOptions {
     /** Declares a CSV column as text, even if its cells look like numbers. */
     public Builder text(String column) {
       texts.add(column);
+      return this;
+    }
+
+    /**
+     * Imports the numbers of a CSV column or a JSON field as decimals, with their written digits. A
+     * nested field has a dotted path without array indexes, such as {@code items.price}. The import
+     * fails if a CSV file has no such column, or if no document of a JSON file has a number there.
+     */
+    public Builder asDecimal(String field) {
+      decimalFields.add(field);
       return this;
     }
 

@@ -14,6 +14,8 @@ import java.io.Writer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Reads documents from a JSON file. The file contains one document per line, a sequence of
@@ -33,11 +35,18 @@ final class JsonDocumentSource implements DocumentSource {
   private final InputFile file;
   private final boolean isArray;
   private final boolean isJsonLines;
+  private final DecimalFields decimalFields;
 
   /** The path of the documents, which the user specified or {@link #check} detected. */
   private Optional<String> path;
 
-  JsonDocumentSource(InputFile file, boolean isArray, boolean isJsonLines, Optional<String> path) {
+  JsonDocumentSource(
+      InputFile file,
+      boolean isArray,
+      boolean isJsonLines,
+      Optional<String> path,
+      Set<String> decimalFields) {
+    this.decimalFields = new DecimalFields(decimalFields);
     this.file = file;
     this.isArray = isArray;
     this.isJsonLines = isJsonLines;
@@ -60,23 +69,35 @@ final class JsonDocumentSource implements DocumentSource {
         path = JsonWrapperDetector.detect(in, isJsonLines, notes);
       }
     }
-    if (path.isPresent()) {
-      readPath(path.get(), (line, parser) -> parser.skipChildren());
+    notes.addAll(readTexts((text, line) -> {}));
+    if (!decimalFields.isEmpty()) {
+      read(decimalFields);
+      decimalFields.requireFound(file.name());
     }
     return notes;
   }
 
   @Override
   public void read(Receiver receiver) throws IOException {
+    List<String> unused = readTexts((text, line) -> parseAndDeliver(line, text, receiver));
+  }
+
+  /** Delivers the text of each document with exact numbers, and returns the notes about numbers. */
+  private List<String> readTexts(ObjLongConsumer<String> receiver) throws IOException {
+    NumberConverter numbers = new NumberConverter();
+    JsonNumberRewriter rewriter = new JsonNumberRewriter(numbers, decimalFields::contains);
+    ObjLongConsumer<String> documents =
+        (text, line) -> receiver.accept(rewriter.rewrite(text, "", line), line);
     if (path.isPresent()) {
       readPath(
           path.get(),
-          (line, parser) -> parseAndDeliver(line, ELEMENT.readTree(parser).toString(), receiver));
+          (line, parser) -> documents.accept(ELEMENT.readTree(parser).toString(), line));
     } else {
       try (BufferedReader in = new BufferedReader(open())) {
-        readLines(in, receiver);
+        readLines(in, documents);
       }
     }
+    return numbers.notes();
   }
 
   private interface ElementHandler {
@@ -144,7 +165,8 @@ final class JsonDocumentSource implements DocumentSource {
    * Reads documents that are not in an array. A document ends with its first line, or with the line
    * that begins with its closing brace.
    */
-  private static void readLines(BufferedReader in, Receiver receiver) throws IOException {
+  private static void readLines(BufferedReader in, ObjLongConsumer<String> documents)
+      throws IOException {
     StringBuilder pending = new StringBuilder();
     long pendingStartLine = 0;
     long lineNumber = 0;
@@ -153,24 +175,24 @@ final class JsonDocumentSource implements DocumentSource {
       lineNumber++;
       boolean isNew = line.startsWith("{") || pending.isEmpty();
       if (isNew && !pending.isEmpty()) {
-        parseAndDeliver(pendingStartLine, pending.toString(), receiver);
+        documents.accept(pending.toString(), pendingStartLine);
         pending.setLength(0);
       }
       if (isNew && (line.isBlank() || !startsMultiLineDocument(line))) {
         if (!line.isBlank()) {
-          parseAndDeliver(lineNumber, line, receiver);
+          documents.accept(line, lineNumber);
         }
         continue;
       }
       pendingStartLine = isNew ? lineNumber : pendingStartLine;
       pending.append(line).append('\n');
       if (line.startsWith("}") || pending.length() > CHARS_MAX) {
-        parseAndDeliver(pendingStartLine, pending.toString(), receiver);
+        documents.accept(pending.toString(), pendingStartLine);
         pending.setLength(0);
       }
     }
     if (!pending.isEmpty()) {
-      parseAndDeliver(pendingStartLine, pending.toString(), receiver);
+      documents.accept(pending.toString(), pendingStartLine);
     }
   }
 

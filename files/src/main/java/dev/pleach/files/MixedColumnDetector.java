@@ -24,15 +24,18 @@ final class MixedColumnDetector {
     this.styles = specifiedStyle.map(List::of).orElse(List.of(NumberStyle.values()));
   }
 
-  void inspect(CsvRowReader.Row row) {
+  void inspect(CsvRowReader.Row row, List<CsvColumn> columns) {
     for (int i = 0; i < row.cells().size(); i++) {
       if (numbers.containsKey(i) && texts.containsKey(i)) {
         continue;
       }
       String cell = row.cells().get(i);
       if (CellCodec.hasUnescapedDigits(cell)) {
+        boolean isDecimal = i < columns.size() && columns.get(i).isDecimal();
         boolean isNumber =
-            styles.stream().anyMatch(style -> style.parse(NumberStyle.normalize(cell)).isPresent());
+            styles.stream()
+                .flatMap(style -> style.toPlain(NumberStyle.normalize(cell)).stream())
+                .anyMatch(number -> isDecimal || !NumberConverter.isOversizedInteger(number));
         (isNumber ? numbers : texts).putIfAbsent(i, "'" + cell + "' in line " + row.line());
       }
     }

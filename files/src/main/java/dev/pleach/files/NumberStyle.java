@@ -1,6 +1,5 @@
 package dev.pleach.files;
 
-import dev.pleach.dag.Value;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -59,30 +58,19 @@ enum NumberStyle {
   }
 
   /**
-   * Parses a string as a number in this style. Returns empty if the string is not a number that can
-   * be stored.
+   * Returns a number with a decimal point and without thousands separators. Returns empty if the
+   * string is no number in this style.
    */
-  Optional<Value> parse(String text) {
-    if (!hasNumber(text)) {
-      return Optional.empty();
-    }
-    char group = this == POINT ? ',' : '.';
-    String json = text.replace(String.valueOf(group), "").replace(decimal, '.');
-    try {
-      if (json.indexOf('.') < 0 && json.indexOf('e') < 0 && json.indexOf('E') < 0) {
-        return Optional.of(Value.of(Long.parseLong(json)));
-      }
-      double number = Double.parseDouble(json);
-      return Double.isFinite(number) ? Optional.of(Value.of(number)) : Optional.empty();
-    } catch (NumberFormatException e) { // larger than 64 bits, so it stays a string
-      return Optional.empty();
-    }
+  Optional<String> toPlain(String text) {
+    String group = this == POINT ? "," : ".";
+    return hasNumber(text)
+        ? Optional.of(text.replace(group, "").replace(decimal, '.'))
+        : Optional.empty();
   }
 
   /** Returns the approximate value of a string, or 0 if the string is no number in this style. */
   double toDouble(String text) {
-    String group = this == POINT ? "," : ".";
-    return hasNumber(text) ? Double.parseDouble(text.replace(group, "").replace(decimal, '.')) : 0;
+    return toPlain(text).map(Double::parseDouble).orElse(0.0);
   }
 
   /** Returns true if a string is a number in this style. */

@@ -12,6 +12,10 @@ final class OptionNames {
     return "--text '%s' (Java: text(\"%s\"))".formatted(column, column);
   }
 
+  static String asDecimal(String field) {
+    return "--as-decimal '%s' (Java: asDecimal(\"%s\"))".formatted(field, field);
+  }
+
   static String header(long line) {
     return "--header %s (Java: header(%s))".formatted(line, line);
   }

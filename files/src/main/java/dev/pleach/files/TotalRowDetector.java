@@ -2,22 +2,35 @@ package dev.pleach.files;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Recognizes totals and subtotals in a CSV file by their label and by the sums of the rows above. A
- * label alone is no proof, because "Total" is also the name of a company.
+ * label alone is no proof, because "Total" is also the name of a company. One small sum is no proof
+ * either, so the detector decides after the last row, from all rows that resemble totals.
  */
 final class TotalRowDetector {
-  /** The classification of a row. */
-  enum Result {
-    DATA,
-    /** The row has weak signs of a total, which matter only at the end of the file. */
-    POSSIBLE_IF_LAST,
-    POSSIBLE,
-    TOTAL
+  /** The evidence that a row is a total, in ascending order. */
+  private enum Evidence {
+    NONE,
+    /** The row has weak signs of a total, which are reported only at the end of the file. */
+    IF_LAST,
+    /** The row resembles a total, but the sums do not confirm the total. */
+    UNVERIFIED,
+    /** The sums match, but could easily match by chance, as the sum of one row does. */
+    WEAK,
+    /** The sums of several rows match. */
+    STRONG,
+    /** The label is clear, and the sums have too many digits for a coincidence. */
+    CONCLUSIVE;
+
+    boolean isAtLeast(Evidence other) {
+      return compareTo(other) >= 0;
+    }
   }
 
   private static final Pattern LABEL =
@@ -37,50 +50,102 @@ final class TotalRowDetector {
   /** The number of earlier subtotals after which the range of a nested subtotal may begin. */
   private static final int RANGE_STARTS_MAX = 64;
 
-  private static final NumberStyle[] STYLES = NumberStyle.values();
+  /** The number of significant digits from which matching sums are unlikely to be a coincidence. */
+  private static final int CONCLUSIVE_DIGITS = 4;
 
-  /** The running sums and the number of data rows at the place where a summed range may begin. */
-  private record RangeStart(double[] sums, long rows) {}
+  /** The sums of the rows that do not resemble totals. */
+  private final ColumnSums dataSums;
 
-  /** The sum of each column in each style, because the style of the file is not yet known. */
-  private final double[] sums;
-
-  private final List<RangeStart> starts = new ArrayList<>();
+  private final ColumnSums allSums;
+  private final List<ColumnSums.Start> starts = new ArrayList<>();
+  private final Map<Long, Evidence> candidates = new TreeMap<>();
   private List<String> previous = List.of();
   private boolean isFirstColumnFull = true;
-  private long rows;
+  private long lastDataLine;
+  private Optional<Long> doubtfulLastLine = Optional.empty();
+
+  /** The line of a total that includes the earlier candidates, which shows that they are data. */
+  private long inclusiveTotalLine;
 
   TotalRowDetector(int width) {
-    sums = new double[width * STYLES.length];
-    starts.add(new RangeStart(sums.clone(), 0));
+    dataSums = new ColumnSums(width);
+    allSums = new ColumnSums(width);
+    starts.add(dataSums.mark());
   }
 
-  /** Classifies the next row. The list of amounts has one entry for each column. */
-  Result inspect(List<String> cells, List<Optional<Amount>> amounts) {
-    double[] values = new double[sums.length];
-    for (int i = 0; i < values.length; i++) {
-      NumberStyle style = STYLES[i % STYLES.length];
-      values[i] =
-          amounts.get(i / STYLES.length).map(one -> style.toDouble(one.number())).orElse(0.0);
+  /** Inspects the next row. The list of amounts has one entry for each column. */
+  void inspect(CsvRowReader.Row row, List<Optional<Amount>> amounts) {
+    double[] values = ColumnSums.values(amounts);
+    Evidence evidence = classify(row.cells(), amounts, dataSums.match(values, starts));
+    if (evidence == Evidence.UNVERIFIED) {
+      Evidence inclusive =
+          classify(row.cells(), amounts, allSums.match(values, starts.subList(0, 1)));
+      if (inclusive.isAtLeast(Evidence.STRONG)) {
+        evidence = inclusive;
+        inclusiveTotalLine = row.line();
+      }
     }
-    Result result = classify(cells, amounts, values);
-    if (result == Result.TOTAL || result == Result.POSSIBLE) {
-      starts.add(new RangeStart(sums.clone(), rows));
+    allSums.add(values);
+    if (evidence.isAtLeast(Evidence.UNVERIFIED)) {
+      candidates.put(row.line(), evidence);
+      starts.add(dataSums.mark());
       if (starts.size() > RANGE_STARTS_MAX) {
         starts.remove(1);
       }
-    } else {
-      for (int i = 0; i < sums.length; i++) {
-        sums[i] += values[i];
-      }
-      rows++;
-      previous = cells;
-      isFirstColumnFull &= !cells.get(0).isBlank();
+      return;
     }
-    return result;
+    dataSums.add(values);
+    previous = row.cells();
+    isFirstColumnFull &= !row.cell(0).isBlank();
+    // Footnotes and averages may follow the last total.
+    if (amounts.stream().anyMatch(Optional::isPresent)
+        && !STATISTIC.matcher(row.cell(0)).matches()) {
+      lastDataLine = row.line();
+    }
+    if (evidence == Evidence.IF_LAST) {
+      doubtfulLastLine = Optional.of(row.line());
+    } else if (row.nonBlankCount() > 1 || amounts.size() == 1) {
+      doubtfulLastLine = Optional.empty();
+    }
   }
 
-  private Result classify(List<String> cells, List<Optional<Amount>> amounts, double[] values) {
+  /**
+   * Returns the lines that resemble totals, with true for a confirmed total and false for a
+   * doubtful row. Must be called after the last row.
+   */
+  Map<Long, Boolean> finish() {
+    Evidence required = requiredEvidence();
+    Map<Long, Boolean> lines = new TreeMap<>();
+    // If a label is often followed by other numbers than sums, the label is a name.
+    long unverified =
+        count(Evidence.UNVERIFIED, 0, lastDataLine) - count(Evidence.WEAK, 0, lastDataLine);
+    boolean isName = unverified >= count(Evidence.WEAK, 0, Long.MAX_VALUE);
+    candidates.forEach(
+        (line, evidence) ->
+            lines.put(line, !isName && line >= inclusiveTotalLine && evidence.isAtLeast(required)));
+    doubtfulLastLine.ifPresent(line -> lines.put(line, false));
+    return lines;
+  }
+
+  /** Returns the evidence that a row needs. Totals confirm each other, and usually end a table. */
+  private Evidence requiredEvidence() {
+    long strong = count(Evidence.STRONG, 0, Long.MAX_VALUE);
+    if (strong > 0 && count(Evidence.WEAK, lastDataLine, Long.MAX_VALUE) > 0) {
+      return Evidence.WEAK;
+    }
+    return strong > 1 ? Evidence.STRONG : Evidence.CONCLUSIVE;
+  }
+
+  private long count(Evidence least, long fromLine, long toLine) {
+    long first = Math.max(fromLine, inclusiveTotalLine);
+    return candidates.entrySet().stream()
+        .filter(row -> row.getKey() >= first && row.getKey() <= toLine)
+        .filter(row -> row.getValue().isAtLeast(least))
+        .count();
+  }
+
+  private Evidence classify(
+      List<String> cells, List<Optional<Amount>> amounts, ColumnSums.Match match) {
     int numbers = 0;
     int newTexts = 0;
     boolean hasGap = false;
@@ -89,7 +154,7 @@ final class TotalRowDetector {
       String cell = cells.get(i);
       String above = i < previous.size() ? previous.get(i) : "";
       if (amounts.get(i).isPresent()) {
-        numbers += values[i * STYLES.length] != 0 || values[i * STYLES.length + 1] != 0 ? 1 : 0;
+        numbers += amounts.get(i).get().isZero() ? 0 : 1;
       } else if (CellCodec.isPlaceholder(cell)) {
         hasGap |= !CellCodec.isPlaceholder(above);
       } else if (!cell.equals(above) && newTexts++ == 0) {
@@ -98,34 +163,46 @@ final class TotalRowDetector {
     }
     if (numbers == 0) {
       return qualifier.isPresent() && (hasGap || qualifier.get().isEmpty())
-          ? Result.POSSIBLE_IF_LAST
-          : Result.DATA;
+          ? Evidence.IF_LAST
+          : Evidence.NONE;
     }
+    boolean isComplete = match.columns() == numbers;
     if (qualifier.isEmpty()) {
       boolean isUnlabelled = newTexts == 0 && isFirstColumnFull && cells.get(0).isBlank();
-      if (newTexts <= 1 && countSums(values, 3) == numbers) {
-        return isUnlabelled ? Result.TOTAL : Result.POSSIBLE_IF_LAST;
+      if (isUnlabelled && isComplete && match.terms() > 1) {
+        return match.terms() > 2 ? weigh(match, false) : Evidence.UNVERIFIED;
       }
-      if (isUnlabelled && countSums(values, 2) == numbers) {
-        return Result.POSSIBLE;
-      }
-      boolean isStatistic = STATISTIC.matcher(cells.get(0)).matches();
-      return isStatistic || (hasGap && countSums(values, 2) > 0)
-          ? Result.POSSIBLE_IF_LAST
-          : Result.DATA;
+      return (newTexts <= 1 && isComplete && match.terms() > 2)
+              || (hasGap && match.terms() > 1)
+              || STATISTIC.matcher(cells.get(0)).matches()
+          ? Evidence.IF_LAST
+          : Evidence.NONE;
     }
-    boolean isExact = qualifier.get().isEmpty();
-    boolean namesGroup = !isExact && previous.contains(qualifier.get());
-    int matches = countSums(values, namesGroup || hasGap ? 1 : 2);
+    boolean isClearLabel = qualifier.get().isEmpty() || previous.contains(qualifier.get());
     // Some numbers of a total may be averages. A number in the first column may be a row number.
-    boolean isVerified =
-        isExact || namesGroup ? matches * 2 >= numbers : hasGap && matches == numbers;
+    boolean isVerified = isClearLabel ? match.columns() * 2 >= numbers : hasGap && isComplete;
     if (isVerified && newTexts == 1 && amounts.get(0).isEmpty()) {
-      return Result.TOTAL;
+      return weigh(match, isClearLabel && isComplete);
     }
-    return isExact || namesGroup || hasGap || matches == numbers
-        ? Result.POSSIBLE
-        : Result.POSSIBLE_IF_LAST;
+    return isClearLabel || hasGap || (isComplete && match.terms() > 1)
+        ? Evidence.UNVERIFIED
+        : Evidence.IF_LAST;
+  }
+
+  /**
+   * Estimates how unlikely a match is for a data row.
+   *
+   * @param isClear whether the label is clear and all numbers are sums
+   */
+  private static Evidence weigh(ColumnSums.Match match, boolean isClear) {
+    if (match.digits() >= CONCLUSIVE_DIGITS) {
+      return isClear ? Evidence.CONCLUSIVE : Evidence.STRONG;
+    }
+    boolean isStrong =
+        isClear
+            ? match.terms() > 1
+            : match.terms() > 2 && match.largest() >= 10 && !match.hasOutlier();
+    return isStrong ? Evidence.STRONG : Evidence.WEAK;
   }
 
   /** Returns the rest of a label, such as "North" for "North Total", or empty for another cell. */
@@ -134,21 +211,5 @@ final class TotalRowDetector {
     return cell.length() <= LABEL_CHARS_MAX && label.find()
         ? Optional.of(OUTER_PUNCTUATION.matcher(label.replaceFirst("")).replaceAll(""))
         : Optional.empty();
-  }
-
-  /** Returns the largest number of columns whose values are the sums of one range of rows. */
-  private int countSums(double[] values, int minRows) {
-    int best = 0;
-    for (RangeStart start : starts) {
-      for (int style = 0; style < STYLES.length && rows - start.rows() >= minRows; style++) {
-        int count = 0;
-        for (int i = style; i < values.length; i += STYLES.length) {
-          double roundingError = Math.min(0.025, Math.abs(values[i]) / 1000);
-          count += Math.abs(sums[i] - start.sums()[i] - values[i]) < roundingError ? 1 : 0;
-        }
-        best = Math.max(best, count);
-      }
-    }
-    return best;
   }
 }

@@ -106,6 +106,13 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
   private @Nullable Set<String> stringColumns;
 
   @Option(
+      names = "--as-decimal",
+      paramLabel = "FIELD[,FIELD...]",
+      description =
+          "Columns or JSON fields whose numbers are imported as exact decimals, such as prices.")
+  private @Nullable Set<String> decimalFields;
+
+  @Option(
       names = "--date",
       paramLabel = "COLUMN=FORM",
       description = "CSV: a date column and its format, such as due=dd.MM.yyyy.")
@@ -161,6 +168,7 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
     Optional.ofNullable(header).ifPresent(options::header);
     Optional.ofNullable(columns).ifPresent(options::columns);
     Optional.ofNullable(stringColumns).ifPresent(all -> all.forEach(options::text));
+    Optional.ofNullable(decimalFields).ifPresent(all -> all.forEach(options::asDecimal));
     Optional.ofNullable(dateColumns).ifPresent(all -> all.forEach(options::date));
     Optional.ofNullable(array).ifPresent(options::array);
     options.skipLines(skippedLines);

@@ -433,6 +433,13 @@ class DocCommandsTest {
   }
 
   @Test
+  void import_asDecimal_storesWrittenDigits() throws IOException {
+    String table = file("prices.csv", "_id,price\na,$4.50\nb,$3\n");
+    assertThat(counts(doc("import", table, "--as-decimal", "price"))).isEqualTo("2 0 0 0 0");
+    assertThat(values("find", "a").get(0).at("/price/$numberDecimal").asText()).isEqualTo("4.50");
+  }
+
+  @Test
   void import_rowAndArrayOptions_selectDocuments() throws IOException {
     String table = file("sales.csv", "_id,price\na,$4.50\nb,$3.5\nTotal,$8.00\n");
     CommandRun run = doc("import", table);
