@@ -8,6 +8,7 @@ import org.jspecify.annotations.NullMarked;
 @SuppressWarnings("module") // the crdt module is compiled later
 module dev.pleach.dag {
   requires static transitive org.jspecify;
+  requires static com.fasterxml.jackson.annotation;
   requires com.fasterxml.jackson.core;
   requires com.fasterxml.jackson.dataformat.cbor;
   requires com.google.common;

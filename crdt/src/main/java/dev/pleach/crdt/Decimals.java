@@ -1,5 +1,6 @@
 package dev.pleach.crdt;
 
+import dev.pleach.dag.DecimalCodec;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;

@@ -6,7 +6,8 @@ package dev.pleach.dag;
  *
  * <p>Immutable. Instances are compared by content, in unsigned byte order.
  */
-public final class AuthorId extends Id32<AuthorId> implements Comparable<AuthorId> {
+public final class AuthorId extends Id32<AuthorId>
+    implements Comparable<AuthorId>, JsonConvertible {
   private AuthorId(byte[] bytes) {
     super(bytes);
   }
@@ -37,5 +38,11 @@ public final class AuthorId extends Id32<AuthorId> implements Comparable<AuthorI
   /** Returns the key that verifies this author's signatures. */
   public PublicKey key() {
     return PublicKey.of(raw());
+  }
+
+  /** Returns the 64 hexadecimal digits. */
+  @Override
+  public String toJsonValue() {
+    return hex();
   }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @see <a href="https://github.com/multiformats/cid">CID specification</a>
  */
-public final class Cid implements Comparable<Cid> {
+public final class Cid implements Comparable<Cid>, JsonConvertible {
   /** The length of the CID of a block, in bytes. */
   public static final int BLOCK_BYTES = 36;
 
@@ -151,5 +151,11 @@ public final class Cid implements Comparable<Cid> {
   @Override
   public int hashCode() {
     return bytes.length == BLOCK_BYTES ? Bytes.int32(bytes, 8) : Arrays.hashCode(bytes);
+  }
+
+  /** Returns the same string as {@link #toString}. */
+  @Override
+  public String toJsonValue() {
+    return toString();
   }
 }

@@ -14,7 +14,8 @@ import java.util.Arrays;
  *
  * <p>Immutable. Instances are compared by content, in unsigned byte order.
  */
-public final class DatabaseId extends Id32<DatabaseId> implements Comparable<DatabaseId> {
+public final class DatabaseId extends Id32<DatabaseId>
+    implements Comparable<DatabaseId>, JsonConvertible {
   private static final String PREFIX = "pleach1";
 
   /** The length of the prefix plus the length of 33 bytes encoded with 5 bits per character. */
@@ -124,5 +125,11 @@ public final class DatabaseId extends Id32<DatabaseId> implements Comparable<Dat
   @Override
   public String toString() {
     return "DatabaseId(secret)";
+  }
+
+  /** Returns the {@link #address()}, which grants full access to a public database. */
+  @Override
+  public String toJsonValue() {
+    return address();
   }
 }

@@ -5,7 +5,7 @@ package dev.pleach.dag;
  *
  * <p>Immutable. Instances are compared by content, in unsigned byte order.
  */
-public final class Digest extends Id32<Digest> implements Comparable<Digest> {
+public final class Digest extends Id32<Digest> implements Comparable<Digest>, JsonConvertible {
   private Digest(byte[] bytes) {
     super(bytes);
   }
@@ -36,5 +36,11 @@ public final class Digest extends Id32<Digest> implements Comparable<Digest> {
   /** Returns the HMAC-SHA-256 (RFC 2104) of the concatenated parts. The key must not be empty. */
   public static Digest hmacSha256(byte[] key, byte[]... parts) {
     return new Digest(Hashing.hmacSha256(key, parts));
+  }
+
+  /** Returns the 64 hexadecimal digits. */
+  @Override
+  public String toJsonValue() {
+    return hex();
   }
 }

@@ -5,7 +5,8 @@ package dev.pleach.dag;
  *
  * <p>Immutable. Instances are compared by content, in unsigned byte order.
  */
-public final class DocumentId extends Id32<DocumentId> implements Comparable<DocumentId> {
+public final class DocumentId extends Id32<DocumentId>
+    implements Comparable<DocumentId>, JsonConvertible {
   private DocumentId(byte[] bytes) {
     super(bytes);
   }
@@ -26,5 +27,11 @@ public final class DocumentId extends Id32<DocumentId> implements Comparable<Doc
    */
   public static DocumentId parse(String hex) {
     return new DocumentId(parseHex("DocumentId", hex));
+  }
+
+  /** Returns the 64 hexadecimal digits. */
+  @Override
+  public String toJsonValue() {
+    return hex();
   }
 }

@@ -8,7 +8,8 @@ import java.util.stream.IntStream;
  *
  * <p>Immutable. Instances are compared by content, in unsigned byte order.
  */
-public final class PublicKey extends Id32<PublicKey> implements Comparable<PublicKey> {
+public final class PublicKey extends Id32<PublicKey>
+    implements Comparable<PublicKey>, JsonConvertible {
   private PublicKey(byte[] bytes) {
     super(bytes);
   }
@@ -53,5 +54,11 @@ public final class PublicKey extends Id32<PublicKey> implements Comparable<Publi
     return IntStream.range(0, messages.size())
             .allMatch(i -> ValidSignatureCache.contains(this, messages.get(i), signatures.get(i)))
         || BatchVerifier.verifyAll(this, messages, signatures);
+  }
+
+  /** Returns the 64 hexadecimal digits. */
+  @Override
+  public String toJsonValue() {
+    return hex();
   }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Immutable. Instances are compared by content, in unsigned byte order.
  */
-public final class ScopeId extends Id32<ScopeId> implements Comparable<ScopeId> {
+public final class ScopeId extends Id32<ScopeId> implements Comparable<ScopeId>, JsonConvertible {
   private static final byte[] DOCUMENT = "doc1".getBytes(StandardCharsets.US_ASCII);
 
   private record CachedDocumentId(int rootType, Digest idHash, DocumentId id) {}
@@ -52,5 +52,11 @@ public final class ScopeId extends Id32<ScopeId> implements Comparable<ScopeId> 
       lastDocumentId = cached;
     }
     return cached.id();
+  }
+
+  /** Returns the 64 hexadecimal digits. */
+  @Override
+  public String toJsonValue() {
+    return hex();
   }
 }

@@ -2,6 +2,7 @@ package dev.pleach.dag;
 
 import java.math.BigInteger;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +17,11 @@ import org.jspecify.annotations.Nullable;
  * their canonical DAG-CBOR bytes are equal. Maps iterate in canonical key order (shorter keys
  * first, then by unsigned UTF-8 bytes).
  *
+ * <p>{@link #toJsonValue} returns the Extended JSON with which a document writes the value.
+ *
  * @see <a href="https://ipld.io/specs/codecs/dag-cbor/spec/">DAG-CBOR specification</a>
  */
-public sealed interface Value {
+public sealed interface Value extends JsonConvertible {
 
   /** The kind of a value, for use in a {@code switch}, because Java 17 cannot switch over types. */
   enum Kind {
@@ -104,6 +107,11 @@ public sealed interface Value {
     public Kind kind() {
       return Kind.NULL;
     }
+
+    @Override
+    public @Nullable Object toJsonValue() {
+      return null;
+    }
   }
 
   /** A boolean value. */
@@ -111,6 +119,11 @@ public sealed interface Value {
     @Override
     public Kind kind() {
       return Kind.BOOL;
+    }
+
+    @Override
+    public Object toJsonValue() {
+      return value;
     }
   }
 
@@ -153,6 +166,11 @@ public sealed interface Value {
     public Kind kind() {
       return Kind.INT;
     }
+
+    @Override
+    public Object toJsonValue() {
+      return isInt64() ? Long.valueOf(int64()) : big;
+    }
   }
 
   /**
@@ -171,6 +189,11 @@ public sealed interface Value {
     public Kind kind() {
       return Kind.FLOAT;
     }
+
+    @Override
+    public Object toJsonValue() {
+      return value;
+    }
   }
 
   /** A string without unpaired surrogates. */
@@ -183,6 +206,11 @@ public sealed interface Value {
     @Override
     public Kind kind() {
       return Kind.TEXT;
+    }
+
+    @Override
+    public Object toJsonValue() {
+      return value;
     }
   }
 
@@ -210,6 +238,11 @@ public sealed interface Value {
     }
 
     @Override
+    public Object toJsonValue() {
+      return Map.of("$bytes", Base64.getEncoder().encodeToString(bytes));
+    }
+
+    @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof ByteString that && Arrays.equals(bytes, that.bytes);
     }
@@ -231,6 +264,11 @@ public sealed interface Value {
     public Kind kind() {
       return Kind.LINK;
     }
+
+    @Override
+    public Object toJsonValue() {
+      return Map.of("$link", cid.toString());
+    }
   }
 
   /** An immutable list of values. */
@@ -243,6 +281,11 @@ public sealed interface Value {
     @Override
     public Kind kind() {
       return Kind.LIST;
+    }
+
+    @Override
+    public Object toJsonValue() {
+      return JsonForm.toList(this);
     }
   }
 
@@ -284,6 +327,11 @@ public sealed interface Value {
     @Override
     public Kind kind() {
       return Kind.MAP;
+    }
+
+    @Override
+    public Object toJsonValue() {
+      return JsonForm.toMap(this);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.JsonConvertible;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.attachment.AttachmentLayout;
 import dev.pleach.docdb.internal.attachment.AttachmentReference;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Immutable.
  */
-public final class Attachment {
+public final class Attachment implements JsonConvertible {
   private static final String CHUNK = "chunk";
   private static final String KEY = "key";
   private static final String LENGTH = "length";
@@ -139,5 +140,11 @@ public final class Attachment {
   @Override
   public String toString() {
     return mediaType + ", " + length + " bytes";
+  }
+
+  /** Returns the reference as a document contains it, including the encryption key. */
+  @Override
+  public @Nullable Object toJsonValue() {
+    return toValue().toJsonValue();
   }
 }

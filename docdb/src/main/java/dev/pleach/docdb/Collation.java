@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.JsonConvertible;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.text.CollationOrder;
 import java.util.Comparator;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * with the same letters and accents. The rules build on {@link java.text.Collator}, so the order of
  * rare characters can differ between platforms. Immutable and thread-safe.
  */
-public final class Collation {
+public final class Collation implements JsonConvertible {
   /** Compares strings by code points. Queries use this collation by default. */
   public static final Collation SIMPLE = new Collation(Locale.ROOT, Strength.TERTIARY, false, null);
 
@@ -214,5 +215,11 @@ public final class Collation {
     return strings == null
         ? "simple"
         : locale + " (" + strength + (isNumeric ? ", numeric ordering)" : ")");
+  }
+
+  /** Returns the structure of {@link #toDocument}. */
+  @Override
+  public Object toJsonValue() {
+    return toDocument().toJsonMap();
   }
 }

@@ -4,6 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.JsonConvertible;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.access.DirectAccess;
@@ -82,7 +83,7 @@ import java.util.function.Function;
  * <p>Thread-safe. Blocking methods throw {@link IllegalStateException} if they are called on the
  * engine thread.
  */
-public final class Database {
+public final class Database implements JsonConvertible {
   private final Replica replica;
   private final EngineInvoker executor;
   private final DatabaseNames databaseNames;
@@ -1050,5 +1051,12 @@ public final class Database {
     return executor
         .await(() -> replica.read(document).exceptionally(failure -> Optional.empty()))
         .flatMap(state -> ids.findIdInState(document, state));
+  }
+
+  /** Returns a map with the keys {@code name} and {@code isPrivate}, and without the secret id. */
+  @Override
+  public Object toJsonValue() {
+    return Document.of("name", name().map(Value::of).orElse(Value.NULL), "isPrivate", isPrivate())
+        .toJsonMap();
   }
 }

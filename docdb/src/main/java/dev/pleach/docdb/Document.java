@@ -3,10 +3,10 @@ package dev.pleach.docdb;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.JsonForm;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.mapping.JavaMaps;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
-import dev.pleach.docdb.internal.value.ExtendedJson;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Fields;
 import dev.pleach.docdb.internal.value.PathValues;
@@ -308,7 +308,7 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
    * Map}. A type without a Java class, such as an ObjectId, becomes the map of its JSON form.
    */
   public Map<String, @Nullable Object> toMap() {
-    return JavaMaps.JAVA_TYPES.toMap(fields());
+    return JavaMaps.toMap(fields());
   }
 
   /**
@@ -317,7 +317,7 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
    */
   @JsonValue
   public Map<String, @Nullable Object> toJsonMap() {
-    return JavaMaps.JSON_TYPES.toMap(ExtendedJson.toJsonForm(value));
+    return JsonForm.toMap(value);
   }
 
   /** Returns this document as a map value. */

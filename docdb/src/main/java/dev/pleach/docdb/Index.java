@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.JsonConvertible;
 import dev.pleach.docdb.internal.value.FieldPath;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,7 +19,7 @@ import java.util.List;
  *
  * <p>Immutable.
  */
-public final class Index {
+public final class Index implements JsonConvertible {
   /** The maximum number of paths in one index. */
   public static final int PATHS_MAX = 8;
 
@@ -155,5 +156,12 @@ public final class Index {
     return (isText ? "the words of " : "")
         + String.join(", ", paths())
         + (collation.strings().isPresent() ? " in " + collation : "");
+  }
+
+  /** Returns a map with the keys {@code paths}, {@code isText} and {@code collation}. */
+  @Override
+  public Object toJsonValue() {
+    return Document.of("paths", paths(), "isText", isText, "collation", collation.toDocument())
+        .toJsonMap();
   }
 }

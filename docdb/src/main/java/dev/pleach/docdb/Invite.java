@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.JsonConvertible;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.internal.network.InviteAddresses;
 import dev.pleach.docdb.internal.network.InviteCodec;
@@ -33,7 +34,8 @@ public record Invite(
     List<PeerAddress> peers,
     List<String> signals,
     Optional<Topic> topic,
-    Optional<InviteSecret> secret) {
+    Optional<InviteSecret> secret)
+    implements JsonConvertible {
   /** The maximum number of peer addresses in an invite. */
   public static final int PEERS_MAX = 16;
 
@@ -116,5 +118,11 @@ public record Invite(
   @Override
   public String toString() {
     return "Invite" + InviteRelays.withoutTokens(peers) + signals;
+  }
+
+  /** Returns the {@link #link}, which includes the secrets of the invite. */
+  @Override
+  public String toJsonValue() {
+    return link();
   }
 }

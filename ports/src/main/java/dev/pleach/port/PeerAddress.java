@@ -1,12 +1,14 @@
 package dev.pleach.port;
 
+import dev.pleach.dag.JsonConvertible;
+
 /**
  * The address at which a peer can be dialled, in the format of a transport, such as a multiaddr for
  * libp2p. {@link Transport#canDial} determines whether a transport supports the address.
  *
  * @param text the address, 1 to 1,024 characters
  */
-public record PeerAddress(String text) {
+public record PeerAddress(String text) implements JsonConvertible {
   /** The maximum length of an address, in characters. */
   public static final int CHARS_MAX = 1_024;
 
@@ -21,5 +23,11 @@ public record PeerAddress(String text) {
   @Override
   public String toString() {
     return text;
+  }
+
+  /** Returns the same string as {@link #toString}. */
+  @Override
+  public String toJsonValue() {
+    return toString();
   }
 }

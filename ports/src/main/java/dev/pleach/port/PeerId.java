@@ -1,5 +1,6 @@
 package dev.pleach.port;
 
+import dev.pleach.dag.JsonConvertible;
 import dev.pleach.dag.Multibase;
 import dev.pleach.dag.PublicKey;
 import java.util.Arrays;
@@ -14,7 +15,7 @@ import java.util.Arrays;
  * @param key the public key
  * @see <a href="https://github.com/libp2p/specs/blob/master/peer-ids/peer-ids.md">Peer ids</a>
  */
-public record PeerId(PublicKey key) implements Comparable<PeerId> {
+public record PeerId(PublicKey key) implements Comparable<PeerId>, JsonConvertible {
   private static final byte[] PREFIX = {0x00, 0x24, 0x08, 0x01, 0x12, 0x20};
 
   /**
@@ -48,5 +49,11 @@ public record PeerId(PublicKey key) implements Comparable<PeerId> {
   @Override
   public String toString() {
     return Multibase.base58(multihash());
+  }
+
+  /** Returns the same string as {@link #toString}. */
+  @Override
+  public String toJsonValue() {
+    return toString();
   }
 }

@@ -1,5 +1,7 @@
 package dev.pleach.port;
 
+import dev.pleach.dag.JsonConvertible;
+
 /**
  * A name under which peers discover each other. All peers that use the same topic can find each
  * other. Treat the topic as a secret if untrusted peers must not find your peers. The engine
@@ -7,7 +9,7 @@ package dev.pleach.port;
  *
  * @param text the name, 1 to 256 characters
  */
-public record Topic(String text) {
+public record Topic(String text) implements JsonConvertible {
   /** The maximum length of a topic, in characters. */
   public static final int CHARS_MAX = 256;
 
@@ -22,5 +24,11 @@ public record Topic(String text) {
   @Override
   public String toString() {
     return text;
+  }
+
+  /** Returns the same string as {@link #toString}. */
+  @Override
+  public String toJsonValue() {
+    return toString();
   }
 }

@@ -36,6 +36,7 @@ import java.util.Set;
 final class ArchitectureRules {
   private static final String[] CORE_LIBRARIES = {
     "com.google.common..",
+    "com.fasterxml.jackson.annotation",
     "com.fasterxml.jackson.core..",
     "com.fasterxml.jackson.dataformat.cbor..",
     "org.bouncycastle..",

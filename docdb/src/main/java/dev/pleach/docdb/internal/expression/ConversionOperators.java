@@ -2,7 +2,7 @@ package dev.pleach.docdb.internal.expression;
 
 import static dev.pleach.docdb.internal.expression.OperatorTable.nullIfAnyNull;
 
-import dev.pleach.crdt.DecimalCodec;
+import dev.pleach.dag.DecimalCodec;
 import dev.pleach.dag.Hex;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidDocumentException;

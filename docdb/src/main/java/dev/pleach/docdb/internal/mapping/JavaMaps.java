@@ -1,28 +1,26 @@
 package dev.pleach.docdb.internal.mapping;
 
+import dev.pleach.dag.JsonForm;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.internal.value.ExtendedJson;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the fields of a document to nested maps and lists that contain no {@link Value}. */
-public enum JavaMaps {
-  /** Represents dates, decimals and similar values by their Java classes. */
-  JAVA_TYPES,
-
-  /** Represents dates, decimals and similar values by their Extended JSON objects. */
-  JSON_TYPES;
+/**
+ * Converts the fields of a document to nested maps and lists that contain no {@link Value}. Dates,
+ * decimals and similar values are represented by their Java classes.
+ */
+public final class JavaMaps {
+  private JavaMaps() {}
 
   /** Returns a new map with {@code _id} first, and the other fields in their given order. */
-  public Map<String, @Nullable Object> toMap(Map<String, Value> fields) {
+  public static Map<String, @Nullable Object> toMap(Map<String, Value> fields) {
     Map<String, @Nullable Object> map = new LinkedHashMap<>();
     if (fields.containsKey(Document.ID)) {
       map.put(Document.ID, null); // Reserves the first position.
@@ -31,41 +29,25 @@ public enum JavaMaps {
     return map;
   }
 
-  private @Nullable Object toObject(Value value) {
+  private static @Nullable Object toObject(Value value) {
     return switch (value.kind()) {
-      case NULL -> null;
-      case BOOL -> ((Value.Bool) value).value();
-      case INT -> toNumber((Value.Int) value);
-      case FLOAT -> ((Value.Float64) value).value();
-      case TEXT -> ((Value.Text) value).value();
-      case BYTES -> convertBytes(((Value.ByteString) value).bytes());
-      case LINK -> convertLink((Value.Link) value);
+      case NULL, BOOL, INT, FLOAT, TEXT -> value.toJsonValue();
+      case BYTES -> ((Value.ByteString) value).bytes();
+      case LINK -> ((Value.Link) value).cid();
       case LIST -> toList((Value.ListValue) value);
       case MAP -> convertMap((Value.MapValue) value);
     };
   }
 
-  private static Number toNumber(Value.Int integer) {
-    return integer.isInt64() ? Long.valueOf(integer.int64()) : integer.big();
-  }
-
-  private Object convertBytes(byte[] bytes) {
-    return this == JAVA_TYPES ? bytes : Map.of("$bytes", Base64.getEncoder().encodeToString(bytes));
-  }
-
-  private Object convertLink(Value.Link link) {
-    return this == JAVA_TYPES ? link.cid() : Map.of("$link", link.cid().toString());
-  }
-
-  private List<@Nullable Object> toList(Value.ListValue list) {
+  private static List<@Nullable Object> toList(Value.ListValue list) {
     List<@Nullable Object> items = new ArrayList<>();
     list.values().forEach(item -> items.add(toObject(item)));
     return items;
   }
 
-  private Object convertMap(Value.MapValue map) {
-    Optional<?> typed = this == JAVA_TYPES ? toJavaType(map) : Optional.empty();
-    return typed.isPresent() ? typed.get() : toMap(ExtendedJson.toJsonForm(map));
+  private static Object convertMap(Value.MapValue map) {
+    Optional<?> typed = toJavaType(map);
+    return typed.isPresent() ? typed.get() : toMap(JsonForm.fields(map));
   }
 
   private static Optional<?> toJavaType(Value.MapValue map) {

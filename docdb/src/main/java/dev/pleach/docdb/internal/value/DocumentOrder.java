@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.value;
 
-import dev.pleach.crdt.DecimalCodec;
 import dev.pleach.crdt.ValueOrder;
+import dev.pleach.dag.DecimalCodec;
 import dev.pleach.dag.Value;
 import java.util.Comparator;
 import java.util.List;

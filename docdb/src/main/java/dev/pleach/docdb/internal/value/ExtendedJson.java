@@ -5,7 +5,6 @@ import dev.pleach.dag.Hex;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -18,8 +17,8 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Converts typed values to and from the JSON objects that represent types which plain JSON lacks.
- * Both modes of MongoDB's Extended JSON v2 are read, and the relaxed mode is written. {@code
+ * Reads typed values from the JSON objects that represent types which plain JSON lacks. Both modes
+ * of MongoDB's Extended JSON v2 are read, and {@code JsonForm} writes the relaxed mode. {@code
  * $bytes} and {@code $link} are extensions of Pleach.
  *
  * @see <a
@@ -45,12 +44,10 @@ public final class ExtendedJson {
   private static final Pattern NUMBER =
       Pattern.compile("[-+]?([0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][-+]?[0-9]{1,9})?");
   private static final Pattern NOT_FINITE = Pattern.compile("-?Infinity|NaN");
+  private static final Pattern NOT_FINITE_DECIMAL = Pattern.compile("[-+]?(infinity|inf|nan)");
   private static final Pattern UUID_TEXT =
       Pattern.compile("([0-9a-f]{8})-?([0-9a-f]{4})-?([0-9a-f]{4})-?([0-9a-f]{4})-?([0-9a-f]{12})");
   private static final Pattern OBJECT_ID_TEXT = Pattern.compile("[0-9a-f]{24}");
-
-  /** The start of the year 10000, in milliseconds since the epoch. */
-  private static final long YEAR_10000_MILLIS = 253_402_300_800_000L;
 
   private static final Map<String, Function<Value, Value>> READERS = new LinkedHashMap<>();
 
@@ -97,35 +94,6 @@ public final class ExtendedJson {
     }
     return Optional.empty();
   }
-
-  /** Returns the JSON fields with which a map or a typed value is written. */
-  public static Map<String, Value> toJsonForm(Value.MapValue value) {
-    return switch (TypedValue.type(value)) {
-      case DATE -> Map.of(TypedValue.DATE, toJsonForm(TypedValue.instant(value).orElseThrow()));
-      case UUID -> Map.of(TypedValue.UUID, text(TypedValue.uuid(value)));
-      case OBJECT_ID ->
-          Map.of(TypedValue.OBJECT_ID, text(TypedValue.objectId(value).map(Hex::format)));
-      case DECIMAL -> Map.of(DECIMAL, text(TypedValue.number(value)));
-      case PLAIN, OPAQUE -> value.entries();
-    };
-  }
-
-  private static Value text(Optional<?> content) {
-    return Value.of(content.orElseThrow().toString());
-  }
-
-  /**
-   * Returns the JSON form of a date. The specification allows a string only for the years 1970 to
-   * 9999.
-   */
-  private static Value toJsonForm(Instant date) {
-    long millis = date.toEpochMilli();
-    return millis >= 0 && millis < YEAR_10000_MILLIS
-        ? Value.of(date.toString())
-        : Value.of(Map.of(LONG, Value.of(Long.toString(millis))));
-  }
-
-  // ---------------------------------------------------------------- readers
 
   private static IllegalArgumentException invalidValue(String name, String expected, Value actual) {
     return new IllegalArgumentException(
@@ -239,8 +207,10 @@ public final class ExtendedJson {
   private static Value decimal(Value value) {
     String expected = "a number as a string, as in \"12.50\"";
     String text = text(DECIMAL, value, expected);
-    if (NOT_FINITE.matcher(text).matches()) {
-      return opaque(DECIMAL, value);
+    String lowerCase = text.toLowerCase(Locale.ROOT);
+    if (NOT_FINITE_DECIMAL.matcher(lowerCase).matches()) {
+      String infinity = text.startsWith("-") ? "-Infinity" : "Infinity";
+      return opaque(DECIMAL, Value.of(lowerCase.endsWith("nan") ? "NaN" : infinity));
     }
     if (!isNumber(text)) {
       throw invalidValue(DECIMAL, expected, value);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamWriteFeature;
+import dev.pleach.dag.JsonForm;
 import dev.pleach.dag.Value;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -88,7 +89,7 @@ public final class JsonText {
   }
 
   private static void writeMap(JsonGenerator generator, Value.MapValue map) throws IOException {
-    Map<String, Value> entries = ExtendedJson.toJsonForm(map);
+    Map<String, Value> entries = JsonForm.fields(map);
     Value id = entries.get(FieldPath.ID);
     generator.writeStartObject();
     if (id != null) {

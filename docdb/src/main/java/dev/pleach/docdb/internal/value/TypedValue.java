@@ -1,6 +1,6 @@
 package dev.pleach.docdb.internal.value;
 
-import dev.pleach.crdt.DecimalCodec;
+import dev.pleach.dag.DecimalCodec;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidDocumentException;
 import java.math.BigDecimal;
@@ -17,7 +17,7 @@ import java.util.UUID;
  *
  * <p>A typed value is stored as a map whose keys begin with {@code $}, as in {@code {"$date":
  * milliseconds}}. The map is nevertheless one value, which is written, compared and merged
- * atomically. {@link ExtendedJson} defines how typed values are parsed and printed.
+ * atomically. {@link ExtendedJson} parses typed values, and {@code JsonForm} prints them.
  */
 public final class TypedValue {
   /** The type of a value. */
