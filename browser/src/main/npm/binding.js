@@ -1,12 +1,22 @@
 // Synchronizes the contents of a plain text editor with a stored text.
 import { apply, compose, fromChanges, invert, transform } from './delta.js'
 import { diff, joinReplacements } from './diff.js'
-import { textOf } from './text.js'
+import { isSameText, textOf } from './text.js'
 
-const runningSyncs = new Set()
+/** Maps each running sync to its `TextBinding`, if the sync has one. */
+const runningSyncs = new Map()
+
+/** The last binding of each element or view. */
+const bindings = new WeakMap()
+
+/** Makes `awaitBindings` wait for a promise. */
+export function trackSync (sync, binding) {
+  const tracked = sync.finally(() => runningSyncs.delete(tracked))
+  runningSyncs.set(tracked, binding)
+}
 
 /** Resolves when all bindings have stored their current edits, or have failed to store the edits. */
-export const awaitBindings = () => Promise.allSettled(runningSyncs)
+export const awaitBindings = () => Promise.allSettled(runningSyncs.keys())
 
 /** Gives each insertion the marks of the preceding character. Links and comments do not grow at their end. */
 function inheritMarks (delta, spans, text) {
@@ -44,6 +54,8 @@ export class TextBinding {
   #spans // undefined until the first read
   #sent = [] // the edits of the running write, or of a write that has failed
   #pending = []
+  #earlierSyncs // the running syncs of stopped bindings of the text, whose edits the first read must include
+  #lastFailure
   #isStale = true
   #isBusy = false
   #isStopped = false
@@ -59,9 +71,30 @@ export class TextBinding {
    */
   constructor (text, editor) {
     this.#text = text
-    this.#editor = editor
     this.#stored = editor.value
-    this.#stopObserving = text.observe((value, spans) => {
+    this.#earlierSyncs = [...runningSyncs]
+      .filter(([, other]) => other && other.#isStopped && isSameText(other.#text, text)).map(([sync]) => sync)
+    this.#start(editor)
+  }
+
+  /**
+   * Binds a text to an element or view. Resumes the owner's stopped binding, with its unsaved edits, if the text and the
+   * contents are unchanged.
+   */
+  static bind (owner, text, editor) {
+    const previous = bindings.get(owner)
+    if (previous && previous.#isStopped && isSameText(previous.#text, text) && previous.#displayed === editor.value) {
+      if (!previous.#hasEdits) previous.#text = text // a new object would let refused edits recreate a deleted document
+      previous.#start(editor)
+    } else bindings.set(owner, new TextBinding(text, editor))
+    return bindings.get(owner)
+  }
+
+  #start (editor) {
+    this.#editor = editor
+    this.#isStopped = false
+    this.#isStale = true
+    this.#stopObserving = this.#text.observe((value, spans) => {
       if (!this.#isBusy && this.isSynced && value === this.#stored) {
         this.#spans = spans
         return
@@ -76,6 +109,7 @@ export class TextBinding {
 
   /** Stores an edit that the editor already displays. */
   edit (delta) {
+    this.#lastFailure = undefined
     this.#pending = compose(this.#pending, delta)
     this.#startSync()
   }
@@ -87,18 +121,19 @@ export class TextBinding {
     if (this.#hasEdits) this.#startSync()
   }
 
+  get #displayed () { return apply(apply(this.#stored, this.#sent), this.#pending) }
   get #hasEdits () { return this.#sent.length > 0 || this.#pending.length > 0 }
   get #isDeferred () { return !this.#isStopped && this.#editor.isComposing?.() }
 
   #startSync () {
     if (this.#isBusy) return
     this.#isBusy = true
-    const sync = this.#sync().finally(() => runningSyncs.delete(sync))
-    runningSyncs.add(sync)
+    trackSync(this.#sync(), this)
   }
 
   async #sync () {
     try {
+      if (this.#earlierSyncs.length > 0) await Promise.allSettled(this.#earlierSyncs.splice(0))
       while (this.#isStopped ? this.#hasEdits : !this.isSynced) {
         if (this.#isStale) {
           this.#isStale = false
@@ -106,10 +141,14 @@ export class TextBinding {
         }
         if (this.#pending.length > 0) await this.#write()
       }
+      this.#lastFailure = undefined
       if (!this.#isStopped) this.#editor.synced()
     } catch (e) {
       this.#isStale = true
-      this.#editor.failed(e)
+      // A callback that renders the error may bind the editor again, which retries the write and would never end.
+      const isRepeated = this.#lastFailure === String(e)
+      this.#lastFailure = String(e)
+      if (!isRepeated) this.#editor.failed(e)
     } finally {
       this.#isBusy = false
     }
@@ -163,7 +202,7 @@ export class TextBinding {
     const isFirst = !this.#spans
     this.#spans = spans
     if (value === this.#stored) return true
-    const displayed = apply(this.#stored, this.#pending)
+    const displayed = this.#displayed
     const change = isFirst ? fromChanges([{ from: 0, to: this.#stored.length, insert: value }]) : diff(this.#stored, value)
     const [pending, remote] = transform(this.#pending, change)
     this.#pending = pending

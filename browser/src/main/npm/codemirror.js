@@ -1,14 +1,18 @@
 // Binds a CodeMirror 6 editor to a text in a document, and draws the cursors of other users.
-import { Annotation, Text, Transaction } from '@codemirror/state'
+import { Annotation, Facet, Text, Transaction } from '@codemirror/state'
 import { Decoration, EditorView, ViewPlugin, WidgetType } from '@codemirror/view'
 import { TextBinding } from './binding.js'
 import { CursorTracker, cursorOptionsOf } from './cursors.js'
 import { fromChanges, toChanges } from './delta.js'
 import { reportFailure } from './error.js'
 import { ANY, FUNCTION, optionsOf } from './options.js'
+import { isSameText } from './text.js'
 
 /** Identifies the plugin that has dispatched a transaction, so that the plugin does not store the transaction again. */
 const origin = Annotation.define()
+
+/** The arguments of `sharedText`. All extensions share one plugin, so the plugin sees each reconfiguring transaction. */
+const configuration = Facet.define({ combine: values => values.at(-1) })
 
 const theme = EditorView.baseTheme({
   '.cm-remoteSelection': { backgroundColor: 'color-mix(in srgb, var(--cursor-color) 25%, transparent)' },
@@ -64,14 +68,19 @@ function deltaOf (changeSet) {
 }
 
 class SharedTextPlugin {
+  #configuration
   #binding
   #tracker
   #wasFocused = false
   decorations = Decoration.none
 
-  constructor (view, text, cursors, failed) {
-    this.#binding = new TextBinding(text, {
-      value: String(view.state.doc),
+  constructor (view) { this.#bind(view, view.state) }
+
+  #bind (view, state) {
+    const { text, cursors, failed } = this.#configuration = state.facet(configuration)
+    this.decorations = Decoration.none
+    this.#binding = TextBinding.bind(view, text, {
+      value: String(state.doc),
       applyRemote: delta => view.dispatch({
         // CodeMirror would remove carriage returns from a string, and positions would then differ from the stored text.
         changes: toChanges(delta).map(change => ({ ...change, insert: Text.of(change.insert.split('\n')) })),
@@ -92,11 +101,18 @@ class SharedTextPlugin {
     })
   }
 
-  update ({ transactions, selectionSet, focusChanged, state }) {
-    for (const transaction of transactions.filter(({ docChanged }) => docChanged)) {
-      const delta = deltaOf(transaction.changes)
-      this.#tracker?.map(delta)
-      if (transaction.annotation(origin) !== this) this.#binding.edit(delta)
+  update ({ transactions, selectionSet, focusChanged, state, view }) {
+    for (const transaction of transactions) {
+      const next = transaction.state.facet(configuration) ?? this.#configuration
+      if (transaction.docChanged && isSameText(this.#configuration.text, next.text)) {
+        const delta = deltaOf(transaction.changes)
+        this.#tracker?.map(delta)
+        if (transaction.annotation(origin) !== this) this.#binding.edit(delta)
+      }
+      if (next !== this.#configuration) {
+        this.destroy()
+        this.#bind(view, transaction.state)
+      }
     }
     if (!this.#tracker) return
     if (selectionSet || focusChanged) this.#tracker.refresh()
@@ -109,10 +125,10 @@ class SharedTextPlugin {
   }
 }
 
+const plugin = ViewPlugin.fromClass(SharedTextPlugin, { decorations: ({ decorations }) => decorations })
+
 /** Returns an extension that binds the editor to a collaborative text. See codemirror.d.ts. */
 export function sharedText (text, options) {
   const { cursors, failed = reportFailure } = optionsOf('sharedText', options, { cursors: ANY, failed: FUNCTION })
-  const cursorOptions = cursorOptionsOf(cursors)
-  const create = view => new SharedTextPlugin(view, text, cursorOptions, failed)
-  return [ViewPlugin.define(create, { decorations: plugin => plugin.decorations }), theme]
+  return [configuration.of({ text, cursors: cursorOptionsOf(cursors), failed }), plugin, theme]
 }

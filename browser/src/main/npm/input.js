@@ -6,6 +6,11 @@ import { diff, findReplacement, joinReplacements } from './diff.js'
 import { reportFailure } from './error.js'
 import { EditHistory } from './history.js'
 import { ANY, FUNCTION, optionsOf } from './options.js'
+import { FormResetGuard } from './reset.js'
+import { isSameText } from './text.js'
+
+/** The last binding of each element. */
+const bindings = new WeakMap()
 
 /** The input types that change the text at the caret. Consecutive edits of one such type are undone together. */
 const TYPING = /^(insertText|insertCompositionText|deleteContent(Backward|Forward))$/
@@ -29,8 +34,10 @@ function omissionsOf (value, displayed) {
 }
 
 class InputBinding {
+  #text
   #input
   #binding
+  #resetGuard
   #tracker
   #onCursors
   #history = new EditHistory()
@@ -41,13 +48,17 @@ class InputBinding {
   #editStart
   #isComposing = false
   #wasFocused = false
+  #isStopped = false
 
   constructor (text, input, { cursors, onCursors, failed }) {
+    this.#text = text
     this.#input = input
     this.#onCursors = onCursors
-    input.value = ''
-    this.#binding = new TextBinding(text, {
-      value: '',
+    if (!this.#resume(bindings.get(input))) input.value = ''
+    bindings.set(input, this)
+    this.#resetGuard = new FormResetGuard(input)
+    this.#binding = TextBinding.bind(input, text, {
+      value: this.#value,
       applyRemote: delta => this.#applyRemote(delta),
       synced: () => this.#tracker?.refresh(),
       reverted: () => { this.#history = new EditHistory() },
@@ -66,7 +77,23 @@ class InputBinding {
     for (const [target, type] of this.#events) target.addEventListener(type, this.#onEvent)
   }
 
+  /** Replaces a previous binding of the same text. Returns true if the element can keep its value and selection. */
+  #resume (previous) {
+    if (!previous || !isSameText(previous.#text, this.#text)) return false
+    previous.stop()
+    if (previous.#displayed !== this.#input.value.toWellFormed()) return false
+    this.#value = previous.#value
+    this.#history = previous.#history
+    this.#lastEdit = previous.#lastEdit
+    this.#displayed = previous.#displayed
+    this.#omissions = previous.#omissions
+    return true
+  }
+
   stop () {
+    if (this.#isStopped) return
+    this.#isStopped = true
+    this.#resetGuard.stop()
     for (const [target, type] of this.#events) target.removeEventListener(type, this.#onEvent)
     this.#tracker?.stop()
     this.#binding.stop()
@@ -89,6 +116,7 @@ class InputBinding {
   #positionOf (at) { return mapPosition(at, invert(this.#value, this.#omissions)) }
 
   #onEvent = event => {
+    if (event.type !== 'input') this.#resetGuard.restore()
     if (event.type === 'keydown') this.#onCommand(event, shortcutOf(event))
     else if (event.type === 'beforeinput') {
       this.#editStart = this.#input.selectionStart
@@ -142,6 +170,7 @@ class InputBinding {
   }
 
   #applyRemote (delta) {
+    this.#resetGuard.restore()
     this.#isComposing = false // a forbidden edit is also reverted during a composition, and the new value ends the composition
     this.#history.map(delta)
     if (this.#lastEdit) this.#lastEdit.end = mapPosition(this.#lastEdit.end, delta)
@@ -168,6 +197,7 @@ class InputBinding {
     this.#displayed = this.#input.value.toWellFormed()
     this.#omissions = omissionsOf(this.#value, this.#displayed)
     this.#tracker?.map(delta)
+    this.#resetGuard.acceptEdit()
   }
 
   #notifyCursors () {

@@ -105,8 +105,10 @@ export function useTextInput (text, options) {
   const { database, name, color } = options?.cursors ?? {}
   useEffect(() => {
     if (!input) return undefined
-    input.value = ''
-    if (!text) return undefined
+    if (!text) {
+      input.value = ''
+      return undefined
+    }
     return bindInput(text, input, {
       ...options,
       onCursors: cursors => latest.current?.onCursors?.(cursors),

@@ -4,6 +4,9 @@ import { write } from './values.js'
 /** Returns the characters of spans, without the marks. */
 export const textOf = spans => spans.map(span => span.insert).join('')
 
+/** Returns true if two objects are the same field of the same document, and belong to the same open peer. */
+export const isSameText = (text, other) => text === other || Boolean(text.equals?.(other))
+
 /** A collaborative text in a document. Positions count UTF-16 code units, as in JavaScript strings. */
 export class Text {
   #client
@@ -63,6 +66,8 @@ export class Text {
     }
     return this.#client.observe('observeText', { ...this.#place, withExistence: true }, listen, failed, isBeforeCollection)
   }
+
+  equals (other) { return #client in other && this.#client === other.#client && String(this) === String(other) }
 
   /** Returns a string that is equal for the same field of the same document. */
   toString () { return write(this.#place) }

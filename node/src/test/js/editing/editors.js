@@ -4,7 +4,7 @@ import { EditorView } from '@codemirror/view'
 import { awaitBindings } from 'pleach/binding.js'
 import { sharedText } from 'pleach/codemirror.js'
 import { bindInput } from 'pleach/input.js'
-import { addElement, assertEqual, awaitEqual, cleanups, createRandom, typeInto } from './support.js'
+import { addElement, assertEqual, awaitEqual, cleanups, createRandom, failure, testsOf, typeInto, withEdit } from './support.js'
 
 function createInput (text, options, tag = 'textarea') {
   const input = addElement(tag)
@@ -42,10 +42,6 @@ function createCodeMirror (text, options) {
   }
 }
 
-/** Returns a text that writes through another function. */
-const withEdit = (text, edit) => ({ edit, spans: () => text.spans(), observe: (...callbacks) => text.observe(...callbacks) })
-
-const failure = kind => Object.assign(new Error(kind), { kind })
 const sorted = characters => [...characters].sort().join('')
 
 /** Waits until all editors and replicas are equal, and consist of exactly the expected characters. */
@@ -175,12 +171,9 @@ const commonTests = {
   }
 }
 
-const testsOf = (subject, create) =>
-  Object.fromEntries(Object.entries(commonTests).map(([name, test]) => [`${subject}_${name}`, context => test(create, context)]))
-
 export const tests = {
-  ...testsOf('bindInput', createInput),
-  ...testsOf('sharedText', createCodeMirror),
+  ...testsOf('bindInput', createInput, commonTests),
+  ...testsOf('sharedText', createCodeMirror, commonTests),
 
   async bindInput_singleLineInput_preservesLineBreaks ({ texts: [text] }) {
     await text.insert(0, 'a\nbc')

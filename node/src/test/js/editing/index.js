@@ -2,10 +2,11 @@
 // databases, and the two texts, are replicas on different peers.
 import { tests as deltaTests } from './deltas.js'
 import { tests as editorTests } from './editors.js'
+import { tests as lifecycleTests } from './lifecycle.js'
 import { tests as reactTests } from './react.jsx'
 import { assertEqual, cleanups } from './support.js'
 
-export const tests = { ...deltaTests, ...editorTests, ...reactTests }
+export const tests = { ...deltaTests, ...editorTests, ...lifecycleTests, ...reactTests }
 
 export async function run (name, context) {
   const errors = []

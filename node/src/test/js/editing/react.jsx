@@ -96,6 +96,41 @@ export const tests = {
     await check(trees.find({ _id: 'oak' }), ['none', 'oak'], { keepPrevious: false })
   },
 
+  async useTextInput_formAction_keepsTextAndCaret ({ databases: [database], id }) {
+    const render = createRenderer()
+    for (const Tag of ['input', 'textarea']) {
+      const text = database.collection('todos').text(id, Tag)
+      await text.insert(0, 'keep this')
+      const Form = () => <form action={async () => {}}><Tag ref={useTextInput(text)} /><input /></form>
+      render(<Form />)
+      const [bound, unbound] = document.querySelector('form').elements
+      await awaitEqual(() => bound.value, 'keep this')
+      bound.setSelectionRange(4, 4)
+      unbound.value = 'sent'
+      bound.form.requestSubmit()
+      await awaitEqual(() => unbound.value, '')
+      render(<Form />)
+      assertEqual(bound.value, 'keep this')
+      typeInto(bound, '!')
+      await awaitEqual(() => text.read(), 'keep! this')
+    }
+  },
+
+  async useTextInput_cursorNameChangesDuringTyping_keepsOrder ({ texts: [text], databases: [database] }) {
+    await text.insert(0, '[]')
+    const Input = ({ name }) => <input ref={useTextInput(text, { cursors: { database, name } })} />
+    const render = createRenderer()
+    render(<Input />)
+    const input = document.querySelector('input')
+    await awaitEqual(() => input.value, '[]')
+    input.setSelectionRange(1, 1)
+    for (const character of 'abc') {
+      typeInto(input, character)
+      render(<Input name={character} />)
+    }
+    await awaitEqual(() => text.read(), '[abc]')
+  },
+
   async useTextInput_rerendered_keepsCaretAndFollowsPath ({ databases: [database], id }) {
     const todos = database.collection('todos')
     await todos.insertOne({ _id: id, title: 'd1', notes: 'other' })

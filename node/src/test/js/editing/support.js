@@ -33,3 +33,12 @@ export function typeInto (input, text) {
   input.setRangeText(text, input.selectionStart, input.selectionEnd, 'end')
   input.dispatchEvent(new InputEvent('input', { inputType: text ? 'insertText' : 'deleteContentBackward', bubbles: true }))
 }
+
+/** Returns a text that writes through another function. */
+export const withEdit = (text, edit) => ({ edit, spans: () => text.spans(), observe: (...callbacks) => text.observe(...callbacks) })
+
+export const failure = kind => Object.assign(new Error(kind), { kind })
+
+/** Returns the tests for one kind of editor. Each test receives the function that creates such an editor. */
+export const testsOf = (subject, create, tests) =>
+  Object.fromEntries(Object.entries(tests).map(([name, test]) => [`${subject}_${name}`, context => test(create, context)]))

@@ -130,6 +130,30 @@ class EditingTest {
     tab.await("await text.read()", "!");
   }
 
+  @Test
+  void bindInput_userPressesResetButton_keepsText() throws Exception {
+    bindTextArea("reset");
+    tab.sendCommand("Input.insertText", Json.node("text", "keep"));
+    tab.run(
+        """
+        const form = document.body.appendChild(document.createElement('form'))
+        form.innerHTML = '<button type="reset"></button>'
+        form.append(input)
+        form.onreset = () => {
+          input.defaultValue = '' // as when React renders a text area
+          window.wasReset = true
+        }
+        form.firstChild.focus()
+        """);
+    tab.sendCommand(
+        "Input.dispatchKeyEvent", Json.node("type", "keyDown", "key", "Enter", "text", "\r"));
+    tab.await("[window.wasReset, input.value]", "true,keep");
+    tab.run("input.focus()");
+    tab.sendCommand("Input.insertText", Json.node("text", "!"));
+
+    tab.await("await text.read()", "keep!");
+  }
+
   private static void bindTextArea(String id) throws Exception {
     tab.run(
         """
