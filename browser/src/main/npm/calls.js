@@ -7,7 +7,7 @@ const READ_ONLY = new Set([
   'conflicts', 'history', 'at', 'databases', 'collections', 'status', 'members', 'trouble', 'ownUncounted', 'share',
   'awaitCollection', 'awaitInSync', 'stopObserving', 'retention', 'shareValues', 'aggregate', 'readForTransaction',
   'awaitPeers', 'canUndo', 'canRedo', 'subscriptions', 'coverage', 'awaitComplete', 'queryPeers', 'setOnline',
-  'syncState', 'storagePeers', 'rules'
+  'syncState', 'storagePeers', 'rules', 'newestSchemaVersion'
 ])
 
 /** The idempotent writes that run in several steps. Any other asynchronous write runs at most once. */

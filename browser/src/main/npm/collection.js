@@ -1,6 +1,7 @@
 import { describe, invalid, isBeforeCollection, reportFailure } from './error.js'
 import { Find, Results, orderOf } from './find.js'
 import { ANY, FLAG, LIST, NUMBER, TEXT, driverOptionsOf, optionsOf } from './options.js'
+import { setSchema, watchNewerSchema } from './schema.js'
 import { Text } from './text.js'
 import { filterOf } from './values.js'
 
@@ -138,10 +139,13 @@ export class Collection {
     return this.#call('erase', { filter: filterOf(filter) })
   }
 
-  async forgetHistory (filter, options) {
-    optionsOf('forgetHistory', options, {})
-    return this.#call('forgetHistory', { filter: filterOf(filter) })
+  async #purge (call, filter, options) {
+    optionsOf(call, options, {})
+    return (await this.#call('forgetHistory', { filter: filterOf(filter) })).forgottenCount
   }
+
+  async purgeHistory (filter, options) { return { purgedCount: await this.#purge('purgeHistory', filter, options) } }
+  async forgetHistory (filter, options) { return { forgottenCount: await this.#purge('forgetHistory', filter, options) } }
 
   retention () { return this.#call('retention') }
 
@@ -198,8 +202,11 @@ export class Collection {
   }
 
   schema () { return this.#call('schema') }
-  setSchema (schema) { return this.#call('setSchema', { schema: schema ?? {} }) }
-  misfits () { return this.#call('misfits') }
+  setSchema (schema) { return setSchema(this.#client, this.#place, schema ?? {}) }
+  newestSchemaVersion () { return this.#call('newestSchemaVersion') }
+  watchNewerSchema (next, failed = reportFailure) { return watchNewerSchema(this.#client, this.#place, next, failed) }
+  schemaViolations () { return this.#call('misfits') }
+  misfits () { return this.schemaViolations() }
 
   async conflicts (filter = {}) { return this.#call('conflicts', { filter: filterOf(filter) }) }
   history (id) { return this.#call('history', { id }) }

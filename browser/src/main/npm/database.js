@@ -26,6 +26,7 @@ export class Database {
   constructor (client, { address, isClosed }) {
     this.#client = client
     this.address = address
+    this.isPrivate = isClosed
     this.isClosed = isClosed
   }
 
@@ -54,6 +55,12 @@ export class Database {
     await this.#call('awaitCollection', { collection: name, timeoutMillis: timeout })
     return collection
   }
+
+  async evictCollection (name, options) {
+    return this.#call('evictCollection', { ...optionsOf('evictCollection', options, { discardUnsent: FLAG }), collection: name })
+  }
+
+  async dropCollectionEverywhere (name) { await this.#call('dropCollectionEverywhere', { collection: name }) }
 
   async dropCollection (name, options) {
     return this.#call('dropCollection', { ...optionsOf('dropCollection', options, { everywhere: FLAG, discardUnsent: FLAG }), collection: name })
@@ -93,8 +100,8 @@ export class Database {
   }
 
   async invite (terms) {
-    if (!this.isClosed && !terms) return this.#link('share')
-    if (!this.isClosed) throw invalid('the database is public, so every invited device has full access; create a database with closed: true to assign roles')
+    if (!this.isPrivate && !terms) return this.#link('share')
+    if (!this.isPrivate) throw invalid('the database is public, so every invited device has full access; use createPrivateDatabase to assign roles')
     if (!terms?.role) throw invalid("specify the role of the invited member, as in invite({ role: 'write' })")
     return this.#link('invite', termsOf('invite', terms, TERMS))
   }
@@ -109,8 +116,10 @@ export class Database {
 
   revoke (member) { return this.#call('revoke', { member }) }
   removeDevice (peer) { return this.#call('removeDevice', { peer }) }
-  trouble () { return this.#call('trouble') }
-  ownUncounted () { return this.#call('ownUncounted') }
+  joinFailure () { return this.#call('trouble') }
+  revokedLocalWrites () { return this.#call('ownUncounted') }
+  trouble () { return this.joinFailure() }
+  ownUncounted () { return this.revokedLocalWrites() }
 
   publish (topic, message) { return this.#call('publish', { topic, message, page: this.#client.self }) }
 

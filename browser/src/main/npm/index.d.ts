@@ -51,6 +51,11 @@ export class Uuid {
 /** The reference in a document to a file. The bytes of the file are stored separately. */
 export class Attachment {
   private constructor ()
+  /**
+   * Identifies the result of one `putAttachment`, in every read and on every device. Use the id as a React key or
+   * dependency, because each read returns a new object. The id gives no access to the contents.
+   */
+  readonly id: string
   /** The media type, such as `image/jpeg`. */
   readonly type: string
   /** The size in bytes. */
@@ -227,6 +232,11 @@ export interface Revision {
   commit: string
   /** The key of the device that wrote the commit, in hexadecimal. */
   author: string
+  /**
+   * The name of the member whose device wrote the commit, even if the member was removed. Empty in a public database, or
+   * if this device cannot decrypt the name.
+   */
+  member: string
   /** The time of the commit, precise to the second, or to the minute for typed text. */
   time?: Date
   /** The commits that this commit directly depends on. */
@@ -235,6 +245,8 @@ export interface Revision {
   counts: boolean
   /** True if a purge has removed values from the commit. */
   isPurged: boolean
+  /** The name of the admin who has purged the commit, or empty. That admin, not the author, attests the remaining content. */
+  purgedBy: string
 }
 
 /**
@@ -284,6 +296,8 @@ export interface Collection<T = any> {
    * from the digest of its commit, so use `erase` for short secrets. In a private database, this requires the admin
    * role.
    */
+  purgeHistory (filter: Filter<T>): Promise<{ purgedCount: number }>
+  /** @deprecated Use {@link purgeHistory}. */
   forgetHistory (filter: Filter<T>): Promise<{ forgottenCount: number }>
   /**
    * Makes this device purge values in the background once they have been overwritten or removed for the given time.
@@ -317,10 +331,19 @@ export interface Collection<T = any> {
   schema (): Promise<object>
   /**
    * Sets the schema, or removes it if the argument is absent. Changes from other devices are merged even if they
-   * violate the schema.
+   * violate the schema. Only the schema's `version`, a positive integer, is synced, and only if this device may write.
    */
   setSchema (schema?: object): Promise<void>
+  /** Returns the highest schema version that this device has set or received, or 0 if no version is known. */
+  newestSchemaVersion (): Promise<number>
+  /**
+   * Calls `next` if the newest version is higher than the version that this page has passed to `setSchema`: now, and
+   * after each increase. A page that has set no schema uses the version of this device's schema.
+   */
+  watchNewerSchema (next: (version: number) => void, failed?: (error: PleachError) => void): Stop
   /** Returns the documents that violate the schema, with the reasons. */
+  schemaViolations (): Promise<{ _id: any, reason: string }[]>
+  /** @deprecated Use {@link schemaViolations}. */
   misfits (): Promise<{ _id: any, reason: string }[]>
 
   /**
@@ -482,6 +505,8 @@ export interface Database {
    */
   readonly address: string
   /** True for a private database, which has members with roles. False for a public database. */
+  readonly isPrivate: boolean
+  /** @deprecated Use {@link isPrivate}. */
   readonly isClosed: boolean
   /** Returns the collection with this name. The first call that uses the collection creates it if it does not exist. */
   collection<T = any> (name: string): Collection<T>
@@ -494,13 +519,19 @@ export interface Database {
    */
   awaitCollection<T = any> (name: string, options?: { timeout?: number }): Promise<Collection<T>>
   /**
-   * Drops a collection from this device only, or from all devices that have the database. Returns false if the
-   * collection does not exist.
-   *
-   * Dropping it from this device deletes its local documents, which are fetched from peers when the collection is used
-   * again. The deletion waits until a peer accepts the documents, unless `discardUnsent` is
-   * set. Dropping it everywhere leaves the documents in the stores, and any device that uses the collection again gets
-   * them back.
+   * Deletes a collection from this device only. Using the collection again fetches its documents from peers. Returns
+   * false if the deletion waits until a peer accepts the documents; `discardUnsent` deletes at once. Fails with
+   * `UnknownCollection` if the collection does not exist.
+   */
+  evictCollection (name: string, options?: { discardUnsent?: boolean }): Promise<boolean>
+  /**
+   * Drops a collection on all devices. The documents stay in the stores, and return when a device uses the collection
+   * again. Fails with `UnknownCollection` if the collection does not exist.
+   */
+  dropCollectionEverywhere (name: string): Promise<void>
+  /**
+   * Evicts a collection, or drops the collection everywhere. Returns false if the collection does not exist.
+   * @deprecated Use {@link evictCollection} or {@link dropCollectionEverywhere}.
    */
   dropCollection (name: string, options?: { everywhere?: boolean, discardUnsent?: boolean }): Promise<boolean>
   /** Returns the rules of a collection. */
@@ -555,11 +586,15 @@ export interface Database {
   /** Removes one device, such as a lost one. */
   removeDevice (peer: string): Promise<void>
   /** Returns the reason why this invited device has not become a member yet, or null if it is a member. */
+  joinFailure (): Promise<string | null>
+  /** @deprecated Use {@link joinFailure}. */
   trouble (): Promise<string | null>
   /**
    * Returns the `_id`s, by collection, of the documents with revoked local writes. No other device sees these changes,
    * because this device lost write access before other devices received them.
    */
+  revokedLocalWrites (): Promise<{ [collection: string]: any[] }>
+  /** @deprecated Use {@link revokedLocalWrites}. */
   ownUncounted (): Promise<{ [collection: string]: any[] }>
 
   /** Sends a message to all current subscribers except this page. The message is not stored, and may be lost. */
@@ -644,6 +679,11 @@ export interface Pleach {
   database (name: string): Promise<Database>
   /** Returns the public database that all devices derive from a random secret of at least 20 characters. */
   room (secret: string): Promise<Database>
+  /** Creates a private database, which has members with roles. `owner` is the name of its first member. */
+  createPrivateDatabase (owner?: string): Promise<Database>
+  /** Creates a public database. Anyone who has its link may read and write. */
+  createDatabase (): Promise<Database>
+  /** @deprecated Use {@link createPrivateDatabase}, or omit the options. */
   createDatabase (options?: { closed?: false } | { closed: true, owner?: string }): Promise<Database>
   /**
    * Joins a database by an invite, or by the address of a public database. Joining again returns the same database.

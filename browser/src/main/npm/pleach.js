@@ -45,8 +45,13 @@ export class Pleach {
 
   async createDatabase (given) {
     const options = optionsOf('createDatabase', given, { closed: FLAG, owner: TEXT })
-    if (options.owner !== undefined && !options.closed) throw invalid('only a private database has an owner: add closed: true')
+    if (options.owner !== undefined && !options.closed) throw invalid('only a private database has an owner: use createPrivateDatabase(owner)')
     return new Database(this.#client, await this.#client.call('createDatabase', options))
+  }
+
+  async createPrivateDatabase (owner = '') {
+    if (typeof owner !== 'string') throw invalid(`createPrivateDatabase takes the name of the owner, such as 'Alice'; got ${describe(owner)}`)
+    return this.createDatabase({ closed: true, owner })
   }
 
   async join (invite, given) {

@@ -31,6 +31,7 @@ export class Uuid {
 export class Attachment {
   $class = 'Attachment'
   constructor ({ chunk, key, length, type }) {
+    this.id = chunk instanceof Uint8Array ? base64(chunk) : '' // the hash of encrypted bytes, which does not reveal the key
     this.chunk = chunk
     this.key = key
     this.length = length
@@ -100,7 +101,7 @@ function typed (key, given) {
   if (value instanceof ObjectId) return { $oid: value.hex }
   if (value instanceof Decimal) return { $numberDecimal: value.text }
   if (value instanceof Uuid) return { $uuid: value.text }
-  if (value instanceof Attachment) return { $attachment: { ...value, $class: undefined } }
+  if (value instanceof Attachment) return { $attachment: { ...value, $class: undefined, id: undefined } }
   if (value instanceof Blob) throw invalid(`'${key}' is a file: store what putAttachment(file) returns`)
   if (value instanceof Set) return [...value]
   if (value instanceof Map) return Object.fromEntries(value)

@@ -202,3 +202,20 @@ test('close() ends pending and later calls, and stops observations without an er
   assert.deepEqual(kinds, ['Interrupted', 'Closed', 'Closed', 'Closed', 'Closed'])
   assert.deepEqual(failures, [])
 })
+
+test('a tab is notified once of each newer schema version that another tab sets', { timeout: 120_000 }, async t => {
+  const { client, pleach, todos, restart } = await connect(t)
+  const [{ address }] = await pleach.databases()
+  const setInOtherTab = version => client.call('setSchema', { database: address, collection: 'todos', schema: { version } })
+  const versions = []
+  let notified = Promise.withResolvers()
+  assert.equal(await todos.newestSchemaVersion(), 0)
+  t.after(todos.watchNewerSchema(version => notified.resolve(versions.push(version))))
+  await todos.setSchema({ version: 1 })
+  await assert.rejects(todos.setSchema({ version: 9, unknown: true }), /unknown/)
+  await Promise.all([setInOtherTab(2), notified.promise])
+  notified = Promise.withResolvers()
+  await restart()
+  await Promise.all([setInOtherTab(3), notified.promise])
+  assert.deepEqual([versions, await todos.newestSchemaVersion()], [[2, 3], 3])
+})

@@ -4,6 +4,7 @@ import fs from 'node:fs'
 import path from 'node:path'
 import { after, test } from 'node:test'
 import { Decimal, ObjectId, Uuid, open } from '../../../target/npm/node.js'
+import { write } from '../../../target/npm/values.js'
 
 const folder = process.argv[2]
 const pleach = await open({ folder })
@@ -35,7 +36,7 @@ test('mistyped options are rejected', async () => {
   const todos = database.collection('options')
   await assertRejected(() => pleach.createDatabase({ close: true }), /no option 'close'; valid options: closed, owner/)
   await assertRejected(() => pleach.createDatabase({ closed: 'true' }), /'closed' of createDatabase must be true or false, got 'true'/)
-  await assertRejected(() => pleach.createDatabase({ owner: 'A' }), /closed: true/)
+  await assertRejected(() => pleach.createDatabase({ owner: 'A' }), /createPrivateDatabase/)
   await assertRejected(() => todos.updateOne({}, { $set: { a: 1 } }, { upsrt: true }), /'upsrt'; valid options: upsert/)
   await assertRejected(() => todos.bulkWrite([{ updateOne: { filter: {}, update: {}, upsrt: true } }]), /'upsrt'/)
   await assertRejected(() => todos.find({}, { limt: 1 }), /'limt'/)
@@ -87,6 +88,50 @@ test('compaction removes erased data from the files', async () => {
   assert.deepEqual(await people.at(2, first.commit), { _id: 2, name: { $purged: true } })
   await assertRejected(() => people.restore(2, first.commit), /were purged/)
   assert.deepEqual((await pleach.status()).purgeProblems, [])
+})
+
+test('the standard names and the deprecated names give the same results', async () => {
+  await assertRejected(() => pleach.createPrivateDatabase({ owner: 'Alice' }), /name of the owner.*got an object/)
+  const diary = await pleach.createPrivateDatabase('Alice')
+  assert.deepEqual([diary.isPrivate, diary.isClosed, database.isPrivate], [true, true, false])
+  assert.deepEqual([await diary.joinFailure(), await diary.trouble()], [null, null])
+  assert.deepEqual([await diary.revokedLocalWrites(), await diary.ownUncounted()], [{}, {}])
+  const days = diary.collection('days')
+  await days.insertOne({ _id: 1 })
+  await days.setSchema({ required: ['title'] })
+  assert.deepEqual((await days.schemaViolations()).map(({ _id }) => _id), [1])
+  assert.deepEqual(await days.misfits(), await days.schemaViolations())
+})
+
+test('a collection can be evicted, or dropped everywhere', async () => {
+  const own = await pleach.createDatabase()
+  for (const name of ['evicted', 'dropped']) await own.collection(name).insertOne({ _id: 1 })
+  assert.equal(await own.evictCollection('evicted'), false)
+  assert.equal(await own.evictCollection('evicted', { discardUnsent: true }), true)
+  await own.dropCollectionEverywhere('dropped')
+  await assert.rejects(own.evictCollection('absent'), { kind: 'UnknownCollection' })
+  await assert.rejects(own.dropCollectionEverywhere('absent'), { kind: 'UnknownCollection' })
+  assert.equal(await own.dropCollection('absent'), false)
+  assert.deepEqual(await own.collections(), [])
+})
+
+test('a history names the writing member and the purging admin', async () => {
+  const days = (await pleach.createPrivateDatabase('Alice')).collection('days')
+  await days.insertOne({ _id: 1, title: 'first' })
+  await days.updateOne({ _id: 1 }, { $set: { title: 'second' } })
+  assert.deepEqual(await days.purgeHistory({}), { purgedCount: 1 })
+  assert.deepEqual((await days.history(1)).map(({ member, purgedBy }) => [member, purgedBy]), [['Alice', 'Alice'], ['Alice', '']])
+})
+
+test('the id of an attachment is unique and stable, and is not stored', async () => {
+  const photos = await Promise.all(['', '', 'a', 'a'].map(data => pleach.putAttachment(data)))
+  const ids = photos.map(({ id }) => id)
+  assert.equal(new Set(ids).size, 4)
+  const albums = database.collection('albums')
+  await albums.insertOne({ photos: structuredClone(photos) })
+  await albums.updateOne({}, { $set: { title: 'garden' } })
+  assert.deepEqual((await albums.findOne()).photos.map(({ id }) => id), ids)
+  assert.deepEqual(Object.keys(JSON.parse(write(photos[0])).$attachment), ['chunk', 'key', 'length', 'type'])
 })
 
 test('a retention can be set, read and removed', async () => {

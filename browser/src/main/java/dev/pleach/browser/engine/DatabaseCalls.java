@@ -20,7 +20,8 @@ import java.util.concurrent.CompletionStage;
 final class DatabaseCalls {
 
   /** The calls that name a collection but do not open it. */
-  static final Set<String> CALLS_WITHOUT_OPENING = Set.of("awaitCollection", "dropCollection");
+  static final Set<String> CALLS_WITHOUT_OPENING =
+      Set.of("awaitCollection", "dropCollection", "evictCollection", "dropCollectionEverywhere");
 
   private final Pleach pleach;
   private final DatabaseDiscovery discovery;
@@ -47,6 +48,8 @@ final class DatabaseCalls {
             "collections", in -> CallResults.ofStrings(database(in).collectionNames().stream())),
         Map.entry("createCollection", in -> Value.of(collection(in).name())),
         Map.entry("dropCollection", this::dropCollection),
+        Map.entry("evictCollection", this::evictCollection),
+        Map.entry("dropCollectionEverywhere", this::dropCollectionEverywhere),
         Map.entry("namedDatabase", in -> onJoined(pleach.database(in.string("name")))),
         Map.entry("setName", in -> toDocument(database(in).setName(in.string("name"))).toValue()),
         Map.entry("room", in -> onJoined(pleach.room(in.string("secret")))),
@@ -135,14 +138,21 @@ final class DatabaseCalls {
     return in.isSet("discardUnsent") ? UnsentChanges.DISCARD : UnsentChanges.KEEP;
   }
 
+  private Value evictCollection(Arguments in) {
+    return Value.of(database(in).evictCollection(in.string("collection"), unsentChanges(in)));
+  }
+
+  private Value dropCollectionEverywhere(Arguments in) {
+    database(in).dropCollectionEverywhere(in.string("collection"));
+    return CallHandler.noResult();
+  }
+
   private Value dropCollection(Arguments in) {
-    Database database = database(in);
-    String name = in.string("collection");
     try {
       if (in.isSet("everywhere")) {
-        database.dropCollectionEverywhere(name);
+        dropCollectionEverywhere(in);
       } else {
-        database.evictCollection(name, unsentChanges(in));
+        evictCollection(in);
       }
       return Value.of(true);
     } catch (UnknownCollectionException e) {

@@ -43,12 +43,16 @@ final class HistoryCalls {
             item.commit().toString(),
             "author",
             item.author().hex(),
+            "member",
+            item.member(),
             "parents",
             CallResults.ofStrings(item.parents().stream().map(Cid::toString)),
             "counts",
             item.counts(),
             "isPurged",
-            item.isPurged());
+            item.isPurged(),
+            "purgedBy",
+            item.purgedBy());
     return item.time().map(time -> document.with("time", time)).orElse(document);
   }
 

@@ -64,6 +64,7 @@ public final class PageEngine implements AutoCloseable {
     calls.putAll(texts.handlers());
     calls.putAll(erasing.handlers());
     calls.putAll(new RuleCalls(databases::database).handlers());
+    calls.putAll(new SchemaVersionCalls(databases, observations).handlers());
     calls.putAll(attachments.handlers());
     calls.putAll(new TopicCalls(databases::database, observations).handlers());
     SyncCalls sync = new SyncCalls(pleach, databases, observations);

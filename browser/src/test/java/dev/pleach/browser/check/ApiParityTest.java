@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * method.
  */
 class ApiParityTest {
+  private static final Path DECLARATIONS = Path.of("src/main/npm/index.d.ts");
   private static final List<Class<?>> TYPES =
       List.of(
           Pleach.class,
@@ -46,7 +47,7 @@ class ApiParityTest {
 
   @Test
   void javaMethods_haveACounterpartOrAReason() throws IOException {
-    Set<String> declared = declaredMembers();
+    Set<String> declared = declaredMembers(Files.readString(DECLARATIONS));
     List<String> listed = new ArrayList<>();
     for (String line : Files.readAllLines(Path.of("src/test/resources/parity.txt"))) {
       if (!line.startsWith("#")) {
@@ -66,6 +67,21 @@ class ApiParityTest {
                 .toList());
   }
 
+  @Test
+  void namesThatJavaDeprecates_areDeprecatedInThePackage() throws IOException {
+    String current =
+        Files.readString(DECLARATIONS).replaceAll("(?s)@deprecated.*?\\*/\\R[^\\n]*", "");
+    List<String> deprecated =
+        TYPES.stream()
+            .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+            .filter(method -> method.isAnnotationPresent(Deprecated.class))
+            .map(method -> method.getDeclaringClass().getSimpleName() + "." + method.getName())
+            .map(name -> name.replace("Members.", "Database."))
+            .filter(name -> !name.equals("Pleach.room")) // room(secret) is not deprecated
+            .toList();
+    assertThat(declaredMembers(current)).doesNotContainAnyElementsOf(deprecated);
+  }
+
   private static Stream<String> methods(Class<?> type) {
     return Stream.of(type.getDeclaredMethods())
         .filter(
@@ -75,12 +91,12 @@ class ApiParityTest {
         .map(method -> type.getSimpleName() + "." + method.getName().replaceFirst("Async$", ""));
   }
 
-  private static Set<String> declaredMembers() throws IOException {
+  private static Set<String> declaredMembers(String declarations) {
     Pattern declaration =
         Pattern.compile("export (interface|function) (\\w+)|  (?:readonly )?(\\w+)");
     Set<String> members = new HashSet<>();
     String type = "";
-    for (String line : Files.readAllLines(Path.of("src/main/npm/index.d.ts"))) {
+    for (String line : declarations.lines().toList()) {
       Matcher found = declaration.matcher(line);
       if (found.lookingAt()) {
         type = found.group(2) == null ? type : found.group(2);

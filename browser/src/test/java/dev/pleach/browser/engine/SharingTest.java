@@ -64,6 +64,18 @@ class SharingTest {
   }
 
   @Test
+  void observeSchemaVersions_versionSetByPeerOrOtherTab_sendsBothVersions() throws Exception {
+    share();
+    bob.call("observeSchemaVersions", "'observation': 'v'");
+    assertThat(bob.nextEvent()).isEqualTo("v: [0,0]");
+    alice.call("setSchema", "'schema': {'version': 2}");
+    bob.awaitEvent("v: [2,0]");
+    assertThat(bob.call("newestSchemaVersion", "")).isEqualTo("2");
+    bob.call("setSchema", "'schema': {'version': 3}");
+    bob.awaitEvent("v: [3,3]");
+  }
+
+  @Test
   void rules_areSetAndRead() {
     alice.create("'closed': true, 'owner': 'Alice'");
     alice.call("setRules", "'name': 'notes', 'rules': {'creatorOnly': true}");
