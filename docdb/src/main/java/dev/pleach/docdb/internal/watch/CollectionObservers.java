@@ -205,10 +205,8 @@ public final class CollectionObservers implements DocumentListener {
       reportPendingChanges();
       List<Document> next = cursor.nextPage();
       observation.reportPage(next);
-      if (cursor
-          .isExhausted()) { // The scan must end in this task. A commit before the next task would
-        // be
-        // neither read nor reported.
+      if (cursor.isExhausted()) {
+        // The scan must end in this task, or a commit before the next task would not be reported.
         observation.reportPage(List.of());
         done.complete(observation);
       } else {

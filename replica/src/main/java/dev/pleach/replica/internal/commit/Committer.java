@@ -161,6 +161,10 @@ public final class Committer {
     evictOnFailure(
         List.of(writeBatch),
         () -> {
+          if (!writeBatch.isEmpty()) {
+            // Subscribers must know an in-doubt commit before its result becomes the earlier state.
+            recoverInDoubtCommits();
+          }
           writeBatch.addSignatureBlocks();
           writeBatch.documentWrites().forEach(publisher::beforeNewBlocks);
         });
