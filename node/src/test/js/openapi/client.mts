@@ -42,6 +42,17 @@ async function checkDocuments() {
   await POST('/v2/doc/aggregate', { body: { ...todos, stages: [{ $count: 'all' }] } });
   await POST('/v2/doc/replace', { body: { ...todos, filter: { _id: 4 }, document: { note: 'a' }, upsert: true } });
   await POST('/v2/doc/spans', { body: { ...todos, id: 4, path: 'note' } });
+  const five = { ...todos, filter: { _id: 5 } };
+  await POST('/v2/doc/bulk-write', { body: { ...todos, operations: [{ insertOne: { document: { _id: 5 } } }] } });
+  await POST('/v2/doc/find-one-and-update', { body: { ...five, update: { $set: { n: 5 } } } });
+  await POST('/v2/doc/find-one-and-replace', { body: { ...five, document: { n: 6 } } });
+  const position = (await POST('/v2/doc/changes', { body: todos })).data!.at(-1)!.position;
+  assert.deepEqual((await POST('/v2/doc/find-one-and-delete', { body: five })).data?.document, { _id: 5, n: 6 });
+  const changes = await POST('/v2/doc/changes', { body: { ...todos, position, maxAwaitTimeMS: 1000 } });
+  assert.deepEqual(changes.data?.map(({ kind, _id }) => [kind, _id]), [['deleted', 5]]);
+  await POST('/v2/collection/schema', { body: { ...todos, schema: { required: ['n'] } } });
+  assert.equal((await POST('/v2/collection/schema-violations', { body: todos })).data?.length, 2);
+  await POST('/v2/collection/schema', { body: { ...todos, schema: {} } });
   const index = { ...todos, paths: ['n'], collation: { locale: 'de' } };
   assert.equal((await POST('/v2/index/create', { body: index })).data?.ready, true);
   await POST('/v2/index/list', { body: todos });

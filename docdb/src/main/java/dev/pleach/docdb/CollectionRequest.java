@@ -53,10 +53,7 @@ public final class CollectionRequest {
   /** Returns the index that the request describes. */
   public Index index() {
     List<String> paths = in.strings("paths");
-    Index index =
-        in.isSet("text") || in.isSet("isText")
-            ? Index.text(paths.toArray(new String[0]))
-            : Index.of(paths);
+    Index index = in.isSet("text") ? Index.text(paths.toArray(new String[0])) : Index.of(paths);
     return index.withCollation(collation());
   }
 
@@ -98,7 +95,7 @@ public final class CollectionRequest {
   public BulkWriteResult bulkWrite() {
     List<WriteModel> writes =
         in.documents("operations").stream().map(CollectionRequest::operation).toList();
-    boolean isOrdered = in.has("ordered") ? in.isSet("ordered") : !in.isSet("unordered");
+    boolean isOrdered = !in.has("ordered") || in.isSet("ordered");
     return collection.bulkWrite(
         writes, in.isSet("atomic") ? BulkWriteOptions.atomic() : new BulkWriteOptions(isOrdered));
   }
@@ -161,10 +158,7 @@ public final class CollectionRequest {
   }
 
   private Returned returned() {
-    if (!in.has("returnDocument")) {
-      return in.has("before") && !in.isSet("before") ? Returned.AFTER : Returned.BEFORE;
-    }
-    return switch (in.string("returnDocument")) {
+    return switch (in.has("returnDocument") ? in.string("returnDocument") : "before") {
       case "before" -> Returned.BEFORE;
       case "after" -> Returned.AFTER;
       default ->

@@ -23,9 +23,22 @@ final class Arguments extends RequestFields {
     return fields;
   }
 
+  /**
+   * Translates three options, whose names must stay because tabs of different versions share an
+   * engine.
+   */
   @Override
   protected Value read(String name) {
-    return fields.fields().getOrDefault(name, Value.NULL);
+    Value given = fields.fields().get(name);
+    if (given != null) {
+      return given;
+    }
+    return switch (name) {
+      case "text" -> read("isText");
+      case "ordered" -> Value.of(!isSet("unordered"));
+      case "returnDocument" -> Value.of(isSet("before") ? "before" : "after");
+      default -> Value.NULL;
+    };
   }
 
   Duration timeout() {

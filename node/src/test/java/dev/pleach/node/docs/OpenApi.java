@@ -36,7 +36,6 @@ public final class OpenApi {
          "responses": {"Error": {"description": "The request failed.",
            "content": {"application/json": {"schema": {"$ref": "#/components/schemas/ErrorResponse"}}}}},
          "schemas": {
-           "ErrorResponse": {"type": "object", "properties": {"error": {"type": "string"}}, "required": ["error"]},
            "JsonObject": {"type": "object", "additionalProperties": true}}}}
       """;
 
@@ -55,6 +54,7 @@ public final class OpenApi {
         root.withObject("/paths").set("/v2/" + entry.name(), node("post", operation(entry)));
       }
     }
+    var unused = namedType(description.type("ErrorResponse")); // The template refers to this type.
     root.withObject("/components/schemas").setAll(schemas);
     return format(root, 0) + "\n";
   }

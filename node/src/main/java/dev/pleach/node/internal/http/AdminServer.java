@@ -186,6 +186,11 @@ public final class AdminServer implements AutoCloseable {
      * @throws Failures.BadInputException if the request is for {@code /v2/}
      */
     void markEndless();
+
+    /**
+     * Makes the server interrupt this thread when the node stops, because the handler only waits.
+     */
+    void interruptAtShutdown();
   }
 
   private AdminServer(

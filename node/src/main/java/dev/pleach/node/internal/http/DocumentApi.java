@@ -11,7 +11,6 @@ import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.CollectionRequest;
 import dev.pleach.docdb.DeleteResult;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.FeedEntry;
 import dev.pleach.docdb.Find;
 import dev.pleach.docdb.QueryPlan;
 import dev.pleach.docdb.RequestMemory;
@@ -20,9 +19,7 @@ import dev.pleach.files.DocumentFiles;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -33,9 +30,6 @@ import java.util.stream.Stream;
 final class DocumentApi {
   /** A result of this size in the heap is written without building its JSON in memory. */
   private static final long STREAMED_BYTES_MIN = 128 << 10;
-
-  private static final int CHANGES_DEFAULT = 1_000;
-  private static final int AWAIT_MILLIS_MAX = 60_000;
 
   private final Function<JsonNode, Collection> collections;
   private final DocumentFiles files;
@@ -62,8 +56,7 @@ final class DocumentApi {
         Map.entry("doc/find-one-and-update", returning(CollectionRequest::findOneAndUpdate)),
         Map.entry("doc/find-one-and-replace", returning(CollectionRequest::findOneAndReplace)),
         Map.entry("doc/find-one-and-delete", returning(CollectionRequest::findOneAndDelete)),
-        Map.entry("doc/bulk-write", (in, out) -> out.send(json(request(in).bulkWrite()))),
-        Map.entry("doc/changes", this::changes));
+        Map.entry("doc/bulk-write", (in, out) -> out.send(json(request(in).bulkWrite()))));
   }
 
   private static AdminServer.Handler cancellable(AdminServer.Handler query) {
@@ -72,7 +65,11 @@ final class DocumentApi {
 
   private AdminServer.Handler returning(Function<CollectionRequest, Optional<Document>> write) {
     return (in, out) ->
-        out.send(Json.node("document", write.apply(request(in)).map(DatabaseApi::json)));
+        out.send(
+            write
+                .apply(request(in))
+                .map(found -> Json.node("document", DatabaseApi.json(found)))
+                .orElseGet(Json::node));
   }
 
   private static void sendResults(Iterable<Value> results, AdminServer.ResponseWriter out)
@@ -184,48 +181,6 @@ final class DocumentApi {
               + " before every field or before none");
     }
     return find.without(excluded);
-  }
-
-  private void changes(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    JsonFields fields = new JsonFields(in);
-    String position = fields.has("position") ? fields.string("position") : FeedEntry.START;
-    int limit = integerInRange(fields, "limit", 1, FeedEntry.LIMIT_MAX).orElse(CHANGES_DEFAULT);
-    int millis = integerInRange(fields, "maxAwaitTimeMS", 0, AWAIT_MILLIS_MAX).orElse(0);
-    Collection collection = collection(in);
-    if (millis > 0) {
-      out.markEndless();
-    }
-    List<FeedEntry> entries = collection.changes(position, limit, Duration.ofMillis(millis));
-    entries.forEach(
-        entry ->
-            entry
-                .document()
-                .ifPresent(
-                    one ->
-                        out.memory()
-                            .reserve(RequestMemory.heapBytes(one.toValue(), Long.MAX_VALUE))));
-    out.sendEach(entries, DocumentApi::json);
-  }
-
-  private static Optional<Integer> integerInRange(
-      JsonFields fields, String name, int min, int max) {
-    Optional<Long> given = fields.optionalLong(name);
-    if (given.isPresent() && (given.get() < min || given.get() > max)) {
-      throw new Failures.BadInputException(
-          "'" + name + "' must be from " + min + " to " + max + ", got " + given.get());
-    }
-    return given.map(Long::intValue);
-  }
-
-  private static ObjectNode json(FeedEntry entry) {
-    ObjectNode json =
-        Json.node(
-            "position", entry.position(), "kind", entry.kind().name().toLowerCase(Locale.ROOT));
-    if (entry.kind() != FeedEntry.Kind.RESET) {
-      json.set(Document.ID, DatabaseApi.json(entry.id()));
-    }
-    entry.document().ifPresent(document -> json.set("document", DatabaseApi.json(document)));
-    return json;
   }
 
   private static JsonNode json(BulkWriteResult result) {

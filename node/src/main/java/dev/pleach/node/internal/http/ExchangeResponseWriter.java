@@ -2,8 +2,10 @@ package dev.pleach.node.internal.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
+import dev.pleach.docdb.BulkWriteException;
 import dev.pleach.docdb.QueryMemoryException;
 import dev.pleach.docdb.RequestMemory;
 import dev.pleach.node.internal.http.AdminServer.Handler;
@@ -138,6 +140,11 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
               + AdminServer.PREFIX);
     }
     exchange.getResponseHeaders().set("X-Accel-Buffering", "no"); // nginx would buffer the stream
+    interruptAtShutdown();
+  }
+
+  @Override
+  public void interruptAtShutdown() {
     requests.markEndless();
   }
 
@@ -162,6 +169,11 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
       cause = cause.getCause();
     }
     String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+    ObjectNode body = Json.node("error", message);
+    if (cause instanceof BulkWriteException partial) {
+      body.setAll(DocumentApi.json(partial));
+      cause = partial.failures().values().iterator().next();
+    }
     boolean isInput = Failures.isUserError(cause);
     if (!isInput) {
       LOG.warn("{}: {}", exchange.getRequestURI(), message);
@@ -177,14 +189,18 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
     if (hasStarted) {
       encoder.fail(message);
     } else if (cause instanceof QueryMemoryException exceeded && exceeded.isRetryable()) {
-      error(503, message);
+      error(503, body);
     } else {
-      error(Failures.isPermissionDenied(cause) ? 403 : isInput ? 400 : 500, message);
+      error(Failures.isPermissionDenied(cause) ? 403 : isInput ? 400 : 500, body);
     }
   }
 
   void error(int status, String message) throws IOException {
-    byte[] body = utf8(Json.object("error", message) + "\n");
+    error(status, Json.node("error", message));
+  }
+
+  private void error(int status, ObjectNode json) throws IOException {
+    byte[] body = utf8(json + "\n");
     exchange.getResponseHeaders().set("Content-Type", AdminServer.JSON);
     sendHeaders(status, body.length);
     exchange.getResponseBody().write(body);

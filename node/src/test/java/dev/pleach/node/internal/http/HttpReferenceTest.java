@@ -25,13 +25,16 @@ import org.junit.jupiter.api.io.TempDir;
 class HttpReferenceTest {
   private static final Path SOURCES =
       ReferenceFile.ROOT.resolve("node/src/main/java/dev/pleach/node/internal");
+  private static final Path PARSER =
+      ReferenceFile.ROOT.resolve("docdb/src/main/java/dev/pleach/docdb/CollectionRequest.java");
 
   /** Matches {@code in.path("name")} and {@code helper(in, "name")}, but no rejected field. */
   private static final Pattern FIELD_ACCESS =
-      Pattern.compile("(?<!reject\\()\\b(?:in|arguments)(?:\\.\\w+\\(|,\\s+)\"(\\w+)\"");
+      Pattern.compile("\\b(?:in|arguments)(?:\\.(?!reject)\\w+\\(|,\\s+)\"(\\w+)\"");
 
   private static final Pattern STRING_LITERAL = Pattern.compile("\"(\\w+)\"");
-  private static final Set<String> FIELDS_READ_BY_CONSTANT = Set.of("databaseName", "attachment");
+  private static final Set<String> FIELDS_READ_BY_CONSTANT =
+      Set.of("databaseName", "attachment", "update", "replacement");
   private static final Set<String> FIELDS_WRITTEN_BY_LIBRARY =
       Set.of(
           "_id",
@@ -105,7 +108,9 @@ class HttpReferenceTest {
   private static Set<String> findInHandlers(Pattern pattern) throws IOException {
     Set<String> names = new HashSet<>();
     try (Stream<Path> files = Files.walk(SOURCES)) {
-      for (Path file : files.filter(HttpReferenceTest::isHandlerSource).toList()) {
+      for (Path file :
+          Stream.concat(files.filter(HttpReferenceTest::isHandlerSource), Stream.of(PARSER))
+              .toList()) {
         pattern
             .matcher(Files.readString(file))
             .results()
