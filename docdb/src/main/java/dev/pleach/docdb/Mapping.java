@@ -4,8 +4,12 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.mapping.Converter;
 import dev.pleach.docdb.internal.mapping.DeclaredPaths;
 import dev.pleach.docdb.internal.mapping.FilterFieldWarnings;
+import dev.pleach.docdb.internal.mapping.JavaType;
+import dev.pleach.docdb.internal.mapping.MapKeys;
 import dev.pleach.docdb.internal.mapping.ObjectReader;
 import dev.pleach.docdb.internal.mapping.ObjectType;
+import dev.pleach.docdb.internal.mapping.RoundTripCheck;
+import dev.pleach.docdb.internal.mapping.StandardConverters;
 import dev.pleach.docdb.internal.mapping.Subtypes;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.value.FieldPath;
@@ -88,7 +92,7 @@ public final class Mapping<T> {
    * @throws InvalidDocumentException if the class is of none of these kinds
    */
   public static <T> Mapping<T> of(Class<T> type) {
-    return new Mapping<>(type, List.of(), List.of(), List.of(), Map.of());
+    return new Mapping<>(type, StandardConverters.ALL, List.of(), List.of(), Map.of());
   }
 
   /**
@@ -127,7 +131,7 @@ public final class Mapping<T> {
    * field {@code _subtype}. The subtypes of a sealed type are found automatically, and have their
    * simple class names. Use this method to keep the stored name of a renamed class, and to register
    * the subtypes of a field's abstract type if that type is not sealed or the program runs on
-   * Android.
+   * Android. The subclasses of a class that is not abstract must be registered too.
    *
    * @throws InvalidDocumentException if objects of the class cannot be created from fields
    * @throws IllegalArgumentException if another class is registered with the name
@@ -251,10 +255,16 @@ public final class Mapping<T> {
   private Object applyConverter(Object object) {
     for (Converter<?, ?> converter : converters) {
       if (converter.type().isInstance(object)) {
-        return reader.subtypes().addName(converter.write(object));
+        return addNames(converter.write(object));
       }
     }
-    return reader.subtypes().addName(object);
+    return addNames(object);
+  }
+
+  private Object addNames(Object object) {
+    return object instanceof Map<?, ?> map
+        ? MapKeys.withFieldNames(map, this::toValue)
+        : reader.subtypes().addName(object);
   }
 
   /**
@@ -278,12 +288,13 @@ public final class Mapping<T> {
       if (mapsPlainDocuments()) {
         return type.cast(upcasted);
       }
-      ObjectType concrete =
-          fields.orElseGet(
-              () -> ObjectType.of(reader.subtypes().resolve(type, upcasted.toValue(), "")));
+      Class<?> subtype = reader.subtypes().resolve(type, upcasted.toValue(), "");
+      ObjectType concrete = objectType(subtype);
       Document withId =
-          isIdRenamed(concrete) ? upcasted.with(ID, upcasted.id().orElse(Value.NULL)) : upcasted;
-      return type.cast(concrete.make(reader, withId.fields(), ""));
+          isIdRenamed(concrete)
+              ? upcasted.id().map(id -> upcasted.with(ID, id)).orElseGet(() -> upcasted.without(ID))
+              : upcasted;
+      return type.cast(concrete.make(reader, JavaType.of(subtype), withId.fields(), ""));
     } catch (InvalidDocumentException e) {
       throw new InvalidDocumentException(
           "document "
@@ -299,8 +310,8 @@ public final class Mapping<T> {
     return concrete.hasField(ID) && !concrete.hasField(Document.ID);
   }
 
-  private ObjectType typeOf(T object) {
-    return fields.orElseGet(() -> ObjectType.of(object.getClass()));
+  private ObjectType objectType(Class<?> concrete) {
+    return fields.filter(any -> concrete == type).orElseGet(() -> ObjectType.of(concrete));
   }
 
   private Document fieldsOf(T object) {
@@ -313,8 +324,11 @@ public final class Mapping<T> {
       document = document.with(FieldPath.SUBTYPE, subtype.get());
     }
     Value id = document.fields().get(ID);
-    return isIdRenamed(typeOf(object)) && id != null
-        ? document.without(ID).with(Document.ID, id)
+    if (isIdRenamed(objectType(object.getClass())) && id != null) {
+      document = document.without(ID).with(Document.ID, id);
+    }
+    return Value.NULL.equals(document.fields().get(Document.ID))
+        ? document.without(Document.ID)
         : document;
   }
 
@@ -352,7 +366,7 @@ public final class Mapping<T> {
 
   /**
    * Converts an object that is about to be written, as {@link #toDocument} does. Also checks that
-   * the upcasts would restore the fields of the object.
+   * the document would be read back as the same object.
    */
   Document toDocumentForWrite(T object) {
     Document source = fieldsOf(object);
@@ -360,6 +374,10 @@ public final class Mapping<T> {
     if (!migrations.isEmpty()) {
       Map<String, Value> readBack = upcast(stored).fields();
       source.fields().forEach((name, value) -> requirePreserved(name, value, readBack));
+    }
+    T read = toObject(stored);
+    if (!mapsPlainDocuments()) {
+      new RoundTripCheck(converters, this::toValue).requireSame(object, read);
     }
     return stored;
   }
@@ -452,7 +470,7 @@ public final class Mapping<T> {
    * its value.
    */
   Set<String> setFieldNames(T object) {
-    Set<String> source = mapsPlainDocuments() ? Set.of() : typeOf(object).sets();
+    Set<String> source = mapsPlainDocuments() ? Set.of() : objectType(object.getClass()).sets();
     if (source.isEmpty() || migrations.isEmpty()) {
       return source;
     }

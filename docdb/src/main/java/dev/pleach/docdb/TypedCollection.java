@@ -85,10 +85,11 @@ public final class TypedCollection<T> {
   // ---------------------------------------------------------------- insert
 
   /**
-   * Inserts an object. If the id of the object is null, an id is generated and returned in the
-   * result.
+   * Inserts an object. If the id of the object is null, a string or a UUID is generated and
+   * returned in the result.
    *
-   * @throws InvalidDocumentException if the object cannot be stored, or could not be read back
+   * @throws InvalidDocumentException if the object cannot be stored, would be read back as a
+   *     different object, or has a null id of another type
    */
   public InsertOneResult insertOne(T object) {
     return documents.write(() -> insertOneAsync(object));

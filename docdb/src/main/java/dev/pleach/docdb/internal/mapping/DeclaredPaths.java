@@ -1,9 +1,6 @@
 package dev.pleach.docdb.internal.mapping;
 
 import dev.pleach.docdb.internal.value.FieldPath;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
-import java.lang.reflect.WildcardType;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +29,7 @@ public final class DeclaredPaths {
    * structure, such as maps and converted values, are accepted.
    */
   public boolean contains(Class<?> root, List<String> path) {
-    Set<Type> types = Set.of(root);
+    Set<JavaType> types = Set.of(JavaType.of(root));
     for (String part : path) {
       types = types.stream().flatMap(type -> childTypes(type, part)).collect(Collectors.toSet());
     }
@@ -40,33 +37,32 @@ public final class DeclaredPaths {
   }
 
   /** Returns the possible types of a child. {@code Object} represents an unknown structure. */
-  private Stream<Type> childTypes(Type type, String name) {
-    if (type instanceof WildcardType wildcard) {
-      return childTypes(wildcard.getUpperBounds()[0], name);
-    }
-    Type raw = type instanceof ParameterizedType generic ? generic.getRawType() : type;
-    if (!(raw instanceof Class<?> plain)
-        || subtypes.hasConverter(plain)
+  private Stream<JavaType> childTypes(JavaType type, String name) {
+    Class<?> plain = type.raw();
+    if (subtypes.hasConverter(plain)
         || ObjectReader.isScalar(plain)
         || Map.class.isAssignableFrom(plain)
         || name.equals(FieldPath.ID)) {
-      return Stream.of(Object.class);
+      return Stream.of(JavaType.OBJECT);
     }
     if (plain == Optional.class) {
-      return childTypes(ObjectReader.typeArgument(type, 0), name);
+      return childTypes(type.argument(0), name);
     }
     if (plain.isArray() || Collection.class.isAssignableFrom(plain)) {
-      Type item = plain.isArray() ? plain.getComponentType() : ObjectReader.typeArgument(type, 0);
+      JavaType item = type.argument(0);
       return FieldPath.index(name).isPresent() ? Stream.of(item) : childTypes(item, name);
     }
     if (name.equals(FieldPath.SUBTYPE)) {
-      return Stream.of(String.class);
+      return Stream.of(JavaType.of(String.class));
     }
-    if (Subtypes.isAbstract(plain)) {
-      return subtypes.concreteTypes(plain).stream().flatMap(one -> childTypes(one, name));
-    }
-    return ObjectType.fields(plain)
-        .filter(field -> field.getName().equals(name))
-        .map(field -> field.getGenericType());
+    Stream<JavaType> inSubtypes =
+        subtypes.concreteTypes(plain).stream()
+            .filter(one -> one != plain)
+            .flatMap(one -> childTypes(type.narrowTo(one), name));
+    return Stream.concat(
+        inSubtypes,
+        ObjectType.fields(plain)
+            .filter(field -> field.getName().equals(name))
+            .map(type::fieldType));
   }
 }

@@ -31,7 +31,7 @@ public enum JavaMaps {
     return map;
   }
 
-  private @Nullable Object toObject(Value value) {
+  @Nullable Object toObject(Value value) {
     return switch (value.kind()) {
       case NULL -> null;
       case BOOL -> ((Value.Bool) value).value();

@@ -39,7 +39,7 @@ record ObjectConstructor(
       Constructor<?> canonical =
           type.getDeclaredConstructor(
               parameters.stream().map(Field::getType).toArray(Class<?>[]::new));
-      return new ObjectConstructor(canonical, parameters, Optional.empty(), false);
+      return new ObjectConstructor(canonical, parameters, withDefaults(canonical), false);
     } catch (NoSuchMethodException e) {
       throw new IllegalStateException("the record has no canonical constructor", e);
     }
@@ -69,13 +69,17 @@ record ObjectConstructor(
       isGuessed = !parameter.isNamePresent();
       Field next = matched.size() < declared.size() ? declared.get(matched.size()) : null;
       Field field = isGuessed ? next : fields.get(parameter.getName());
-      if (field == null || field.getType() != parameter.getType()) {
+      if (field == null || !hasType(field, parameter.getType(), constructor.getDeclaringClass())) {
         return Optional.empty();
       }
       matched.add(field);
     }
     return Optional.of(
         new ObjectConstructor(constructor, matched, withDefaults(constructor), isGuessed));
+  }
+
+  private static boolean hasType(Field field, Class<?> type, Class<?> owner) {
+    return field.getType() == type || JavaType.of(owner).fieldType(field).raw() == type;
   }
 
   private static Optional<Constructor<?>> withDefaults(Constructor<?> constructor) {
@@ -88,11 +92,26 @@ record ObjectConstructor(
       if (!expectedTypes.isEmpty()
           && types.size() == expectedTypes.size() + 1
           && types.subList(0, expectedTypes.size()).equals(expectedTypes)
-          && types.get(expectedTypes.size()).getSimpleName().equals(MARKER)) {
+          && endsWithMarker(other, expectedTypes)) {
         return Optional.of(other);
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Recognizes Kotlin's marker parameter even if an obfuscator has renamed its class. A synthetic
+   * constructor that only gives access to a private constructor with the leading parameters does
+   * not match.
+   */
+  private static boolean endsWithMarker(Constructor<?> candidate, List<Class<?>> leadingTypes) {
+    Class<?> last = candidate.getParameterTypes()[leadingTypes.size()];
+    return last.getSimpleName().equals(MARKER)
+        || (candidate.isSynthetic()
+            && !ObjectType.isOfJdk(last)
+            && last.getDeclaredFields().length == 0
+            && Arrays.stream(candidate.getDeclaringClass().getDeclaredConstructors())
+                .noneMatch(other -> List.of(other.getParameterTypes()).equals(leadingTypes)));
   }
 
   void makeAccessible() {

@@ -11,9 +11,6 @@ import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.lang.reflect.Array;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
-import java.lang.reflect.WildcardType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DateTimeException;
@@ -30,7 +27,6 @@ import java.util.Collection;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -80,7 +76,8 @@ public final class ObjectReader {
         Document.class,
         v -> PathValues.isObject(v) ? ApiBridge.mergedDocument((Value.MapValue) v) : null);
     scalar(Value.class, v -> v);
-    scalar(Object.class, v -> v);
+    scalar(Object.class, ObjectReader::plainObject);
+    scalar(Number.class, v -> plainObject(v) instanceof Number number ? number : null);
   }
 
   private final List<Converter<?, ?>> converters;
@@ -111,6 +108,25 @@ public final class ObjectReader {
 
   static boolean isScalar(Class<?> type) {
     return type.isPrimitive() || SCALARS.containsKey(type);
+  }
+
+  /** Reads a value whose declared type is {@code Object}. Converters do not apply. */
+  private static @Nullable Object plainObject(Value value) {
+    if (value instanceof Value.ListValue list) {
+      List<@Nullable Object> items = new ArrayList<>();
+      list.values().forEach(item -> items.add(plainObject(item)));
+      return items;
+    }
+    if (PathValues.isObject(value)) {
+      Map<String, @Nullable Object> map = new LinkedHashMap<>();
+      ((Value.MapValue) value)
+          .entries()
+          .forEach((name, item) -> map.put(MapKeys.unescape(name), plainObject(item)));
+      return map;
+    }
+    return isIntegerOfBits(value, 32)
+        ? Integer.valueOf(int64(value).intValue())
+        : JavaMaps.JAVA_TYPES.toObject(value);
   }
 
   private static @Nullable Object time(Value value) {
@@ -151,38 +167,42 @@ public final class ObjectReader {
    * @param path the path of the value, for error messages
    * @throws InvalidDocumentException if the value cannot be converted to the type
    */
-  public @Nullable Object read(Type type, Value value, String path) {
-    Class<?> raw = rawType(type, path);
+  public @Nullable Object read(Class<?> type, Value value, String path) {
+    return read(JavaType.of(type), value, path);
+  }
+
+  @Nullable Object read(JavaType type, Value value, String path) {
+    Class<?> boxed = boxed(type.raw());
     for (Converter<?, ?> converter : converters) {
-      if (converter.type() == boxed(raw) && value.kind() != Value.Kind.NULL) {
-        Object stored = readStored(converter.stored(), value, path);
+      if (converter.type() == boxed && value.kind() != Value.Kind.NULL) {
+        Object stored = readStored(JavaType.of(converter.stored()), value, path);
         return converter.read(Objects.requireNonNull(stored), path);
       }
     }
     return readStored(type, value, path);
   }
 
-  private @Nullable Object readStored(Type type, Value value, String path) {
-    Class<?> raw = rawType(type, path);
+  private @Nullable Object readStored(JavaType type, Value value, String path) {
+    Class<?> raw = type.raw();
     if (raw == Optional.class) {
-      return Optional.ofNullable(read(typeArgument(type, 0), value, path));
+      return value.kind() == Value.Kind.NULL
+          ? Optional.empty()
+          : Optional.ofNullable(read(type.argument(0), value, path));
     }
     if (value.kind() == Value.Kind.NULL) {
-      return defaultValue(raw);
+      return defaultValue(type);
     }
     if (Collection.class.isAssignableFrom(raw)) {
-      Collection<Object> items = emptyCollection(raw, path);
-      readAll(typeArgument(type, 0), value, path, items);
-      return items;
+      return readCollection(type, value, path);
     }
-    if (raw == Map.class) {
-      return readMap(typeArgument(type, 1), value, path);
+    if (Map.class.isAssignableFrom(raw)) {
+      return readMap(type, value, path);
     }
     Function<Value, Optional<?>> scalar = SCALARS.get(boxed(raw));
     if (scalar != null) {
       return scalar.apply(value).orElseThrow(() -> typeMismatch(raw, value, path));
     }
-    return raw.isArray() ? readArray(raw, value, path) : readObject(raw, value, path);
+    return raw.isArray() ? readArray(type, value, path) : readObject(type, value, path);
   }
 
   private static InvalidDocumentException typeMismatch(
@@ -199,93 +219,113 @@ public final class ObjectReader {
             + " in a filter");
   }
 
-  private static Class<?> rawType(Type type, String path) {
-    if (type instanceof Class<?> plain) {
-      return plain;
-    }
-    if (type instanceof ParameterizedType parameterized) {
-      return (Class<?>) parameterized.getRawType();
-    }
-    if (type instanceof WildcardType wildcard) {
-      return rawType(wildcard.getUpperBounds()[0], path);
-    }
-    throw unsupported(type, path);
-  }
-
-  private static InvalidDocumentException unsupported(Type type, String path) {
+  private static InvalidDocumentException unsupported(Class<?> type, String path) {
     return new InvalidDocumentException(
         "at '"
             + path
             + "': cannot read values of type "
-            + (type instanceof Class<?> named ? named.getTypeName() : type.toString())
+            + type.getTypeName()
             + "; register a converter in a Mapping, or the subtypes of an abstract type");
-  }
-
-  /** Returns a type argument of a generic type, or {@code Object} if the type is raw. */
-  static Type typeArgument(Type type, int index) {
-    return type instanceof ParameterizedType parameterized
-        ? parameterized.getActualTypeArguments()[index]
-        : Object.class;
   }
 
   private static Class<?> boxed(Class<?> type) {
     return type.isPrimitive() ? Array.get(Array.newInstance(type, 1), 0).getClass() : type;
   }
 
-  private static @Nullable Object defaultValue(Class<?> type) {
-    if (type.isPrimitive()) {
-      return Array.get(Array.newInstance(type, 1), 0);
+  private static @Nullable Object defaultValue(JavaType type) {
+    Class<?> raw = type.raw();
+    if (raw.isPrimitive()) {
+      return Array.get(Array.newInstance(raw, 1), 0);
     }
-    if (type == Value.class) {
+    if (raw == Value.class) {
       return Value.NULL;
     }
-    if (type == Map.class) {
-      return new LinkedHashMap<>();
+    if (Map.class.isAssignableFrom(raw)) {
+      return Containers.newMap(type);
     }
-    return Collection.class.isAssignableFrom(type) ? emptyCollection(type, "") : null;
+    return Collection.class.isAssignableFrom(raw) ? Containers.newCollection(type) : null;
   }
 
-  private static Collection<Object> emptyCollection(Class<?> type, String path) {
-    if (type.isAssignableFrom(ArrayList.class)) {
-      return new ArrayList<>();
+  private Object readCollection(JavaType type, Value value, String path) {
+    Collection<@Nullable Object> collection = Containers.newCollection(type);
+    if (collection == null) {
+      throw unsupported(type.raw(), path);
     }
-    if (type.isAssignableFrom(LinkedHashSet.class)) {
-      return new LinkedHashSet<>();
+    List<@Nullable Object> items = readAll(type.argument(0), value, path);
+    try {
+      collection.addAll(items);
+    } catch (NullPointerException | ClassCastException e) {
+      throw rejectedContent(type, value, path);
     }
-    throw unsupported(type, path);
+    return collection;
   }
 
-  private void readAll(Type item, Value value, String path, Collection<@Nullable Object> target) {
+  private static InvalidDocumentException rejectedContent(JavaType type, Value value, String path) {
+    return new InvalidDocumentException(
+        "at '"
+            + path
+            + "': "
+            + JsonText.abbreviated(value)
+            + " has a null or an element without a natural order, which "
+            + type.raw().getSimpleName()
+            + " rejects; declare the field as a List, a Set or a Map");
+  }
+
+  private List<@Nullable Object> readAll(JavaType item, Value value, String path) {
     if (!(value instanceof Value.ListValue list)) {
       throw typeMismatch(List.class, value, path);
     }
+    List<@Nullable Object> items = new ArrayList<>();
     for (int i = 0; i < list.values().size(); i++) {
-      target.add(read(item, list.values().get(i), path + "." + i));
+      items.add(read(item, list.values().get(i), path + "." + i));
     }
+    return items;
   }
 
-  private Object readArray(Class<?> type, Value value, String path) {
-    List<@Nullable Object> items = new ArrayList<>();
-    readAll(type.getComponentType(), value, path, items);
-    Object array = Array.newInstance(type.getComponentType(), items.size());
+  private Object readArray(JavaType type, Value value, String path) {
+    List<@Nullable Object> items = readAll(type.argument(0), value, path);
+    Object array = Array.newInstance(type.argument(0).raw(), items.size());
     for (int i = 0; i < items.size(); i++) {
       Array.set(array, i, items.get(i));
     }
     return array;
   }
 
-  private Object readMap(Type item, Value value, String path) {
+  private Object readMap(JavaType type, Value value, String path) {
+    Map<Object, @Nullable Object> map = Containers.newMap(type);
+    if (map == null) {
+      throw unsupported(type.raw(), path);
+    }
     if (!PathValues.isObject(value)) {
       throw typeMismatch(Map.class, value, path);
     }
-    Map<String, @Nullable Object> map = new LinkedHashMap<>();
-    ((Value.MapValue) value)
-        .entries()
-        .forEach((key, one) -> map.put(key, read(item, one, path + "." + key)));
+    for (Map.Entry<String, Value> entry : ((Value.MapValue) value).entries().entrySet()) {
+      String entryPath = path + "." + entry.getKey();
+      Object key = readKey(type.argument(0), MapKeys.unescape(entry.getKey()), entryPath);
+      Object item = read(type.argument(1), entry.getValue(), entryPath);
+      try {
+        map.put(key, item);
+      } catch (NullPointerException | ClassCastException e) {
+        throw rejectedContent(type, value, path);
+      }
+    }
     return map;
   }
 
-  private Object readObject(Class<?> type, Value value, String path) {
+  private Object readKey(JavaType type, String text, String path) {
+    if (type.raw().isInstance(text)) {
+      return text;
+    }
+    try {
+      return Objects.requireNonNull(read(type, Value.of(text), path));
+    } catch (InvalidDocumentException notText) {
+      return Objects.requireNonNull(
+          read(type, MapKeys.parse(text).orElseThrow(() -> notText), path));
+    }
+  }
+
+  private Object readObject(JavaType declared, Value value, String path) {
+    Class<?> type = declared.raw();
     if (type.isEnum()) {
       return Arrays.stream(type.getEnumConstants())
           .filter(constant -> Value.of(((Enum<?>) constant).name()).equals(value))
@@ -293,7 +333,7 @@ public final class ObjectReader {
           .orElseThrow(() -> typeMismatch(type, value, path));
     }
     if (Subtypes.isAbstract(type) && !subtypes().concreteTypes(type).isEmpty()) {
-      return readSubtype(type, value, path);
+      return readSubtype(declared, value, path);
     }
     if (!ObjectType.isMadeOfFields(type)) {
       throw unsupported(type, path);
@@ -301,10 +341,17 @@ public final class ObjectReader {
     if (!PathValues.isObject(value)) {
       throw typeMismatch(type, value, path);
     }
-    return ObjectType.of(type).make(this, withId(((Value.MapValue) value).entries()), path + ".");
+    Class<?> concrete = subtypes().resolve(type, value, path + ".");
+    return ObjectType.of(concrete)
+        .make(
+            this,
+            declared.narrowTo(concrete),
+            withId(((Value.MapValue) value).entries()),
+            path + ".");
   }
 
-  private Object readSubtype(Class<?> type, Value value, String path) {
+  private Object readSubtype(JavaType declared, Value value, String path) {
+    Class<?> type = declared.raw();
     List<Object> unnamed =
         FieldPath.child(value, FieldPath.SUBTYPE).isEmpty()
             ? readUnnamed(type, value, path)
@@ -319,7 +366,8 @@ public final class ObjectReader {
               + type.getName());
     }
     return unnamed.isEmpty()
-        ? Objects.requireNonNull(read(subtypes().resolve(type, value, path + "."), value, path))
+        ? Objects.requireNonNull(
+            read(declared.narrowTo(subtypes().resolve(type, value, path + ".")), value, path))
         : unnamed.get(0);
   }
 

@@ -8,6 +8,7 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -158,40 +159,59 @@ public final class ObjectType {
    * omitted, unless an omitted field would be read back as a default value.
    */
   Map<String, Object> read(Object object) {
-    Map<String, Object> values = new LinkedHashMap<>();
-    fields.forEach(
-        (name, field) -> {
-          Object value = get(field, object);
-          if (value != null && !value.equals(Optional.empty())) {
-            values.put(name, value);
-          }
-        });
-    if (constructor.withDefaults().isPresent() && values.size() < fields.size()) {
-      nullFieldsWithDefaults(object).forEach(field -> values.put(field.getName(), Value.NULL));
+    Map<String, Object> values = presentValues(object);
+    boolean mayHaveDefaults =
+        constructor.withDefaults().isPresent() || constructor.parameters().size() < fields.size();
+    if (mayHaveDefaults && values.size() < fields.size()) {
+      absentFieldsWithDefaults(object).forEach(field -> values.put(field.getName(), Value.NULL));
     }
     return values;
   }
 
+  /** Returns the field values that are neither null nor an empty {@link Optional}. */
+  Map<String, Object> presentValues(Object object) {
+    Map<String, Object> values = new LinkedHashMap<>();
+    fields.forEach(
+        (name, field) -> {
+          Object value = get(field, object);
+          if (value != null && !isAbsent(value)) {
+            values.put(name, value);
+          }
+        });
+    return values;
+  }
+
+  private static boolean isAbsent(@Nullable Object value) {
+    return value == null || value.equals(Optional.empty());
+  }
+
   /**
-   * Returns the null fields whose default value is not null. The default values can only be found
-   * by calling the constructor.
+   * Returns the absent fields that have a default value or an initializer. These values can only be
+   * found by calling the constructor.
    */
-  private List<Field> nullFieldsWithDefaults(Object object) {
-    List<Field> parameters = constructor.parameters();
+  private List<Field> absentFieldsWithDefaults(Object object) {
     List<@Nullable Object> arguments = new ArrayList<>();
     BitSet missing = new BitSet();
-    for (Field field : parameters) {
+    for (Field field : constructor.parameters()) {
       Object value = get(field, object);
-      missing.set(arguments.size(), value == null);
+      missing.set(arguments.size(), isAbsent(value));
       arguments.add(value);
     }
-    Stream<Field> nulls = missing.stream().mapToObj(parameters::get);
+    Stream<Field> absent = fields.values().stream().filter(field -> isAbsent(get(field, object)));
     try {
       Object other = constructor.newInstance(arguments, missing);
-      return nulls.filter(field -> get(field, other) != null).toList();
+      return absent.filter(field -> hasDefault(field, get(field, other))).toList();
     } catch (InvalidDocumentException e) {
-      return nulls.toList();
+      return absent.toList();
     }
+  }
+
+  /** An initializer that creates an empty collection has the same result as a stored null. */
+  private boolean hasDefault(Field field, @Nullable Object initial) {
+    boolean isEmpty =
+        (initial instanceof Collection<?> items && items.isEmpty())
+            || (initial instanceof Map<?, ?> map && map.isEmpty());
+    return !isAbsent(initial) && (!isEmpty || constructor.parameters().contains(field));
   }
 
   private static @Nullable Object get(Field field, Object object) {
@@ -205,9 +225,11 @@ public final class ObjectType {
   /**
    * Creates an object from the entries of a map.
    *
+   * @param declared the class of this mapping with its type arguments
    * @param path the path of the map, for error messages; empty for a document
    */
-  public Object make(ObjectReader reader, Map<String, Value> values, String path) {
+  public Object make(
+      ObjectReader reader, JavaType declared, Map<String, Value> values, String path) {
     Object singleton = fields.isEmpty() ? singleton() : null;
     if (singleton != null) {
       return singleton;
@@ -216,7 +238,7 @@ public final class ObjectType {
     BitSet missing = new BitSet();
     for (Field field : constructor.parameters()) {
       missing.set(arguments.size(), !values.containsKey(field.getName()));
-      arguments.add(value(reader, field, values, path));
+      arguments.add(value(reader, declared, field, values, path));
     }
     Object object = constructor.newInstance(arguments, missing);
     if (constructor.isGuessed()) {
@@ -224,9 +246,20 @@ public final class ObjectType {
     }
     fields.values().stream()
         .skip(arguments.size())
-        .filter(field -> !values.getOrDefault(field.getName(), Value.NULL).equals(Value.NULL))
-        .forEach(field -> set(field, object, value(reader, field, values, path)));
+        .filter(field -> replacesInitialValue(field, object, values.get(field.getName())))
+        .forEach(field -> set(field, object, value(reader, declared, field, values, path)));
     return object;
+  }
+
+  private static boolean replacesInitialValue(Field field, Object object, @Nullable Value stored) {
+    if (stored != null && !stored.equals(Value.NULL)) {
+      return true;
+    }
+    if (get(field, object) == null) {
+      return field.getType() == Optional.class
+          || (stored != null && field.getType() == Value.class);
+    }
+    return stored != null && !field.getType().isPrimitive();
   }
 
   /** Returns the instance of a Kotlin {@code object}, or null for any other class. */
@@ -264,9 +297,9 @@ public final class ObjectType {
   }
 
   private static @Nullable Object value(
-      ObjectReader reader, Field field, Map<String, Value> values, String path) {
+      ObjectReader reader, JavaType declared, Field field, Map<String, Value> values, String path) {
     Value value = values.getOrDefault(field.getName(), Value.NULL);
-    return reader.read(field.getGenericType(), value, path + field.getName());
+    return reader.read(declared.fieldType(field), value, path + field.getName());
   }
 
   private static void set(Field field, Object object, @Nullable Object value) {

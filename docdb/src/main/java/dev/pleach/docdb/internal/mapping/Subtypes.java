@@ -4,6 +4,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.JsonText;
+import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Lists the classes that one mapping stores with their name in the field {@code _subtype}. These
@@ -69,6 +71,8 @@ public final class Subtypes {
       List.of(generic.getActualTypeArguments()).forEach(argument -> visit(argument, visited));
     } else if (type instanceof WildcardType wildcard) {
       visit(wildcard.getUpperBounds()[0], visited);
+    } else if (type instanceof GenericArrayType array) {
+      visit(array.getGenericComponentType(), visited);
     } else if (type instanceof Class<?> plain && !hasConverter(plain)) {
       visitClass(plain, visited);
     }
@@ -82,6 +86,17 @@ public final class Subtypes {
       addPermitted(type, visited);
     } else if (!ObjectReader.isScalar(type) && ObjectType.isMadeOfFields(type)) {
       ObjectType.fields(type).forEach(field -> visit(field.getGenericType(), visited));
+      ObjectType.fields(type)
+          .filter(field -> field.getDeclaringClass().getTypeParameters().length > 0)
+          .forEach(field -> visitResolved(JavaType.of(type).fieldType(field), visited));
+    }
+  }
+
+  /** Visits the classes that a subclass or a bound supplies for the type variables of a field. */
+  private void visitResolved(JavaType type, Set<Type> visited) {
+    if (!hasConverter(type.raw())) {
+      visit(type.raw(), visited);
+      type.arguments().forEach(argument -> visitResolved(argument, visited));
     }
   }
 
@@ -101,11 +116,12 @@ public final class Subtypes {
     return converters.stream().anyMatch(converter -> converter.type() == type);
   }
 
-  /** Returns the listed subtypes of an abstract type. For any other type, returns that type. */
+  /** Returns the listed subtypes of a type, and the type itself unless the type is abstract. */
   public List<Class<?>> concreteTypes(Class<?> type) {
+    Stream<Class<?>> listed = names.keySet().stream().filter(type::isAssignableFrom);
     return isAbstract(type)
-        ? names.keySet().stream().filter(type::isAssignableFrom).toList()
-        : List.of(type);
+        ? listed.toList()
+        : Stream.concat(Stream.<Class<?>>of(type), listed).distinct().toList();
   }
 
   /**
@@ -166,13 +182,17 @@ public final class Subtypes {
   }
 
   /**
-   * Returns the subtype that a stored value names, or else the only subtype with all its fields.
+   * Returns the subtype that a stored value names, or else the only subtype with all its fields. A
+   * class that is not abstract is its own default.
    *
    * @param prefix the path of the value with a trailing dot, or an empty string for a document
    * @throws InvalidDocumentException unless the value names exactly one subtype
    */
   public Class<?> resolve(Class<?> type, Value value, String prefix) {
     Value name = FieldPath.child(value, FieldPath.SUBTYPE).orElse(Value.NULL);
+    if (!isAbstract(type) && (name.equals(Value.NULL) || named(type, name).size() != 1)) {
+      return type;
+    }
     List<Class<?>> matching =
         name.equals(Value.NULL) ? withFieldsOf(type, value) : named(type, name);
     if (matching.size() != 1) {

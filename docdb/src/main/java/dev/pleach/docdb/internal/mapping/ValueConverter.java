@@ -63,12 +63,12 @@ public final class ValueConverter {
 
   /** Converts an object to a map of its fields. */
   public static Value.MapValue ofFields(Object object, UnaryOperator<Object> converter) {
-    return (Value.MapValue) ofFields(object, new Context(0, true, false, converter));
+    return (Value.MapValue) ofFields(object, new Context(0, true, true, converter));
   }
 
   /** Converts the content of one field of a mapped object to a value. */
   public static Value ofObject(Object object, UnaryOperator<Object> converter) {
-    return of(object, new Context(0, true, false, converter));
+    return of(object, new Context(0, true, object != null, converter));
   }
 
   /**
@@ -263,12 +263,14 @@ public final class ValueConverter {
     for (Object item : items) {
       values.add(of(item, context));
     }
-    boolean hasOrder =
-        !(items instanceof Set) || items instanceof SortedSet || items instanceof LinkedHashSet;
-    if (!hasOrder) {
+    if (!hasOrder(items)) {
       values.sort(DocumentOrder.INSTANCE);
     }
     return Value.of(values);
+  }
+
+  static boolean hasOrder(Collection<?> items) {
+    return !(items instanceof Set) || items instanceof SortedSet || items instanceof LinkedHashSet;
   }
 
   private static Value ofArray(Object array, Context context) {

@@ -5,6 +5,8 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.port.Entropy;
+import java.nio.ByteBuffer;
+import java.util.UUID;
 
 /**
  * Generates and validates the ids of documents within a collection. An id is a string of 1 to
@@ -26,6 +28,16 @@ public final class DocumentIds {
     byte[] random = new byte[RANDOM_BYTES];
     entropy.fill(random);
     return Value.of(prefix + Multibase.base32(random));
+  }
+
+  /** Generates a random UUID, which is version 4 of RFC 9562. */
+  public static Value generateUuid(Entropy entropy) {
+    byte[] random = new byte[16];
+    entropy.fill(random);
+    random[6] = (byte) ((random[6] & 0x0f) | 0x40);
+    random[8] = (byte) ((random[8] & 0x3f) | 0x80);
+    ByteBuffer bytes = ByteBuffer.wrap(random);
+    return TypedValue.uuid(new UUID(bytes.getLong(), bytes.getLong()));
   }
 
   public static boolean isValid(Value id) {

@@ -288,6 +288,15 @@ public final class CollectionWriter {
     return DocumentIds.generate(scope.idPrefix(), entropy);
   }
 
+  /** Returns an id with the form of the generated ids, without using random bytes. */
+  Value exampleId() {
+    return DocumentIds.generate(scope.idPrefix(), random -> {});
+  }
+
+  Value newUuid() {
+    return DocumentIds.generateUuid(entropy);
+  }
+
   private TwoPhaseEdit insertion(Value id, Document document, Change writeDocument) {
     return TwoPhaseEdit.withoutEvaluation(
         id,

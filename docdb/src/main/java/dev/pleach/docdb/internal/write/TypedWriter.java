@@ -41,14 +41,33 @@ public final class TypedWriter<T> {
   }
 
   public CompletionStage<InsertManyResult> insert(List<T> objects) {
-    return writer.insert(
-        objects.stream().map(this::toDocumentCheckingRoundTrip).toList(), this::writeNew);
+    return writer.insert(objects.stream().map(this::toInserted).toList(), this::writeNew);
   }
 
-  private Document toDocumentCheckingRoundTrip(T object) {
+  /** Converts an object, and ensures that the class can read the id that the document will have. */
+  private Document toInserted(T object) {
     Document document = ApiBridge.toDocumentForWrite(mapping, object);
-    T unused = mapping.toObject(document);
-    return document;
+    if (document.id().isPresent() || isReadable(document.with(Document.ID, writer.exampleId()))) {
+      return document;
+    }
+    Document withUuid = document.with(Document.ID, writer.newUuid());
+    if (!isReadable(withUuid)) {
+      throw new InvalidDocumentException(
+          "the id of the "
+              + object.getClass().getName()
+              + " is null, and only strings and UUIDs can be generated without coordinating the"
+              + " devices; set the id, or declare the id as a String or a UUID");
+    }
+    return withUuid;
+  }
+
+  private boolean isReadable(Document document) {
+    try {
+      T unused = mapping.toObject(document);
+      return true;
+    } catch (InvalidDocumentException e) {
+      return false;
+    }
   }
 
   private void writeNew(DocumentEditor editor, DocumentSnapshot state, Document document) {
