@@ -45,6 +45,11 @@
     </dependency>
     <dependency>
       <groupId>dev.pleach</groupId>
+      <artifactId>pleach</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
       <artifactId>pleach-adapters-inmem</artifactId>
       <scope>test</scope>
     </dependency>

@@ -360,9 +360,11 @@ public final class Database {
    * left or deleted.
    */
   public Watch watchSyncState(Consumer<SyncState> listener) {
-    return databases
-        .syncState(database())
-        .watch(listenerExecutor, listener, databases.acquire(id).release());
+    Watch watch =
+        databases
+            .syncState(database())
+            .watch(listenerExecutor, listener, databases.acquire(id).release());
+    return executor.watchEnds().attach(watch, id, () -> !databases.contains(id));
   }
 
   /**

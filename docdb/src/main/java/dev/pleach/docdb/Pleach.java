@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.internal.access.TransactionRunner;
@@ -78,8 +79,9 @@ import java.util.function.Consumer;
  *
  * <p><b>Interrupts.</b> A blocking method that writes does not start on an interrupted thread, and
  * throws {@link IllegalStateException}. Once started, such a method finishes, returns its result
- * and keeps the interrupt status. A method that reads, waits for peers, builds an index, or writes
- * or restores a backup stops at an interrupt with that exception, and can be repeated.
+ * and keeps the interrupt status. A method that opens a node, reads, waits for peers, builds an
+ * index, or writes or restores a backup stops at an interrupt with that exception, and can be
+ * repeated.
  *
  * <p>Thread-safe. Blocking methods throw {@link IllegalStateException} if they are called on the
  * engine thread.
@@ -262,8 +264,28 @@ public final class Pleach implements AutoCloseable {
       configuration.accept(options);
       return open(options.build(), Thresholds.DEFAULT, defaults::close);
     } catch (RuntimeException | Error e) {
-      defaults.close();
+      closeAfterFailedOpen(defaults::close, e);
       throw e;
+    }
+  }
+
+  /**
+   * Releases the resources of a failed open, and throws if the thread is interrupted. An interrupt
+   * closes file channels, which the adapters would report as a fault of the folder.
+   */
+  private static void closeAfterFailedOpen(Runnable close, Throwable failure) {
+    boolean isInterrupted = Thread.interrupted();
+    Tasks.runAndLogFailure(close);
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+      if (failure instanceof RuntimeException) {
+        IllegalStateException interrupted =
+            new IllegalStateException(
+                "the thread was interrupted, so the node was not opened; call open again",
+                new InterruptedException());
+        interrupted.addSuppressed(failure);
+        throw interrupted;
+      }
     }
   }
 
@@ -276,7 +298,12 @@ public final class Pleach implements AutoCloseable {
    * @throws IllegalArgumentException if a transport does not use the peer key of this device
    */
   public static Pleach open(PleachOptions options) {
-    return open(options, Thresholds.DEFAULT, () -> {});
+    try {
+      return open(options, Thresholds.DEFAULT, () -> {});
+    } catch (RuntimeException e) {
+      closeAfterFailedOpen(() -> {}, e);
+      throw e;
+    }
   }
 
   static Pleach open(PleachOptions options, Thresholds thresholds, Runnable afterClose) {
@@ -1054,6 +1081,7 @@ public final class Pleach implements AutoCloseable {
   public void close() {
     executor.requireNotOnEngineThread();
     if (closed.compareAndSet(false, true)) {
+      executor.watchEnds().notifyNodeClosed();
       databases.close();
       host.ifPresent(one -> replica.scheduler().run(one::flush));
       attachmentPrefetcher.ifPresent(AttachmentPrefetcher::close);
@@ -1063,6 +1091,17 @@ public final class Pleach implements AutoCloseable {
       storages.forEach(storage -> Tasks.runAndLogFailure(storage::close));
       afterClose.run();
     }
+  }
+
+  /**
+   * Returns a watch that closes a subscription, and whose {@linkplain Watch#onSourceClosed source}
+   * is this node.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Watch attachWatch(Watch subscription) {
+    return executor.watchEnds().attach(subscription, this, closed::get);
   }
 
   /** Closes the transports and threads. A transport that fails to close does not stop the rest. */

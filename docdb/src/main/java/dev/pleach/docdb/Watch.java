@@ -1,5 +1,7 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.InternalApi;
+
 /**
  * A subscription that notifies a listener, for example of changes to the result of a query, until
  * the subscription is closed.
@@ -11,4 +13,14 @@ public interface Watch extends AutoCloseable {
    */
   @Override
   void close();
+
+  /**
+   * Sets the action that runs once when the node is closed, or when the watched collection or
+   * database is removed. The action may run on any thread, and must not block. Only the watches
+   * that have a Kotlin flow run the action.
+   *
+   * @hidden
+   */
+  @InternalApi
+  default void onSourceClosed(Runnable action) {}
 }

@@ -23,22 +23,24 @@ import dev.pleach.docdb.UpdateOptions
 import dev.pleach.docdb.UpdateResult
 import kotlin.jvm.optionals.getOrNull
 import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.currentCoroutineContext
+import kotlinx.coroutines.ensureActive
 import kotlinx.coroutines.runInterruptible
 
 /**
  * Runs any blocking call of Pleach on [Dispatchers.IO], and suspends until the call has ended.
  *
  * Cancellation stops a query or a wait. A write that has begun runs to its end first, so a
- * cancelled write may have taken effect.
+ * cancelled write may have taken effect. A cancelled call discards its result, so open a node with
+ * [openPleach].
  */
 public suspend fun <T> pleachCall(call: () -> T): T =
-    runInterruptible(Dispatchers.IO) {
-      try {
-        call()
-      } catch (e: IllegalStateException) {
-        // Pleach wraps an interrupt in this exception, which would fail the parent job.
-        throw e.cause as? InterruptedException ?: e
-      }
+    try {
+      runInterruptible(Dispatchers.IO, call)
+    } catch (e: Exception) {
+      // An interrupted call can throw any exception, which would fail the parent job.
+      currentCoroutineContext().ensureActive()
+      throw e
     }
 
 /**

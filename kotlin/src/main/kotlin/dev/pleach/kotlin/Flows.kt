@@ -14,27 +14,32 @@ import dev.pleach.docdb.SyncState
 import dev.pleach.docdb.TypedChangeEvent
 import dev.pleach.docdb.TypedCollection
 import dev.pleach.docdb.TypedFind
+import dev.pleach.docdb.Watch
 import dev.pleach.docdb.WatchStart
 import dev.pleach.replica.Problem
+import dev.pleach.replica.ReplicaClosedException
 import dev.pleach.replica.ReplicaStatus
 import kotlin.time.Duration
 import kotlin.time.Duration.Companion.seconds
+import kotlinx.coroutines.CompletableDeferred
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.channels.Channel
 import kotlinx.coroutines.channels.SendChannel
 import kotlinx.coroutines.channels.awaitClose
-import kotlinx.coroutines.delay
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.buffer
 import kotlinx.coroutines.flow.callbackFlow
+import kotlinx.coroutines.flow.catch
 import kotlinx.coroutines.flow.distinctUntilChanged
 import kotlinx.coroutines.flow.flow
 import kotlinx.coroutines.flow.flowOn
 import kotlinx.coroutines.future.await
+import kotlinx.coroutines.withTimeoutOrNull
 
 /**
  * Emits the result of a query, and then each changed result. A slow collector gets only the latest
- * result. The flow fails if the query fails or its collection is removed.
+ * result. The flow fails if the query fails or its collection is removed. All flows complete when
+ * [Pleach] is closed.
  */
 public fun Find.asFlow(): Flow<List<Document>> =
     watchFlow(Channel.CONFLATED) { out ->
@@ -45,7 +50,7 @@ public fun Find.asFlow(): Flow<List<Document>> =
             }
 
             override fun failed(failure: RuntimeException) {
-              out.close(failure)
+              out.closeWith(failure)
             }
           }
       )
@@ -53,9 +58,12 @@ public fun Find.asFlow(): Flow<List<Document>> =
 
 /** Emits the objects of a query, like the flow of a [Find]. */
 public fun <T : Any> TypedFind<T>.asFlow(): Flow<List<T>> =
-    watchFlow(Channel.CONFLATED) { out -> watch({ out.trySend(it) }, { out.close(it) }) }
+    watchFlow(Channel.CONFLATED) { out -> watch({ out.trySend(it) }, { out.closeWith(it) }) }
 
-/** Emits the events of [Collection.watch]. The events wait in memory for a slow collector. */
+/**
+ * Emits the events of [Collection.watch] until the collection is removed. The events wait in memory
+ * for a slow collector.
+ */
 public fun Collection.changes(
     filter: FilterLike = Filter.all(),
     start: WatchStart = WatchStart.EXISTING,
@@ -71,7 +79,7 @@ public fun <T : Any> TypedCollection<T>.changes(
 
 /** Emits the problems that occur in the background while the flow is collected. */
 public fun Pleach.problems(): Flow<Problem> =
-    watchFlow(Channel.UNLIMITED) { out -> watchProblems { out.trySend(it) } }
+    watchFlow(Channel.UNLIMITED) { out -> attachWatch(watchProblems { out.trySend(it) }::close) }
 
 /** Emits the sync state, and then each change. A slow collector gets only the latest state. */
 public fun Database.syncStates(): Flow<SyncState> =
@@ -81,20 +89,44 @@ public fun Database.syncStates(): Flow<SyncState> =
 public fun Pleach.syncStatus(interval: Duration = 1.seconds): Flow<ReplicaStatus> {
   require(interval.isPositive()) { "the interval must be positive, got $interval" }
   return flow {
-        while (true) {
-          emit(replica().status().await())
-          delay(interval)
-        }
+        val closed = CompletableDeferred<Unit>()
+        attachWatch {}
+            .use { watch ->
+              watch.onSourceClosed { closed.complete(Unit) }
+              while (!closed.isCompleted) {
+                val status = replica().status().toCompletableFuture()
+                // A closed engine may never answer.
+                val handle =
+                    closed.invokeOnCompletion {
+                      status.completeExceptionally(ReplicaClosedException())
+                    }
+                emit(status.await().also { handle.dispose() })
+                withTimeoutOrNull(interval) { closed.await() }
+              }
+            }
       }
+      .catch { if (it !is ReplicaClosedException) throw it }
       .distinctUntilChanged()
+}
+
+/** Fails a flow, unless its query has only coincided with [Pleach.close]. */
+private fun SendChannel<*>.closeWith(failure: RuntimeException) {
+  close(failure.takeUnless { it is ReplicaClosedException })
 }
 
 /**
  * Opening a watch is not interrupted, because the watch could otherwise stay open without an owner.
  */
-internal fun <T> watchFlow(capacity: Int, open: (SendChannel<T>) -> AutoCloseable): Flow<T> =
+internal fun <T> watchFlow(capacity: Int, open: (SendChannel<T>) -> Watch): Flow<T> =
     callbackFlow {
-          val watch = open(channel)
+          val watch =
+              try {
+                open(channel)
+              } catch (_: ReplicaClosedException) {
+                channel.close()
+                return@callbackFlow
+              }
+          watch.onSourceClosed { channel.close() }
           awaitClose(watch::close)
         }
         .buffer(capacity)

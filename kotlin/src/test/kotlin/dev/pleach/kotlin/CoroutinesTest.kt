@@ -9,6 +9,8 @@ import dev.pleach.docdb.Pleach
 import dev.pleach.docdb.PleachOptions
 import dev.pleach.docdb.Stage
 import dev.pleach.docdb.UnknownCollectionException
+import dev.pleach.docdb.Watch
+import kotlin.time.Duration.Companion.days
 import kotlin.time.Duration.Companion.milliseconds
 import kotlinx.coroutines.CompletableDeferred
 import kotlinx.coroutines.cancelAndJoin
@@ -17,7 +19,9 @@ import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.collect
 import kotlinx.coroutines.flow.consumeAsFlow
 import kotlinx.coroutines.flow.first
+import kotlinx.coroutines.flow.onEach
 import kotlinx.coroutines.flow.produceIn
+import kotlinx.coroutines.flow.toList
 import kotlinx.coroutines.launch
 import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.withTimeoutOrNull
@@ -100,11 +104,50 @@ class CoroutinesTest {
   }
 
   @Test
+  fun allFlows_pleachIsClosed_complete(): Unit = runBlocking {
+    val todos = database.createCollection("todos").typed<Todo>()
+    todos.awaitInsertOne(Todo("a", "", false))
+    val flows =
+        listOf(
+            todos.find().asFlow(),
+            todos.changes(),
+            todos.documents().find().asFlow(),
+            todos.documents().changes(),
+            database.syncStates(),
+            pleach.syncStatus(1.days),
+        )
+    val problems = pleach.problems().produceIn(this)
+    val running = flows.map { it.produceIn(this) }.onEach { it.receive() }
+    pleach.close()
+    (running + problems).forEach { it.consumeAsFlow().collect() }
+    (flows + pleach.problems()).forEach { assertThat(it.toList()).isEmpty() }
+  }
+
+  @Test
+  fun changes_collectionIsDropped_completes(): Unit = runBlocking {
+    val todos = database.createCollection("todos").typed<Todo>()
+    todos.awaitInsertOne(Todo("a", "", false))
+    val running = listOf(todos.changes(), todos.documents().changes()).map { it.produceIn(this) }
+    running.forEach { it.receive() }
+    database.dropCollectionEverywhere("todos")
+    running.forEach { assertThat(it.consumeAsFlow().toList()).isEmpty() }
+  }
+
+  @Test
+  fun syncStates_databaseIsLeft_completes(): Unit = runBlocking {
+    val states = database.syncStates().produceIn(this)
+    states.receive()
+    pleach.leaveDatabase(database.id())
+    states.consumeAsFlow().collect()
+    assertThat(states.receiveCatching().isClosed).isTrue()
+  }
+
+  @Test
   fun cancellation_closesTheWatch(): Unit = runBlocking {
     val closed = CompletableDeferred<Unit>()
     watchFlow<Int>(Channel.CONFLATED) { out ->
           out.trySend(1)
-          AutoCloseable { closed.complete(Unit) }
+          Watch { closed.complete(Unit) }
         }
         .first()
     assertThat(closed.isCompleted).isTrue()

@@ -2,6 +2,7 @@ package dev.pleach.starter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
@@ -30,6 +31,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +62,21 @@ class OpenFolderTest {
     CompletableFuture<ChangeEvent> arrived = new CompletableFuture<>();
     try (Watch watch = todos.watch(filter, WatchStart.EXISTING, arrived::complete)) {
       arrived.join();
+    }
+  }
+
+  @Test
+  void open_interrupted_reportsTheInterruptAndReleasesTheFolder() {
+    for (String state : List.of("a new folder", "an existing folder")) {
+      Thread.currentThread().interrupt();
+      Throwable failure =
+          catchThrowable(() -> Pleach.open(devices, PleachOptions.Builder::offline).close());
+      assertThat(Thread.interrupted()).isTrue();
+      assertThat(failure)
+          .as(state)
+          .isInstanceOf(IllegalStateException.class)
+          .hasCauseInstanceOf(InterruptedException.class);
+      Pleach.open(devices, PleachOptions.Builder::offline).close();
     }
   }
 

@@ -45,6 +45,7 @@ final class NativeLibraryLoader {
   }
 
   private static synchronized void loadLibrary() {
+    boolean isInterrupted = Thread.interrupted(); // The driver would discard the status.
     try {
       if (IS_ANDROID) {
         System.loadLibrary(LibraryLoaderUtil.NATIVE_LIB_BASE_NAME);
@@ -60,6 +61,10 @@ final class NativeLibraryLoader {
                   + " programs may not run from the temporary folder, specify another folder with"
                   + " -Dorg.sqlite.tmpdir";
       throw new StoreException("SQLite cannot be loaded (" + e + "): " + remedy, e);
+    } finally {
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

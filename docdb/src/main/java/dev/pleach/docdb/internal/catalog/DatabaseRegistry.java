@@ -354,6 +354,11 @@ public final class DatabaseRegistry {
               joined.preventOpening();
               return leave.apply(joined);
             })
+        .thenApply(
+            result -> {
+              executor.watchEnds().notifySourceClosed(id);
+              return result;
+            })
         .handle(
             (result, failure) ->
                 failure == null

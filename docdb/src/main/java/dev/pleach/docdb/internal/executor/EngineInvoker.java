@@ -19,6 +19,7 @@ public final class EngineInvoker {
   private final TrackingScheduler tracker;
   private final EvaluationBudget budget;
   private final EvaluationWorkers workers;
+  private final WatchEndNotifier watchEnds = new WatchEndNotifier();
   private volatile boolean closed;
 
   /** Has a value while the thread is inside {@link #runWrite}. */
@@ -44,6 +45,10 @@ public final class EngineInvoker {
 
   public EvaluationBudget budget() {
     return budget;
+  }
+
+  public WatchEndNotifier watchEnds() {
+    return watchEnds;
   }
 
   public EvaluationWorkers workers() {

@@ -58,10 +58,19 @@ public final class CollectionObservers implements DocumentListener {
   /** Notifies the observers that the collection was dropped or erased. */
   public void notifyCollectionRemoved() {
     observations.forEach(Observation::onCollectionRemoved);
+    endWatches();
   }
 
-  /** Removes all observers without notifying them. */
+  /** Reports the end of the watches after the events that are already queued. */
+  private void endWatches() {
+    if (isObserved()) {
+      events.execute(() -> executor.watchEnds().notifySourceClosed(this));
+    }
+  }
+
+  /** Removes all observers without reporting a removal of the collection. */
   public void clear() {
+    endWatches();
     observations.clear();
   }
 
@@ -251,11 +260,14 @@ public final class CollectionObservers implements DocumentListener {
                   return observation;
                 });
     return started.thenApply(
-        observation ->
-            () -> {
-              watcher.close();
-              observations.remove(observation);
-            });
+        observation -> {
+          Watch watch =
+              () -> {
+                watcher.close();
+                observations.remove(observation);
+              };
+          return executor.watchEnds().attach(watch, this, scope::isClosed);
+        });
   }
 
   /**
@@ -281,6 +293,7 @@ public final class CollectionObservers implements DocumentListener {
             window,
             listener);
     live.start();
-    return live;
+    // The query itself reports a removed collection, as a failure.
+    return executor.watchEnds().attach(live, this, () -> false);
   }
 }
