@@ -15,7 +15,7 @@
   <description>Pleach with the native libraries and the R8 rules that an Android app needs.</description>
 
   <properties>
-    <!-- "false" downloads D8, R8 and their inputs for AndroidBuildTest. -->
+    <!-- "false" downloads D8, R8, their inputs and the Kotlin compiler for AndroidBuildTest. -->
     <pleach.r8.skip>${pleach.interop.skip}</pleach.r8.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <natives>${project.build.directory}/natives/org/sqlite/native/Linux-Android</natives>
@@ -89,6 +89,48 @@
                   <artifactId>desugar_jdk_libs_configuration</artifactId>
                   <version>${desugar.version}</version>
                   <destFileName>desugar.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.android.tools</groupId>
+                  <artifactId>desugar_jdk_libs</artifactId>
+                  <version>${desugar.version}</version>
+                  <destFileName>desugar-library.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.jetbrains.kotlin</groupId>
+                  <artifactId>kotlin-compiler</artifactId>
+                  <version>${kotlin.version}</version>
+                  <destFileName>kotlin-compiler.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.jetbrains.kotlin</groupId>
+                  <artifactId>kotlin-stdlib</artifactId>
+                  <version>${kotlin.version}</version>
+                  <destFileName>kotlin-stdlib.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.jetbrains.kotlin</groupId>
+                  <artifactId>kotlin-reflect</artifactId>
+                  <version>${kotlin.version}</version>
+                  <destFileName>kotlin-reflect.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.jetbrains.kotlin</groupId>
+                  <artifactId>kotlin-script-runtime</artifactId>
+                  <version>${kotlin.version}</version>
+                  <destFileName>kotlin-script-runtime.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.jetbrains.kotlinx</groupId>
+                  <artifactId>kotlinx-coroutines-core-jvm</artifactId>
+                  <version>${kotlinx-coroutines.version}</version>
+                  <destFileName>kotlin-coroutines.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.jetbrains</groupId>
+                  <artifactId>annotations</artifactId>
+                  <version>${jetbrains-annotations.version}</version>
+                  <destFileName>kotlin-annotations.jar</destFileName>
                 </artifactItem>
                 <artifactItem>
                   <groupId>com.toasttab.android</groupId>

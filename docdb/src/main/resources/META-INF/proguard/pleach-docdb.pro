@@ -3,5 +3,11 @@
 # Typed collections read the types of fields, and the names of a record's parameters.
 -keepattributes Signature, MethodParameters
 
+# The stored name of a subtype is its simple name, which depends on the enclosing class.
+-keepattributes InnerClasses, EnclosingMethod, PermittedSubclasses
+
+# This class identifies the constructor that supplies the default values of a Kotlin class.
+-keepnames class kotlin.jvm.internal.DefaultConstructorMarker
+
 # The Jackson annotations on Document are optional.
 -dontwarn com.fasterxml.jackson.annotation.**

@@ -37,9 +37,29 @@ import org.junit.jupiter.api.io.TempDir;
 class AndroidBuildTest {
   private static final Path ROOT = Path.of(System.getProperty("pleach.root"));
 
+  private static final List<String> SAMPLE_OUTPUT =
+      List.of("synced", "trim the hedge", "\"to\":\"hedge\"", "equal steps: true");
+  private static final String KOTLIN_MAIN = "dev.pleach.android.sample.KotlinSampleKt";
+  private static final String KOTLIN_OUTPUT =
+      """
+      Todo(id=a, quantity=1, visible=true)
+      {"_id":"a","visible":true,"quantity":1}
+      Note(id=a, colour=yellow, author=null)
+      {"_id":"a","author":null,"colour":"yellow"}
+      Page(id=a, copies=2)
+      {"_id":"a","copies":2}
+      Bill(id=a, cost=Cents(amount=5), currency=EUR)
+      {"_id":"a","cost":5,"currency":"EUR"}
+      Order(id=a, deliveries={SMALL=[Parcel(size=LARGE, attempts=3), Pickup]})
+      {"_id":"a","deliveries":{"SMALL":[{"size":"LARGE","_subtype":"Parcel","attempts":3},\
+      {"_subtype":"Pickup"}]}}
+      """;
+
   private Path folder;
   private AndroidTools tools;
   private List<String> jars;
+  private Path shrunkSamples;
+  private Path desugaredPleach;
 
   @BeforeAll
   void prepareTools(@TempDir Path temporary) throws IOException {
@@ -62,16 +82,84 @@ class AndroidBuildTest {
   @Test
   @Tag("interop")
   void d8_pleachJars_callOnlyMethodsOfLevel26() throws Exception {
-    Path desugared =
-        tools.compile("D8", tools.level26(), List.of("--classfile"), inputs("pleach.*"));
-
     // RecordFields and Subtypes have fallbacks. Their findings prove that the check detects missing
     // methods.
-    assertThat(missingReferences(desugared))
+    assertThat(missingReferences(desugaredPleach()))
         .isNotEmpty()
         .filteredOn(line -> !line.matches(".*/RecordFields.*RecordComponent.*"))
         .filteredOn(line -> !line.matches(".*/Subtypes.*getPermittedSubclasses.*"))
         .isEmpty();
+  }
+
+  private Path desugaredPleach() throws Exception {
+    if (desugaredPleach == null) {
+      desugaredPleach =
+          tools.compile("D8", tools.level26(), List.of("--classfile"), inputs("pleach.*"));
+    }
+    return desugaredPleach;
+  }
+
+  /** Returns both samples and Kotlin's library, optimized and obfuscated as in a release build. */
+  private Path shrunkSamples() throws Exception {
+    if (shrunkSamples == null) {
+      Path shipped = ROOT.resolve("docdb/src/main/resources/META-INF/proguard/pleach-docdb.pro");
+      // The default values must not depend on the names of Kotlin's classes.
+      Path rules =
+          Files.writeString(
+              folder.resolve("docdb.pro"),
+              Files.readString(shipped).replaceAll("-keepnames class kotlin.*", ""));
+      shrunkSamples =
+          tools.compile(
+              "R8",
+              List.of("--release", "--classfile", "--no-desugaring", "--pg-conf", rules),
+              List.of(
+                  tools.compileKotlin("src/test/kotlin/KotlinSample.kt", jars),
+                  AndroidTools.KOTLIN_LIBRARY,
+                  AndroidTools.TOOLS.resolve("kotlin-annotations.jar")),
+              sampleApp(),
+              inputs(""));
+    }
+    return shrunkSamples;
+  }
+
+  @Test
+  @Tag("interop")
+  void r8_shrunkKotlinSample_keepsDefaultValuesAndStoredNames() throws Exception {
+    List<Object> classPath = new ArrayList<>(jars);
+    classPath.add(shrunkSamples());
+    assertThat(
+            tools.runJava(
+                AndroidTools.CURRENT_JDK, classPath, KOTLIN_MAIN, List.of("--find-subtypes")))
+        .isEqualToNormalizingNewlines(KOTLIN_OUTPUT);
+  }
+
+  /** Like Android 8, JDK 8 has no records, no sealed classes and none of the newer methods. */
+  @Test
+  @Tag("interop")
+  void d8_shrunkSamplesForLevel26_runOnJdk8() throws Exception {
+    Path jdk = ROOT.resolve(System.getenv().getOrDefault("JAVA8_HOME", "target/interop/jdk8"));
+    assumeTrue(Files.isDirectory(jdk), "JDK 8 is missing; set JAVA8_HOME, or install micromamba");
+    List<Object> classPath = new ArrayList<>();
+    classPath.add(desugaredPleach());
+    classPath.add(
+        tools.compile("D8", tools.level26(), List.of("--classfile", shrunkSamples()), inputs("")));
+    classPath.add(
+        tools.compile(
+            "L8",
+            tools.level26(),
+            List.of(
+                "--classfile",
+                AndroidTools.TOOLS.resolve("desugar-library.jar"),
+                AndroidTools.TOOLS.resolve("desugar.jar"))));
+    // Pleach's original jars supply only resources, because JDK 8 cannot load their classes.
+    classPath.addAll(jars);
+
+    assertThat(tools.runJava(jdk, classPath, KOTLIN_MAIN, List.of()))
+        .isEqualToNormalizingNewlines(KOTLIN_OUTPUT);
+    assertThat(
+            tools.runJava(
+                jdk, classPath, SampleApp.class.getName(), List.of(folder.resolve("jdk8"))))
+        .contains(SAMPLE_OUTPUT);
   }
 
   /** Returns arguments that compile the jars with matching names, and only read the other jars. */
@@ -144,8 +232,10 @@ class AndroidBuildTest {
       }
     }
 
-    assertThat(tools.runJava(app, SampleApp.class.getName(), List.of(folder)))
-        .contains("synced", "trim the hedge");
+    assertThat(
+            tools.runJava(
+                AndroidTools.CURRENT_JDK, List.of(app), SampleApp.class.getName(), List.of(folder)))
+        .contains(SAMPLE_OUTPUT);
   }
 
   /** Returns R8's arguments for the app. R8 reads the other consumer rules from the jars. */

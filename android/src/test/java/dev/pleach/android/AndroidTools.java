@@ -2,6 +2,7 @@ package dev.pleach.android;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -14,6 +15,8 @@ import java.util.stream.Stream;
 /** Prepares the inputs of D8 and R8, and runs Java programs in child processes. */
 final class AndroidTools {
   static final Path TOOLS = Path.of("target/tools");
+  static final Path KOTLIN_LIBRARY = TOOLS.resolve("kotlin-stdlib.jar");
+  static final Path CURRENT_JDK = Path.of(System.getProperty("java.home"));
 
   private final Path folder;
 
@@ -30,19 +33,40 @@ final class AndroidTools {
     return List.of("--min-api", 26, "--desugared-lib", folder.resolve("desugar.json"));
   }
 
-  /** Runs D8 or R8, and returns the jar that the tool has written. */
+  /** Runs D8, L8 or R8, and returns the jar that the tool has written. */
   Path compile(String tool, List<?>... arguments) throws Exception {
     Path output = Files.createTempDirectory(folder, tool).resolve("output.jar");
     List<Object> all =
         new ArrayList<>(List.of("--lib", folder.resolve("platform.jar"), "--output", output));
     Stream.of(arguments).forEach(all::addAll);
-    runJava(TOOLS.resolve("r8.jar"), "com.android.tools.r8." + tool, all);
+    runJava(CURRENT_JDK, List.of(TOOLS.resolve("r8.jar")), "com.android.tools.r8." + tool, all);
     return output;
   }
 
+  /** Compiles a Kotlin file with the options that the guide prescribes, and returns a jar. */
+  Path compileKotlin(String source, List<String> libraries) throws Exception {
+    Path output = folder.resolve("kotlin-app.jar");
+    List<Path> compiler = new ArrayList<>();
+    try (var jars = Files.newDirectoryStream(TOOLS, "kotlin-*.jar")) {
+      jars.forEach(compiler::add);
+    }
+    List<Object> arguments =
+        new ArrayList<>(List.of("-no-stdlib", "-java-parameters", "-jvm-target", 17));
+    arguments.addAll(
+        List.of(
+            "-cp", KOTLIN_LIBRARY + File.pathSeparator + join(libraries), "-d", output, source));
+    runJava(CURRENT_JDK, compiler, "org.jetbrains.kotlin.cli.jvm.K2JVMCompiler", arguments);
+    return output;
+  }
+
+  private static String join(List<?> classPath) {
+    return String.join(File.pathSeparator, classPath.stream().map(Object::toString).toList());
+  }
+
   /** Runs a program, asserts that the program succeeds, and returns its output. */
-  String runJava(Path jar, String mainClass, List<?> arguments) throws Exception {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+  String runJava(Path jdk, List<?> classPath, String mainClass, List<?> arguments)
+      throws Exception {
+    String java = jdk.resolve("bin/java").toString();
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -50,7 +74,7 @@ final class AndroidTools {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseParallelGC",
                 "-cp",
-                jar.toString(),
+                join(classPath),
                 mainClass));
     arguments.forEach(argument -> command.add(argument.toString()));
     Path log = Files.createTempFile(folder, "output", ".log");

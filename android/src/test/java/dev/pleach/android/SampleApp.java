@@ -3,6 +3,7 @@ package dev.pleach.android;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Mapping;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.WatchStart;
@@ -11,7 +12,10 @@ import java.nio.file.Paths;
 import java.security.Provider;
 import java.security.Security;
 import java.time.Duration;
+import java.time.ZonedDateTime;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -21,7 +25,25 @@ public final class SampleApp {
   /** A document class. */
   public static final class Task {
     public String title = "";
+    public Map<Priority, List<Step>> steps = Map.of();
   }
+
+  enum Priority {
+    LOW,
+    HIGH
+  }
+
+  sealed interface Step {}
+
+  /** The components have one type and are not in alphabetical order, so a swap would be visible. */
+  record Move(String to, String from) implements Step {}
+
+  record Wait(Range<ZonedDateTime> period) implements Step {}
+
+  record Range<T>(T start, T end) {}
+
+  private static final Mapping<Task> TASKS =
+      Mapping.of(Task.class).withSubtype(Move.class, "Move").withSubtype(Wait.class, "Wait");
 
   private SampleApp() {}
 
@@ -35,7 +57,12 @@ public final class SampleApp {
       garden.createCollection("tasks");
       Task task = new Task();
       task.title = "trim the hedge";
-      garden.collection("tasks", Task.class).insertOne(task);
+      ZonedDateTime noon = ZonedDateTime.parse("2026-05-01T12:00+02:00[Europe/Paris]");
+      task.steps =
+          Map.of(
+              Priority.HIGH,
+              List.of(new Move("hedge", "shed"), new Wait(new Range<>(noon, noon.plusDays(1)))));
+      garden.collection("tasks").as(TASKS).insertOne(task);
 
       CompletableFuture<Document> arrived = new CompletableFuture<>();
       bob.join(garden.invite().link())
@@ -44,7 +71,9 @@ public final class SampleApp {
               Filter.eq("title", task.title),
               WatchStart.EXISTING,
               event -> event.after().ifPresent(arrived::complete));
-      System.out.println("synced " + arrived.get(1, TimeUnit.MINUTES));
+      Document synced = arrived.get(1, TimeUnit.MINUTES);
+      System.out.println("synced " + synced);
+      System.out.println("equal steps: " + TASKS.toObject(synced).steps.equals(task.steps));
     }
   }
 
@@ -59,8 +88,9 @@ public final class SampleApp {
     private static final long serialVersionUID = 1;
     private final Provider original;
 
+    @SuppressWarnings("deprecation") // Android and JDK 8 have only this constructor.
     ProviderWithoutChaCha20(Provider original) {
-      super("WithoutChaCha20", "1", "");
+      super("WithoutChaCha20", 1.0, "");
       this.original = original;
     }
 
