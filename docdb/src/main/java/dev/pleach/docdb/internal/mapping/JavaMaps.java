@@ -29,7 +29,7 @@ public final class JavaMaps {
     return map;
   }
 
-  private static @Nullable Object toObject(Value value) {
+  static @Nullable Object toObject(Value value) {
     return switch (value.kind()) {
       case NULL, BOOL, INT, FLOAT, TEXT -> value.toJsonValue();
       case BYTES -> ((Value.ByteString) value).bytes();

@@ -121,6 +121,6 @@ class HttpReferenceTest {
   }
 
   private static boolean isHandlerSource(Path file) {
-    return file.toString().matches(".*(Api|Endpoint|ProcessStatus)\\.java");
+    return file.toString().matches(".*(Api|Endpoint|DocumentTable|ProcessStatus)\\.java");
   }
 }
