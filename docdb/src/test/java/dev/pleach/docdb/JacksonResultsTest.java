@@ -49,6 +49,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Tests that Jackson 2 and Jackson 3 write every result type of the public API. */
 @Tag("long")
 @net.jqwik.api.Tag("long")
+@net.jqwik.api.Tag("long")
 class JacksonResultsTest {
   /** Jackson 2 with the modules and date formats of Spring Boot. */
   private static final ObjectMapper JACKSON_2 =

@@ -1,5 +1,4 @@
 package dev.pleach.docdb;
-import org.junit.jupiter.api.Test;
 
 import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -213,7 +212,6 @@ class TypedRoundTripTest {
             Year.of(2026),
             DayOfWeek.MONDAY,
             new Sku(1),
-            
             Optional.of("o"));
     return Arbitraries.recursive(
         () -> leaves,
@@ -349,9 +347,9 @@ class TypedRoundTripTest {
     return documents.as(Mapping.of(type));
   }
 
-record Untyped(String id, Object value) {}
-
-@Test void objectField_value_isReadAsItsJavaObject() {
-typed(Untyped.class).insertOne(new Untyped("a", Value.of("v")));
-assertThat(typed(Untyped.class).findById("a")).hasValue(new Untyped("a", "v")); }
+  @Example
+  void objectField_value_isReadAsItsJavaObject() {
+    typed(Untyped.class).insertOne(new Untyped(1, Value.of("v")));
+    assertThat(typed(Untyped.class).findById(1)).hasValue(new Untyped(1, "v"));
+  }
 }

@@ -84,10 +84,11 @@ public final class RoundTripCheck {
   }
 
   private void compareScalars(Object written, Object read, String path) {
-if (written instanceof Value && written.equals(toValue.apply(read))) {
-return; // Existing programs put values into Object fields, which are read as Java objects.
-}
-if (written.getClass() != read.getClass() && Stream.of(Number.class, Date.class, Value.class)
+    if (written instanceof Value && written.equals(toValue.apply(read))) {
+      return; // Existing programs put values into Object fields, which are read as Java objects.
+    }
+    if (written.getClass() != read.getClass()
+        && Stream.of(Number.class, Date.class, Value.class)
             .noneMatch(type -> type.isInstance(written) && type.isInstance(read))) {
       throw changedClass(written, read, path);
     }

@@ -80,6 +80,7 @@ class HttpReferenceTest {
   void responseFields_allRoutes_occurInHandlers() throws IOException {
     Set<String> literals = findInHandlers(STRING_LITERAL);
     literals.addAll(FIELDS_WRITTEN_BY_LIBRARY);
+    literals.addAll(FIELDS_READ_BY_CONSTANT);
 
     assertThat(fieldNames(entry -> entry.isRoute() ? entry.response() : entry.fields()))
         .as("the response fields in " + ApiDescription.SOURCE)
