@@ -10,8 +10,8 @@ import java.math.BigDecimal;
  * @deprecated use {@code dev.pleach.dag.DecimalCodec}
  * @hidden
  */
-@Deprecated
 @InternalApi
+@Deprecated
 public final class DecimalCodec {
   public static final int DIGITS_MAX = dev.pleach.dag.DecimalCodec.DIGITS_MAX;
   public static final int SCALE_MIN = dev.pleach.dag.DecimalCodec.SCALE_MIN;

@@ -183,8 +183,8 @@ class DeprecatedNamesTest {
   void trouble_returnsTheJoinFailure() {
     Members members = alice.pleach().createPrivateDatabase("Alice").members();
     Invite expired =
-        members.invite(InviteTerms.of(Role.WRITE).withExpires(Optional.of(Duration.ofMillis(1))));
-    alice.setClockAheadBy(Duration.ofHours(1));
+        members.invite(InviteTerms.of(Role.WRITE).withExpires(Optional.of(Duration.ofHours(1))));
+    alice.setClockAheadBy(Duration.ofHours(2));
     Database joined = bob.pleach().join(expired);
     await()
         .untilAsserted(
