@@ -3,6 +3,7 @@ package dev.pleach.docdb;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,8 +94,18 @@ public final class CollectionRequest {
 
   /** Runs {@code operations}. */
   public BulkWriteResult bulkWrite() {
-    List<WriteModel> writes =
-        in.documents("operations").stream().map(CollectionRequest::operation).toList();
+    List<WriteModel> writes = new ArrayList<>();
+    for (Document operation : in.documents("operations")) {
+      try {
+        writes.add(operation(operation));
+      } catch (InvalidQueryException e) {
+        throw new InvalidQueryException(
+            "write "
+                + writes.size()
+                + ", counted from 0, is invalid, so nothing was written: "
+                + e.getMessage());
+      }
+    }
     boolean isOrdered = !in.has("ordered") || in.isSet("ordered");
     return collection.bulkWrite(
         writes, in.isSet("atomic") ? BulkWriteOptions.atomic() : new BulkWriteOptions(isOrdered));

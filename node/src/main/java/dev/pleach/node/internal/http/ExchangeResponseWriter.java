@@ -168,6 +168,10 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();
     }
+    if (!hasStarted && requests.isShuttingDown() && Thread.interrupted()) {
+      error(503, "the node is stopping; repeat the request after its restart");
+      return;
+    }
     String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
     ObjectNode body = Json.node("error", message);
     if (cause instanceof BulkWriteException partial) {

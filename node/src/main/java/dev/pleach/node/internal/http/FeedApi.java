@@ -38,15 +38,7 @@ final class FeedApi {
     int millis = integerInRange(in, "maxAwaitTimeMS", 0, AWAIT_MILLIS_MAX).orElse(0);
     Collection collection = collections.apply(request);
     out.interruptAtShutdown();
-    List<FeedEntry> entries;
-    try {
-      entries = collection.changes(position, limit, Duration.ofMillis(millis));
-    } catch (IllegalStateException e) {
-      throw Thread.interrupted()
-          ? new Failures.FailedException(
-              "the node is stopping; repeat the request after its restart")
-          : e;
-    }
+    List<FeedEntry> entries = collection.changes(position, limit, Duration.ofMillis(millis));
     entries.forEach(
         entry ->
             entry

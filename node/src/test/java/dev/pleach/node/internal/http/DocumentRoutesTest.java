@@ -90,6 +90,10 @@ class DocumentRoutesTest {
             + "{'insertOne':{'document':{'_id':3}}}]";
 
     post(400, "doc/bulk-write", writes + ",'atomic':true");
+    assertThat(
+            post(400, "doc/bulk-write", writes.replace("]", ",{'deleteOne':{'filter':{'$no':1}}}]"))
+                .toString())
+        .contains("write 3,");
     assertDocuments("[{'_id':1,'a':[1,9]},{'_id':2}]");
     JsonNode failure = post(400, "doc/bulk-write", writes);
     assertThat(failure.at("/writeErrors/0/index").asInt()).isOne();

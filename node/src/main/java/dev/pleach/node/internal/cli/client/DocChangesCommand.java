@@ -32,13 +32,18 @@ final class DocChangesCommand extends NodeCommand implements Runnable {
   @Option(names = "--limit", paramLabel = "COUNT", description = "The maximum number of lines.")
   private long limit = Long.MAX_VALUE;
 
-  @Option(names = "--follow", description = "Waits for further changes until interrupted.")
+  @Option(
+      names = "--follow",
+      description = "Waits for further changes until the command or the node stops.")
   private boolean follows;
 
   private long printed;
 
   @Override
   public void run() {
+    if (limit < 1) {
+      throw new Failures.BadInputException("--limit must be at least 1, got " + limit);
+    }
     long before;
     do {
       before = printed;
