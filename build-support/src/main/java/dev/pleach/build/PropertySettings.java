@@ -91,7 +91,7 @@ public final class PropertySettings implements AroundPropertyHook {
   private static String repeatCommand(PropertyLifecycleContext context, int percent, String seed) {
     return String.join(
         " ",
-        "To repeat this failure: ./mvnw -pl " + Path.of("").toAbsolutePath().getFileName(),
+        "To repeat this failure: ./mvnw -pl " + moduleFolder(),
         "-am test -Dtest='"
             + context.containerClass().getName()
             + "#"
@@ -99,5 +99,12 @@ public final class PropertySettings implements AroundPropertyHook {
             + "'",
         "-D" + SEED + "=" + seed,
         "-D" + TRIES_PERCENT + "=" + percent);
+  }
+
+  private static Path moduleFolder() {
+    return Path.of(System.getProperty("pleach.root", ".."))
+        .toAbsolutePath()
+        .normalize()
+        .relativize(Path.of("").toAbsolutePath());
   }
 }

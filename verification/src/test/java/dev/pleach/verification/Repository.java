@@ -6,10 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Locates the modules and source files of the repository that is being built. */
 public final class Repository {
+  private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
+  private static final Pattern ARTIFACT = Pattern.compile("(?s)</parent>.*?<artifactId>([^<]+)<");
+
   private Repository() {}
 
   /** Returns the root folder that the build sets, or the parent folder if an IDE runs the test. */
@@ -18,16 +22,33 @@ public final class Repository {
     return (named == null ? Path.of("..") : Path.of(named)).toAbsolutePath().normalize();
   }
 
-  /** Returns the module folders, sorted. */
+  /** Returns the folders of the modules that the parent pom lists in any profile, sorted. */
   public static List<Path> modules() {
-    try (Stream<Path> folders = Files.list(root())) {
-      return folders
-          .filter(folder -> Files.isRegularFile(folder.resolve("pom.xml")))
-          .sorted()
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return MODULE
+        .matcher(read(root().resolve("pom.xml")))
+        .results()
+        .map(module -> root().resolve(module.group(1)))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** Returns the artifact id of a module. */
+  public static String artifactId(Path module) {
+    return ARTIFACT
+        .matcher(read(module.resolve("pom.xml")))
+        .results()
+        .findFirst()
+        .orElseThrow()
+        .group(1);
+  }
+
+  /** Returns the folder of the module with an artifact id. */
+  public static Path module(String artifactId) {
+    return modules().stream()
+        .filter(module -> artifactId(module).equals(artifactId))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("no module has the artifact id " + artifactId));
   }
 
   /** Returns the published modules that the default build compiles. */

@@ -22,13 +22,12 @@ import org.junit.jupiter.params.provider.MethodSource;
  * all later additions to {@code target/api}, from where they can be copied back.
  */
 class PublishedApiTest {
-  private static final Path VERIFICATION = Repository.root().resolve("verification");
+  private static final Path VERIFICATION = Repository.module("pleach-verification");
   private static final Path BASELINES = VERIFICATION.resolve("src/test/resources/api");
 
   static Set<String> modules() throws IOException {
     Set<String> modules = new TreeSet<>();
-    Repository.publishedJavaModules()
-        .forEach(module -> modules.add(module.getFileName().toString()));
+    Repository.publishedJavaModules().forEach(module -> modules.add(Repository.artifactId(module)));
     try (Stream<Path> files = Files.list(BASELINES)) {
       files.forEach(file -> modules.add(file.getFileName().toString().replace(".txt", "")));
     }
@@ -38,7 +37,7 @@ class PublishedApiTest {
   @ParameterizedTest
   @MethodSource("modules")
   void module_isCompatibleWithItsPublishedApi(String module) throws IOException {
-    Path classes = Repository.root().resolve(module).resolve("target/classes");
+    Path classes = Repository.module(module).resolve("target/classes");
     SortedMap<String, SortedSet<String>> current =
         PublishedApi.below(classes, getClass().getClassLoader());
     // The signatures of an ApiBridge class name internal types, which any release may change.
@@ -56,7 +55,7 @@ class PublishedApiTest {
 
   @Test
   void baselineOfDagCore_isLoaded() throws IOException {
-    assertThat(readBaseline("dag-core").types().get("dev.pleach.dag.Cid")).contains("class");
+    assertThat(readBaseline("pleach-dag-core").types().get("dev.pleach.dag.Cid")).contains("class");
   }
 
   private static ApiBaseline readBaseline(String module) throws IOException {

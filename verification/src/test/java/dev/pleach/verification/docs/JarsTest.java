@@ -58,7 +58,7 @@ class JarsTest {
   void moduleTable_matchesJarCountsAndSizes() throws IOException {
     TreeMap<String, Jars> measured = new TreeMap<>();
     for (Path module : Repository.publishedJavaModules()) {
-      measured.put(artifact(module), Jars.of(files(module.resolve("target"))));
+      measured.put(Repository.artifactId(module), Jars.of(files(module.resolve("target"))));
     }
 
     DocPage page = new DocPage("docs/reference/modules.md");
@@ -73,14 +73,6 @@ class JarsTest {
   void starterWithDependencies_isSmallerThan27Megabytes() throws IOException {
     assertThat(Jars.of(files(Repository.root().resolve("starter/target"))).megabytes())
         .isLessThan(27);
-  }
-
-  private static String artifact(Path module) {
-    return switch (module.getFileName().toString()) {
-      case "starter" -> "pleach";
-      case "testing" -> "pleach-test";
-      default -> "pleach-" + module.getFileName();
-    };
   }
 
   private static String row(MatchResult row, Jars measured) {
@@ -102,7 +94,7 @@ class JarsTest {
                 .results()
                 .map(artifact -> artifact.group(1)))
         .containsExactlyInAnyOrderElementsOf(
-            Repository.publishedModules().stream().map(JarsTest::artifact).toList());
+            Repository.publishedModules().stream().map(Repository::artifactId).toList());
   }
 
   @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Rejects files that were added to git by mistake, such as the data directory of a node. */
 class TrackedFilesTest {
   private static final Set<String> FOLDERS_BESIDES_MODULES = Set.of(".ci", ".mvn", "docs");
-  private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
+
   private static final Pattern KEY_FILE_NAME =
       Pattern.compile("(?i)(.*/)?(key|id_(rsa|ecdsa|ed25519)|.*\\.(key|pem|p12|pfx|jks|keystore))");
   private static final Pattern PEM_PRIVATE_KEY =
@@ -38,8 +38,8 @@ class TrackedFilesTest {
   @Test
   void rootFolders_areModulesOrListed() throws Exception {
     Set<String> known = new HashSet<>(FOLDERS_BESIDES_MODULES);
-    String parentPom = Files.readString(Repository.root().resolve("pom.xml"));
-    MODULE.matcher(parentPom).results().forEach(module -> known.add(module.group(1)));
+    Repository.modules()
+        .forEach(module -> known.add(Repository.root().relativize(module).getName(0).toString()));
 
     assertThat(
             trackedFiles().stream()
@@ -48,6 +48,14 @@ class TrackedFilesTest {
                 .distinct())
         .as("tracked folders in the root of the repository")
         .containsExactlyInAnyOrderElementsOf(known);
+  }
+
+  @Test
+  void trackedPoms_outsideTheExamples_areModules() throws Exception {
+    assertThat(trackedFiles())
+        .filteredOn(name -> name.endsWith("/pom.xml") && !name.matches("examples/.+/pom.xml"))
+        .map(name -> Repository.root().resolve(name).getParent())
+        .containsExactlyInAnyOrderElementsOf(Repository.modules());
   }
 
   @ParameterizedTest
