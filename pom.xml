@@ -34,35 +34,35 @@
 
   <!-- A module depends only on modules that are listed before it. -->
   <modules>
-    <module>build-support</module>
+    <module>packaging/build-support</module>
     <module>dag-core</module>
     <module>crdt</module>
     <module>ports</module>
-    <module>testkit</module>
+    <module>testing/testkit</module>
     <module>adapters-inmem</module>
-    <module>mvds</module>
+    <module>extensions/mvds</module>
     <module>replica</module>
-    <module>simulator</module>
-    <module>transport</module>
+    <module>testing/simulator</module>
+    <module>extensions/transport</module>
     <module>adapters-webrtc</module>
     <module>adapters-libp2p</module>
-    <module>adapters-rocksdb</module>
-    <module>adapters-sqlite</module>
-    <module>adapters-jdbc</module>
-    <module>adapters-file</module>
-    <module>adapters-s3</module>
-    <module>adapters-ipfs</module>
-    <module>re2j</module>
+    <module>storage/rocksdb</module>
+    <module>storage/sqlite</module>
+    <module>storage/jdbc</module>
+    <module>storage/file</module>
+    <module>storage/s3</module>
+    <module>storage/ipfs</module>
+    <module>packaging/re2j</module>
     <module>docdb</module>
-    <module>files</module>
-    <module>testing</module>
-    <module>starter</module>
-    <module>android</module>
+    <module>extensions/files</module>
+    <module>testing/pleach-test</module>
+    <module>packaging/starter</module>
+    <module>extensions/android</module>
     <module>browser</module>
     <module>node</module>
-    <module>verification</module>
+    <module>testing/verification</module>
     <module>benchmarks</module>
-    <module>bom</module>
+    <module>packaging/bom</module>
     <module>examples</module>
   </modules>
 
@@ -978,7 +978,7 @@
       <!-- What Maven Central asks for; CONTRIBUTING.md has the commands. -->
       <id>release</id>
       <modules>
-        <module>kotlin</module>
+        <module>extensions/kotlin</module>
       </modules>
       <properties>
         <pleach.npm>browser</pleach.npm>
@@ -1217,7 +1217,7 @@
       <!-- The Kotlin compiler would slow the default build. -->
       <id>kotlin</id>
       <modules>
-        <module>kotlin</module>
+        <module>extensions/kotlin</module>
       </modules>
     </profile>
     <profile>
@@ -1234,8 +1234,8 @@
       <!-- All tests except "soak" and "fuzz", all tries, all examples, the npm package and the files to install. -->
       <id>all</id>
       <modules>
-        <module>kotlin</module>
-        <module>dist</module>
+        <module>extensions/kotlin</module>
+        <module>packaging/dist</module>
       </modules>
       <properties>
         <pleach.test.simulating>-XX:+UseSerialGC</pleach.test.simulating>
@@ -1275,10 +1275,10 @@
       </properties>
     </profile>
     <profile>
-      <!-- Builds the files to install in dist/target, and runs only the tests that start them. -->
+      <!-- Builds the files to install in packaging/dist/target, and runs only the tests that start them. -->
       <id>dist</id>
       <modules>
-        <module>dist</module>
+        <module>packaging/dist</module>
       </modules>
       <properties>
         <pleach.test.groups>dist</pleach.test.groups>

@@ -162,7 +162,7 @@
                   </includes>
                 </resource>
                 <resource>
-                  <directory>${maven.multiModuleProjectDirectory}/re2j/src/main/resources/META-INF/re2j</directory>
+                  <directory>${maven.multiModuleProjectDirectory}/packaging/re2j/src/main/resources/META-INF/re2j</directory>
                   <targetPath>licenses/re2j</targetPath>
                 </resource>
               </resources>

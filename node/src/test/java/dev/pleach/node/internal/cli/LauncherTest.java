@@ -29,7 +29,7 @@ class LauncherTest {
 
   @BeforeEach
   void createStubBuild() throws IOException {
-    for (String script : List.of("pleach", "dist/src/launcher/jvm.sh")) {
+    for (String script : List.of("pleach", "packaging/dist/src/launcher/jvm.sh")) {
       Files.createDirectories(tree.resolve(script).getParent());
       Files.copy(Path.of(System.getProperty("pleach.root"), script), tree.resolve(script));
     }

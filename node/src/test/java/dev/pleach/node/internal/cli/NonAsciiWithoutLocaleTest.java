@@ -157,7 +157,8 @@ class NonAsciiWithoutLocaleTest {
   void launcher_withoutLocale_setsUtf8Locale() throws IOException, InterruptedException {
     String tree =
         "mkdir -p t/node/target t/java/bin; touch t/pom.xml; cp \"$ROOT/pleach\" t\n"
-            + "mkdir -p t/dist/src; cp -R \"$ROOT/dist/src/launcher\" t/dist/src\n"
+            + "mkdir -p t/packaging/dist/src\n"
+            + "cp -R \"$ROOT/packaging/dist/src/launcher\" t/packaging/dist/src\n"
             + "touch t/node/target/pleach-node.jar t/node/target/pleach-built\n"
             + "printf '#!/bin/sh\\nlocale charmap' > t/java/bin/java; chmod +x t/java/bin/java\n";
     String root = "ROOT=" + System.getProperty("pleach.root") + "\n";

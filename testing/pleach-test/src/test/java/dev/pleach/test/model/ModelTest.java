@@ -1,0 +1,182 @@
+package dev.pleach.test.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests Pleach against the model with scenarios from fixed seeds. */
+class ModelTest {
+  private static final int CANDIDATE_SEEDS = 2 * Scenario.FIRST_SEED_WITH_RULES;
+  private static final int SEARCH_SCENARIOS_MAX = 500;
+
+  /** Selects few seeds whose scenarios together contain every compatible pair of features. */
+  static LongStream seeds() {
+    List<Set<Set<Feature>>> uncovered =
+        LongStream.range(0, CANDIDATE_SEEDS)
+            .mapToObj(seed -> pairsOf(Scenario.featuresOf(seed)))
+            .toList();
+    LongStream.Builder seeds = LongStream.builder();
+    List<Set<Set<Feature>>> preferred = uncovered.subList(0, Scenario.FIRST_SEED_WITH_RULES);
+    while (true) {
+      Set<Set<Feature>> best =
+          Set.copyOf(
+              Collections.max(
+                  preferred.stream().allMatch(Set::isEmpty) ? uncovered : preferred,
+                  Comparator.comparingInt(Set::size)));
+      if (best.isEmpty()) {
+        return seeds.build();
+      }
+      seeds.add(uncovered.indexOf(best));
+      uncovered.forEach(pairs -> pairs.removeAll(best));
+    }
+  }
+
+  private static Set<Set<Feature>> pairsOf(Set<Feature> features) {
+    return features.stream()
+        .flatMap(
+            one ->
+                features.stream()
+                    .filter(other -> other != one && other.isCompatibleWith(one))
+                    .map(other -> EnumSet.of(one, other)))
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  static List<KnownFailure> knownFailures() {
+    return KnownFailure.ALL;
+  }
+
+  @Test
+  void fixedSeeds_drawEveryPairOfFeatures() {
+    assertThat(
+            seeds()
+                .boxed()
+                .flatMap(seed -> pairsOf(Scenario.draw(seed).features()).stream())
+                .collect(Collectors.toSet()))
+        .isEqualTo(pairsOf(EnumSet.allOf(Feature.class)));
+  }
+
+  @Test
+  void exemptions_quoteTheGuarantees() throws IOException {
+    String page =
+        Files.readString(Path.of("../../docs/explanation/guarantees.md")).replaceAll("\\s+", " ");
+
+    assertThat(page).contains(Stream.of(Exemption.values()).map(one -> one.sentence).toList());
+  }
+
+  @Test
+  void everyCause_hasOneExample() {
+    assertThat(KnownFailure.ALL).map(KnownFailure::cause).containsExactlyInAnyOrder(Cause.values());
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void scenario_hasNoUnknownFailure(long seed) {
+    ModelTester.findUnknownFailure(Scenario.draw(seed))
+        .ifPresent(
+            report -> {
+              throw new AssertionError(report);
+            });
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @CsvSource({
+    "20955, SCHEMAS+CRASHES+FRAME_LOSS+ADMINS+REPLICATORS",
+    "20645, SCHEMAS+IN_DOUBT_COMMITS",
+    "314, DELETE+TEXTS+UNDO+UPSERTS",
+    "21671, SUBSCRIPTIONS+HOSTING+RETENTION+OLD_FORMAT+SEQUENTIAL+UPSERTS",
+    "199, UNDO+REVERT",
+    "19, BANDWIDTH",
+    "104, DROP_EVERYWHERE+FOLDER+CRASHES+IN_DOUBT_COMMITS+BANDWIDTH",
+    "90079, DROP_COLLECTION+LIVE_QUERIES+DECIMALS+OWN_DEVICES+ADMINS+IN_DOUBT_COMMITS",
+    "50404, PURGE+SUBSCRIPTIONS+MEMBERS+LIVE_QUERIES",
+    "51826, BLIND_ERASE+DROP_EVERYWHERE+SUBSCRIPTIONS+MEMBERS+CLOCKS",
+    "52080, SUBSCRIPTIONS+MEMBERS+RETENTION+REVERT+IN_DOUBT_COMMITS+BANDWIDTH",
+    "52165, ERASE+SUBSCRIPTIONS+MEMBERS+CRASHES+LARGE_CALLS",
+    "54003, MEMBERS+LIVE_QUERIES+CRASHES+FRAME_LOSS+DELETE_DATABASE+ADMINS",
+    "60526, ERASE+PURGE+ERASE_COLLECTION+MEMBERS+SNAPSHOTS+CONFLICT_HANDLER+DELETE_DATABASE+REVERT",
+    "60544, TEXTS+ERASE+PURGE+MEMBERS+LIVE_QUERIES+REPLICATORS",
+    "61632, TRANSACTIONS+BLIND_ERASE+ERASE_COLLECTION+SUBSCRIPTIONS+MEMBERS+LIVE_QUERIES+CONFLICT_HANDLER+IN_DOUBT_COMMITS",
+    "61754, TRANSACTIONS+SUBSCRIPTIONS+MEMBERS+SCHEMAS+FRAME_LOSS+RETENTION+WAITS",
+    "61859, SUBSCRIPTIONS+MEMBERS+SCHEMAS+INDEXES+WAITS",
+    "62128, TRANSACTIONS+DROP_COLLECTION+DROP_EVERYWHERE+SUBSCRIPTIONS+MEMBERS",
+    "104, DELETE+ERASE+DROP_EVERYWHERE+SUBSCRIPTIONS+MEMBERS",
+    "192, OPERATORS+TRANSACTIONS+SUBSCRIPTIONS+RETENTION",
+    "22, UNDO+ATTACHMENTS+CLOCKS+RETENTION+LARGE_CALLS+DECIMALS",
+    "1141, TRANSACTIONS+PURGE+DROP_EVERYWHERE+MEMBERS+HOSTING+SNAPSHOTS+REVERT+DECIMALS",
+    "2060, DELETE+UNDO+PURGE+MEMBERS+FULL_DISK+RETENTION+DECIMALS",
+    "2144, DELETE+UNDO+DROP_EVERYWHERE+MEMBERS+FOLDER+REVERT+DECIMALS"
+  })
+  void scenario_thatHasFoundAFault_passes(long seed, String features) {
+    assertThat(ModelTester.findUnknownFailure(Scenario.draw(seed, Feature.parse(features))))
+        .isEmpty();
+  }
+
+  /** The search goes beyond the listed seed, because a change of timing may alter a run. */
+  @Tag("long")
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("knownFailures")
+  void knownFailure_isFoundAgain(KnownFailure known) {
+    boolean isFound =
+        LongStream.range(known.exampleSeed(), known.exampleSeed() + SEARCH_SCENARIOS_MAX)
+            .mapToObj(seed -> Run.execute(Scenario.draw(seed, known.exampleFeatures())))
+            .anyMatch(outcome -> outcome.violations().containsKey(known.example()));
+
+    assertThat(isFound)
+        .as("%s no longer occurs; remove it from known-failures.txt", known)
+        .isTrue();
+  }
+
+  /** Hash codes and the order of immutable sets differ between JVMs, but not within one. */
+  @Tag("long")
+  @Tag("integration")
+  @Test
+  void sameSeed_inAnotherJvm_givesTheSameRun() throws IOException, InterruptedException {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String classPath =
+        System.getProperty("jdk.module.path", "")
+            + System.getProperty("path.separator")
+            + System.getProperty("java.class.path");
+    Process other =
+        new ProcessBuilder(
+                java, "-XX:TieredStopAtLevel=1", "-cp", classPath, ModelTest.class.getName())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+
+    String localHashes = traceHashes();
+
+    assertThat(new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+        .isEqualTo(localHashes);
+    assertThat(other.waitFor()).isZero();
+  }
+
+  private static String traceHashes() {
+    return LongStream.range(0, 4)
+        .mapToObj(seed -> Scenario.draw(seed, Feature.parse("MEMBERS+FOLDER+TRANSACTIONS+ERASE")))
+        .map(scenario -> Run.execute(scenario).traceHash().hex())
+        .collect(Collectors.joining(" "));
+  }
+
+  /** Prints the hashes for {@link #sameSeed_inAnotherJvm_givesTheSameRun}. */
+  public static void main(String[] arguments) {
+    System.out.print(traceHashes());
+  }
+}

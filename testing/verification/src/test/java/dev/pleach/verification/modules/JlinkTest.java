@@ -1,0 +1,68 @@
+package dev.pleach.verification.modules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.pleach.verification.Repository;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Links {@code examples/first}, which requires {@code dev.pleach}, and runs the linked image. */
+@Tag("integration")
+class JlinkTest {
+  private static final Path JDK = Path.of(System.getProperty("java.home"));
+
+  @TempDir Path folder;
+
+  @Test
+  void linkedImage_runTwice_keepsItsDocuments() throws Exception {
+    Path starter = Repository.root().resolve("packaging/starter/target");
+    Path dependencies = starter.resolve("runtime-classpath");
+    assumeTrue(Files.exists(dependencies), "the package phase has not run");
+    String modulePath =
+        String.join(
+            File.pathSeparator,
+            folder.resolve("classes").toString(),
+            starter.resolve("classes").toString(),
+            Files.readString(dependencies).strip());
+    Path sources = Repository.root().resolve("examples/first/src/main/java");
+
+    run(
+        JDK.resolve("bin/javac").toString(),
+        "--module-path=" + modulePath,
+        "-d",
+        "classes",
+        sources.resolve("module-info.java").toString(),
+        sources.resolve("first/Main.java").toString());
+    run(
+        JDK.resolve("bin/jlink").toString(),
+        "--module-path=" + modulePath,
+        "--add-modules=first",
+        "--ignore-signing-information",
+        "--output=image");
+
+    assertThat(runImage()).contains("todos: 1");
+    assertThat(runImage()).contains("todos: 2");
+  }
+
+  private String runImage() throws IOException, InterruptedException {
+    return run(
+        folder.resolve("image/bin/java").toString(),
+        "-Dpleach.listen=/ip4/127.0.0.1/tcp/0",
+        "--module=first/first.Main");
+  }
+
+  private String run(String... command) throws IOException, InterruptedException {
+    Process process =
+        new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as("%s printed: %s", command[0], output).isZero();
+    return output;
+  }
+}
