@@ -12,7 +12,7 @@ import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.ScopeCompleteness.State;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Instant;
 import java.util.List;
@@ -220,7 +220,7 @@ public final class SyncStates {
           }
 
           @Override
-          public void changed(ChangeEvent change) {
+          public void changed(CommitEvent change) {
             listener.run();
           }
 

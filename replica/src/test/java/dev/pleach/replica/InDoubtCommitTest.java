@@ -6,8 +6,8 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.port.Batch;
 import dev.pleach.port.Store;
-import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.CommitEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,7 +113,7 @@ class InDoubtCommitTest {
     store.commit(
         new Batch(List.of(), List.of(), new ChangeLog(store.indexes()).listAgain(ids), List.of()));
     beforeViewUpdate.run();
-    ChangeEvent event = ChangeEvent.of(ChangeCause.REEVALUATED, StandaloneReplica.ID, ids);
+    CommitEvent event = CommitEvent.of(ChangeCause.REEVALUATED, StandaloneReplica.ID, ids);
     device.scheduler.run(() -> device.replica.engine.events().publish(event));
     device.scheduler.runUntilIdle();
   }

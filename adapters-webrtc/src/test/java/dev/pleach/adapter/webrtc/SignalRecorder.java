@@ -1,6 +1,6 @@
 package dev.pleach.adapter.webrtc;
 
-import dev.pleach.adapter.webrtc.internal.room.PeerSession;
+import dev.pleach.adapter.webrtc.internal.room.PeerNegotiation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -18,7 +18,7 @@ final class SignalRecorder implements UnaryOperator<FakeSignallingServer.Message
   public synchronized FakeSignallingServer.Message apply(FakeSignallingServer.Message message) {
     String kind = message.data().text("kind");
     kinds.add(kind);
-    if (kind.equals(PeerSession.CANDIDATE)) {
+    if (kind.equals(PeerNegotiation.CANDIDATE)) {
       candidates.add(message.data().text("candidate"));
     }
     notifyAll();

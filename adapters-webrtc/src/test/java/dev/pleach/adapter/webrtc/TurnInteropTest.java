@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
-import dev.pleach.adapter.webrtc.internal.room.PeerSession;
+import dev.pleach.adapter.webrtc.internal.room.PeerNegotiation;
 import dev.pleach.port.Connection;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -136,7 +136,7 @@ class TurnInteropTest {
         connection.send(frame.clone());
       }
       startServer();
-      recorder.await("a second offer", seen -> seen.count(PeerSession.OFFER) > 1);
+      recorder.await("a second offer", seen -> seen.count(PeerNegotiation.OFFER) > 1);
       bob.await("all frames", () -> bob.frames.size() == FRAMES);
       assertThat(bob.frames).containsExactlyElementsOf(sent);
       assertThat(alice.closed + bob.closed).isZero();

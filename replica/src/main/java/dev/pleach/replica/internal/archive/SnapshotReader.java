@@ -13,7 +13,7 @@ import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredDocument;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
@@ -139,7 +139,7 @@ final class SnapshotReader implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     if (change.cause() == ChangeCause.COMMITTED && isInScope.test(change.scope())) {
       changedDocuments.add(change.document());
     } else if (change.isRemoval()) {

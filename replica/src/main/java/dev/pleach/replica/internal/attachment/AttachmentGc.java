@@ -19,7 +19,7 @@ import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
@@ -125,7 +125,7 @@ public final class AttachmentGc implements ReplicaEvents.Listener {
   // ---- events
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     switch (change.cause()) {
       case COMMITTED -> referrers.onCommitted(change.scope(), change.document(), change.added());
       case ERASED, DISCARDED -> change.documents().forEach(referrers::onChanged);

@@ -11,7 +11,7 @@ import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scope.HistoryReader;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -38,7 +38,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   private final DocumentCache documents;
   private final PinnedDocuments pins;
   private final TransactionGate gate;
-  private final Subscriptions subscriptions;
+  private final DocumentListeners documentListeners;
   private final ReplicaEvents events;
   private long retainedWeight;
 
@@ -48,19 +48,19 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
       DocumentCache documents,
       PinnedDocuments pins,
       TransactionGate gate,
-      Subscriptions subscriptions,
+      DocumentListeners documentListeners,
       ReplicaEvents events) {
     this.local = local;
     this.histories = histories;
     this.documents = documents;
     this.pins = pins;
     this.gate = gate;
-    this.subscriptions = subscriptions;
+    this.documentListeners = documentListeners;
     this.events = events;
   }
 
   /** Notifies the components of the engine. */
-  void notifyListeners(ChangeEvent change) {
+  void notifyListeners(CommitEvent change) {
     events.publish(change);
   }
 
@@ -105,7 +105,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   }
 
   private boolean needsStates(DocumentName name, DocumentId id) {
-    return subscriptions.hasActiveListener(name.scope(), id) && isWatchedAndReadable(name, id);
+    return documentListeners.hasActiveListener(name.scope(), id) && isWatchedAndReadable(name, id);
   }
 
   void afterNewBlocks(DocumentId id, WriteBatch.DocumentWrite write, boolean isLocal) {
@@ -126,7 +126,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
       documents.findCached(id).ifPresent(document -> document.takeRetainedState(Frontier.EMPTY));
       DocumentSnapshot after =
           write.stateAfter().orElseGet(() -> documents.open(name).publishedState());
-      subscriptions.notifyListeners(
+      documentListeners.notifyListeners(
           new DocumentChange(
               name.scope(),
               id,
@@ -163,7 +163,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
         logUnreadable(id, e);
       }
     }
-    notifyListeners(ChangeEvent.of(ChangeCause.RELEASED, name.scope(), List.of(id)));
+    notifyListeners(CommitEvent.of(ChangeCause.RELEASED, name.scope(), List.of(id)));
   }
 
   // ---- removals
@@ -192,7 +192,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
 
   /** Tells subscribers that an erasure or its revert may hide or reveal a stored document. */
   void beforeVisibilityChange(DocumentName name, DocumentSnapshot state) {
-    subscriptions.beforeVisibilityChange(name.scope(), name.documentId(), state);
+    documentListeners.beforeVisibilityChange(name.scope(), name.documentId(), state);
   }
 
   void afterRemoval(
@@ -260,7 +260,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     if (change.cause() == ChangeCause.REPAIRED) {
       republish(ChangeCause.REPAIRED, change.document(), documents.cachedState(change.document()));
     }
@@ -291,7 +291,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   /** Subscribers are not notified of purge records, which have no state, or of hidden documents. */
   private boolean isWatched(DocumentName name) {
     return name.rootType() != PurgeRecord.ROOT_TYPE
-        && subscriptions.isWatched(name.scope(), name.documentId())
+        && documentListeners.isWatched(name.scope(), name.documentId())
         && !local.hidden().contains(name.documentId());
   }
 
@@ -304,7 +304,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
       List<Block> added) {
     DocumentId id = name.documentId();
     Frontier heads = cause == ChangeCause.ERASED ? Frontier.EMPTY : local.heads(id);
-    subscriptions.notifyListeners(
+    documentListeners.notifyListeners(
         new DocumentChange(
             name.scope(), id, isLocal, before, after, heads, decrypt(name, added), cause));
   }

@@ -13,7 +13,7 @@ import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PartialScopeRecord;
@@ -262,7 +262,7 @@ public final class Committer {
   private void notifyListeners(
       DocumentId id, WriteBatch.DocumentWrite write, Optional<PeerId> from) {
     publisher.notifyListeners(
-        new ChangeEvent(
+        new CommitEvent(
             ChangeCause.COMMITTED,
             write.name().scope(),
             List.of(id),

@@ -14,8 +14,8 @@ import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.CorruptionTracker;
 import dev.pleach.replica.internal.store.HiddenDocuments;
@@ -318,6 +318,6 @@ public final class DocumentRemoval {
         (name, replaced) ->
             publisher.afterReplacement(
                 name, Optional.ofNullable(statesBefore.get(replaced.documentId())), isLocal));
-    byScope.forEach((scope, ids) -> publisher.notifyListeners(ChangeEvent.of(cause, scope, ids)));
+    byScope.forEach((scope, ids) -> publisher.notifyListeners(CommitEvent.of(cause, scope, ids)));
   }
 }

@@ -9,8 +9,8 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.store.BlockReplacement;
-import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeRecord.Heights;
@@ -168,7 +168,7 @@ public final class PurgeCommit {
           .forEach(
               name ->
                   publisher.notifyListeners(
-                      ChangeEvent.of(
+                      CommitEvent.of(
                           ChangeCause.REEVALUATED, name.scope(), List.of(name.documentId()))));
     }
   }

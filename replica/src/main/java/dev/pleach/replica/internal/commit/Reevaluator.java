@@ -7,8 +7,8 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ChangeCause;
-import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
@@ -111,7 +111,7 @@ public final class Reevaluator {
             .ifPresent(
                 name ->
                     publisher.notifyListeners(
-                        ChangeEvent.of(ChangeCause.REEVALUATED, name.scope(), List.of(document))));
+                        CommitEvent.of(ChangeCause.REEVALUATED, name.scope(), List.of(document))));
       }
     }
 

@@ -49,7 +49,8 @@ public record StandaloneCommitter(
         new DerivedRows(
             documents, histories, gate, new NoIndexes(), id -> List.of(), names -> List.of());
     var publisher =
-        new ChangePublisher(local, histories, documents, pins, gate, new Subscriptions(), events);
+        new ChangePublisher(
+            local, histories, documents, pins, gate, new DocumentListeners(), events);
     var releaser = new TransactionReleaser(local, gate, pipeline, derived, publisher, jobs);
     var reevaluator = new Reevaluator(local, documents, gate, pipeline, derived, publisher);
     return new StandaloneCommitter(

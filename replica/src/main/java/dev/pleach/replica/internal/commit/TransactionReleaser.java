@@ -7,8 +7,8 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.scheduling.JobRunner;
-import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
@@ -106,7 +106,7 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     if (change.isRemoval()) {
       releaseExpired();
     } else if (change.cause() == ChangeCause.REEVALUATED

@@ -7,8 +7,8 @@ import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.HiddenDocuments;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
@@ -88,7 +88,7 @@ final class ChangeLogReader implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     if (waiting.containsKey(change.scope())
         && change.cause() != ChangeCause.DISCARDED
         && change.documents().stream().noneMatch(hidden::contains)) {

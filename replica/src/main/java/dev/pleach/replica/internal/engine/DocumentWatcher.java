@@ -4,7 +4,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.DocumentListener;
-import dev.pleach.replica.internal.commit.Subscriptions;
+import dev.pleach.replica.internal.commit.DocumentListeners;
 import dev.pleach.replica.internal.store.Tombstones;
 
 /**
@@ -12,7 +12,7 @@ import dev.pleach.replica.internal.store.Tombstones;
  * history purge. Must be used only on the engine thread.
  */
 final class DocumentWatcher implements DocumentListener {
-  private final Subscriptions.Listeners<DocumentId> listeners;
+  private final DocumentListeners.Listeners<DocumentId> listeners;
   private final Tombstones tombstones;
   private final DocumentName originalName;
   private final Runnable onChange;
@@ -24,11 +24,11 @@ final class DocumentWatcher implements DocumentListener {
    * @param onChange runs after each change
    */
   DocumentWatcher(
-      Subscriptions subscriptions,
+      DocumentListeners documentListeners,
       Tombstones tombstones,
       DocumentName originalName,
       Runnable onChange) {
-    this.listeners = subscriptions.documentListeners();
+    this.listeners = documentListeners.documentListeners();
     this.tombstones = tombstones;
     this.originalName = originalName;
     this.onChange = onChange;

@@ -50,6 +50,7 @@ import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DataTypeRegistry;
 import dev.pleach.replica.internal.commit.DerivedRows;
 import dev.pleach.replica.internal.commit.DocumentCache;
+import dev.pleach.replica.internal.commit.DocumentListeners;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
 import dev.pleach.replica.internal.commit.ForkTracker;
 import dev.pleach.replica.internal.commit.LocalAuthor;
@@ -57,7 +58,6 @@ import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.commit.PinnedDocuments;
 import dev.pleach.replica.internal.commit.Reevaluator;
-import dev.pleach.replica.internal.commit.Subscriptions;
 import dev.pleach.replica.internal.commit.TransactionCutoff;
 import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.commit.TransactionReleaser;
@@ -139,7 +139,7 @@ public final class Engine {
   private final CommitPipeline pipeline;
   private final TransactionGate gate;
   private final TransactionReleaser releaser;
-  private final Subscriptions subscriptions = new Subscriptions();
+  private final DocumentListeners documentListeners = new DocumentListeners();
   private final DocumentCache documents;
   private final StoredReplica stored;
   private final Committer committer;
@@ -205,7 +205,7 @@ public final class Engine {
     feedReader = new FeedReader(local, scopes, feedWriter, pipeline, documents, ports.entropy());
     var derived = newDerivedRows();
     var publisher =
-        new ChangePublisher(local, histories, documents, pins, gate, subscriptions, events);
+        new ChangePublisher(local, histories, documents, pins, gate, documentListeners, events);
     var reevaluator = new Reevaluator(local, documents, gate, pipeline, derived, publisher);
     releaser = new TransactionReleaser(local, gate, pipeline, derived, publisher, jobs);
     committer = newCommitter(derived, publisher, reevaluator);
@@ -902,7 +902,7 @@ public final class Engine {
 
   public Subscription subscribe(ScopeId scope, DocumentListener listener) {
     scopes.require(scope);
-    subscriptions.scopeListeners().add(scope, listener);
+    documentListeners.scopeListeners().add(scope, listener);
     return () -> executor.call(() -> unsubscribe(scope, listener));
   }
 
@@ -912,7 +912,7 @@ public final class Engine {
     watcher.accept(read(name, type));
     DocumentWatcher watch =
         new DocumentWatcher(
-            subscriptions,
+            documentListeners,
             local.tombstones(),
             name,
             () -> watcher.accept(reader.visible(name, type)));
@@ -945,7 +945,7 @@ public final class Engine {
   }
 
   private boolean unsubscribe(ScopeId scope, DocumentListener listener) {
-    subscriptions.scopeListeners().remove(scope, listener);
+    documentListeners.scopeListeners().remove(scope, listener);
     return true;
   }
 

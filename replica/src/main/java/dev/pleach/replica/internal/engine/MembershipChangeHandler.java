@@ -21,7 +21,7 @@ import dev.pleach.replica.internal.access.PendingRecovery;
 import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -147,7 +147,7 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     switch (change.cause()) {
       case COMMITTED ->
           onCommitted(change.scope(), change.document(), change.added(), change.from());
@@ -181,7 +181,7 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
   }
 
   /** Reloads a member log that was deleted. A log is the only document of its scope. */
-  private void onDiscarded(ChangeEvent change) {
+  private void onDiscarded(CommitEvent change) {
     if (change.documents().size() == 1) {
       scopes.logs().all().stream()
           .filter(log -> log.name().scope().equals(change.scope()))

@@ -5,7 +5,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.peers.PeerLinks;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.HashSet;
@@ -44,7 +44,7 @@ final class ResyncTrigger implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     if (change.cause() == ChangeCause.REPAIRED) {
       scopes.add(change.scope());
       scheduleComparison();

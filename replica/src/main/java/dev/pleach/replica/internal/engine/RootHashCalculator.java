@@ -14,7 +14,7 @@ import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.pack.HistoryCompactor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -123,7 +123,7 @@ final class RootHashCalculator implements ReplicaEvents.Listener {
    * their heads.
    */
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     if (change.cause() == ChangeCause.REEVALUATED) {
       cachedHashes = new HashMap<>();
       last = Optional.empty();

@@ -3,7 +3,7 @@ package dev.pleach.replica.internal.engine;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -22,7 +22,7 @@ public final class ScopeCommitNotifier implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     try {
       if (change.cause() == ChangeCause.COMMITTED) {
         scopes.find(change.scope()).ifPresent(listener);

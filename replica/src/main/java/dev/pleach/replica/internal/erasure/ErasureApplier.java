@@ -16,7 +16,7 @@ import dev.pleach.replica.internal.commit.DocumentRemoval;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ArrivalOrderReader;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -160,7 +160,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     switch (change.cause()) {
       case COMMITTED -> onCommitted(change);
       // The blocks that a repair has received again may have lost their ordinals.
@@ -174,7 +174,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
     }
   }
 
-  private void onCommitted(ChangeEvent change) {
+  private void onCommitted(CommitEvent change) {
     if (change.addsBlockOfType(Block.TYPE_ERASURE)) {
       enqueueList(change.scope());
     }

@@ -4,7 +4,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import java.util.List;
 import java.util.Map;
 
@@ -34,7 +34,7 @@ public interface GenerationHandler {
       DocumentName first, SeenBlockSet seen, DocumentRemoval removal);
 
   /** Handles a durable change, which may allow or invalidate a replacement. */
-  void onChanged(ChangeEvent change);
+  void onChanged(CommitEvent change);
 
   /** Requests a validation of the replacements that a scope contains or lists. */
   void requestValidation(ScopeId scope);

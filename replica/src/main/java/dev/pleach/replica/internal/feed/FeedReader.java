@@ -9,7 +9,7 @@ import dev.pleach.replica.Position;
 import dev.pleach.replica.internal.commit.CommitPipeline;
 import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.FeedTable;
 import dev.pleach.replica.internal.store.FeedTable.Entry;
 import dev.pleach.replica.internal.store.FeedTable.Header;
@@ -176,7 +176,7 @@ public final class FeedReader implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     completeWaiting(change.scope());
   }
 

@@ -18,7 +18,7 @@ import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
@@ -244,7 +244,7 @@ public final class AttachmentHost implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     if (change.cause() == ChangeCause.DISCARDED && scopes.find(change.scope()).isEmpty()) {
       var unused = jobs.run(JobRunner.Policy.RETRYING, () -> deleteNextIfDiscarded(change.scope()));
     }

@@ -16,7 +16,7 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.peers.PeerLink;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord;
@@ -218,7 +218,7 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     if (change.cause() == ChangeCause.COMMITTED) {
       quotaOf(change.scope())
           .ifPresent(

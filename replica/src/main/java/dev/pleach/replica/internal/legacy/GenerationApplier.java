@@ -15,7 +15,7 @@ import dev.pleach.replica.internal.erasure.SeenBlockSet;
 import dev.pleach.replica.internal.legacy.PendingPurges.PendingPurge;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.util.ArrayList;
@@ -121,7 +121,7 @@ public final class GenerationApplier implements GenerationHandler {
   }
 
   @Override
-  public void onChanged(ChangeEvent change) {
+  public void onChanged(CommitEvent change) {
     switch (change.cause()) {
       case COMMITTED -> checkIfAwaited(change.document());
       case REPAIRED, REEVALUATED -> {

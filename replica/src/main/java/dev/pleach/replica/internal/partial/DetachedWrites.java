@@ -24,7 +24,7 @@ import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.EvictedWrites;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -157,7 +157,7 @@ public final class DetachedWrites implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     if (!unmerged.isEmpty()) {
       change.documents().stream().filter(unmerged::contains).forEach(this::mergeSoon);
     }

@@ -20,8 +20,8 @@ import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
@@ -304,7 +304,7 @@ public final class PartialSyncService implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     server.changed(change);
     detached.changed(change);
     ScopeId id = change.scope();

@@ -6,7 +6,7 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.scheduling.JobRunner;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -104,7 +104,7 @@ final class SubsetServer implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     change
         .documents()
         .forEach(document -> onChanged(change.scope(), document, change.added(), change.from()));

@@ -30,7 +30,7 @@ import dev.pleach.replica.internal.scheduling.PeerBudget;
 import dev.pleach.replica.internal.scheduling.TimeSliceResult;
 import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -398,7 +398,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     if (change.cause() == ChangeCause.COMMITTED) {
       committed(change.scope(), change.document(), change.added(), change.from());
     } else if (change.isRemoval() && !change.documents().isEmpty()) {

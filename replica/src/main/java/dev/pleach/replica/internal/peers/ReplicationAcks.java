@@ -12,7 +12,7 @@ import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.EvictedWrites;
@@ -353,7 +353,7 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
    * peer has them.
    */
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     if (!change.isRemoval()) {
       return;
     }

@@ -9,7 +9,7 @@ import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.ArrivalOrderReader;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex.Target;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -94,7 +94,7 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
 
   /** While stubs are still arriving, the heads of their purge are probably on their way too. */
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     if (!fetches.isEmpty() && change.added().stream().anyMatch(one -> one.block().isStub())) {
       Target target = new Target(change.scope(), change.document());
       Optional.ofNullable(fetches.get(target))

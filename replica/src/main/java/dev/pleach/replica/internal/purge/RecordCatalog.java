@@ -9,7 +9,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
@@ -128,7 +128,7 @@ final class RecordCatalog implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     boolean mayHaveLostRecord = change.isRemoval() && counts.containsKey(change.scope());
     if (mayHaveLostRecord || change.addsBlockOfType(Block.TYPE_PURGE)) {
       stale.add(Optional.of(change.scope()));

@@ -16,8 +16,8 @@ import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Retention;
 import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex.Target;
@@ -250,7 +250,7 @@ final class RetentionScheduler implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     if (settings.containsKey(change.scope())) {
       lastChanges.put(change.scope(), retentionClock.read());
     }

@@ -28,7 +28,7 @@ import dev.pleach.replica.internal.scheduling.Workers;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PartialScopeRecord;
@@ -306,7 +306,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     if (change.cause() == ChangeCause.COMMITTED) {
       onCommitted(change.scope(), change.document(), change.from());
     } else if (change.isRemoval()) {

@@ -20,8 +20,8 @@ import dev.pleach.replica.Direction;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.CorruptionTracker;
 import dev.pleach.replica.internal.store.DocumentRows;
@@ -99,7 +99,7 @@ public final class StoredReplica implements ReplicaView {
     }
 
     @Override
-    public void changed(ChangeEvent change) {
+    public void changed(CommitEvent change) {
       JoinedScope scope =
           change.cause() == ChangeCause.REPAIRED ? joined.get(change.scope()) : null;
       if (scope != null) {

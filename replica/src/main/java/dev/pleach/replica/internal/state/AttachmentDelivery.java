@@ -11,7 +11,7 @@ import dev.pleach.replica.internal.attachment.LocalAttachments;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.SharedScopeState;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -142,7 +142,7 @@ public final class AttachmentDelivery implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     if (change.cause() == ChangeCause.DISCARDED) {
       links.peersSharing(change.scope()).forEach(this::scheduleRound);
     }

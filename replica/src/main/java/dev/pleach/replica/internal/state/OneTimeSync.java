@@ -13,7 +13,7 @@ import dev.pleach.replica.internal.peers.Replicators;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -116,7 +116,7 @@ final class OneTimeSync implements ReplicaEvents.Listener {
 
   /** An entry in a member log may let two devices share further scopes. */
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     if (stored.isMemberLog(change.scope())) {
       areStoragesDue = true;
       peers.values().forEach(peer -> peer.repeat(change.scope()));

@@ -420,6 +420,6 @@ public final class CorruptionTracker {
   private void finishRepair(DocumentId document, Mark mark) {
     clearMark(document);
     LOG.warn("document {} is repaired: a peer has sent its corrupt blocks again", document.hex());
-    events.publish(ChangeEvent.of(ChangeCause.REPAIRED, mark.scope(), List.of(document)));
+    events.publish(CommitEvent.of(ChangeCause.REPAIRED, mark.scope(), List.of(document)));
   }
 }

@@ -19,7 +19,7 @@ public final class ReplicaEvents {
   /** Receives internal events. Each method does nothing by default. */
   public interface Listener {
     /** Called after documents have changed durably, for any cause. */
-    default void changed(ChangeEvent change) {}
+    default void changed(CommitEvent change) {}
 
     /** Called before a document is removed from the store, while the document can still be read. */
     default void beforeDocumentRemoved(DocumentName document) {}
@@ -126,7 +126,7 @@ public final class ReplicaEvents {
     listeners.remove(listener);
   }
 
-  public void publish(ChangeEvent change) {
+  public void publish(CommitEvent change) {
     for (Listener listener : listeners) {
       listener.changed(change);
     }

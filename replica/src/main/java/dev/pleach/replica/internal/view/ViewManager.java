@@ -23,8 +23,8 @@ import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LogicalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -649,7 +649,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
 
   /** Updates the views after a change whose batch did not contain the rows of views. */
   @Override
-  public void changed(ChangeEvent change) {
+  public void changed(CommitEvent change) {
     if (change.cause() != ChangeCause.REPAIRED && change.cause() != ChangeCause.REEVALUATED) {
       return;
     }

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * own offer and answers.
  */
 public final class DataChannelTransport
-    implements Transport, RoomTracker.Listener, PeerSession.Host {
+    implements Transport, RoomTracker.Listener, PeerNegotiation.Host {
   private static final int CONNECTION_CHARS_MAX = 64;
   private static final int ID_BYTES = 16;
 
@@ -67,9 +67,9 @@ public final class DataChannelTransport
   private final RoomDiscovery discovery;
   private final AtomicReference<@Nullable TransportListener> listener = new AtomicReference<>();
 
-  private final Map<String, PeerSession> sessions = new HashMap<>();
-  private final Map<PeerId, PeerSession> attempts = new HashMap<>();
-  private final Map<PeerId, PeerSession> open = new HashMap<>();
+  private final Map<String, PeerNegotiation> sessions = new HashMap<>();
+  private final Map<PeerId, PeerNegotiation> attempts = new HashMap<>();
+  private final Map<PeerId, PeerNegotiation> open = new HashMap<>();
   private final ClosedConnectionIds closedIds = new ClosedConnectionIds();
   private final OfferRateLimiter offers;
   private final OfferRateLimiter outgoingOffers;
@@ -245,13 +245,13 @@ public final class DataChannelTransport
 
   /** Acts as if the peer connection had reported the loss of its network path. */
   public void pathLost(PeerId peer) {
-    loop.execute(() -> Optional.ofNullable(open.get(peer)).ifPresent(PeerSession::pathLost));
+    loop.execute(() -> Optional.ofNullable(open.get(peer)).ifPresent(PeerNegotiation::pathLost));
   }
 
   // ---- dialling, on the event loop
 
   private void dial(String room, PeerId peer, CompletableFuture<PeerId> result) {
-    PeerSession existing = open.get(peer);
+    PeerNegotiation existing = open.get(peer);
     if (isClosing) {
       result.completeExceptionally(new TransportException("the transport is not running"));
     } else if (peer.equals(self)) {
@@ -309,7 +309,7 @@ public final class DataChannelTransport
       dials.fail(peer, "too many attempts to connect in a minute");
       return;
     }
-    Optional<PeerSession> created = createSession(presence, peer, newId(), true);
+    Optional<PeerNegotiation> created = createSession(presence, peer, newId(), true);
     if (created.isPresent()) {
       created.get().offer(false);
       loop.after(options.limit(Limit.ANSWER_MILLIS_MAX), () -> retryIfUnanswered(created.get()));
@@ -320,7 +320,7 @@ public final class DataChannelTransport
    * Repeats an unanswered offer if another signalling route exists, because the offer or the answer
    * may have been lost.
    */
-  private void retryIfUnanswered(PeerSession attempt) {
+  private void retryIfUnanswered(PeerNegotiation attempt) {
     PeerId peer = attempt.remote();
     if (attempts.get(peer) != attempt || !attempt.isUnanswered() || !dials.isAwaited(peer)) {
       return;
@@ -333,7 +333,7 @@ public final class DataChannelTransport
   }
 
   /** Abandons an attempt. Pending dials to the peer keep waiting for another attempt. */
-  private void retry(PeerSession attempt, String reason) {
+  private void retry(PeerNegotiation attempt, String reason) {
     PeerId peer = attempt.remote();
     attempts.remove(peer);
     attempt.fail(reason);
@@ -342,12 +342,12 @@ public final class DataChannelTransport
     }
   }
 
-  private Optional<PeerSession> createSession(
+  private Optional<PeerNegotiation> createSession(
       RoomTracker.Presence presence, PeerId peer, String id, boolean offers) {
     byte[] nonce = new byte[32];
     entropy.fill(nonce);
     try {
-      PeerSession session = new PeerSession(this, presence, peer, id, offers, nonce);
+      PeerNegotiation session = new PeerNegotiation(this, presence, peer, id, offers, nonce);
       sessions.put(id, session);
       attempts.put(peer, session);
       return Optional.of(session);
@@ -368,13 +368,13 @@ public final class DataChannelTransport
 
   @Override
   public void appeared(RoomTracker.Presence presence, PeerId peer) {
-    PeerSession attempt = attempts.get(peer);
+    PeerNegotiation attempt = attempts.get(peer);
     if (attempt == null && dials.isAwaited(peer) && !open.containsKey(peer)) {
       offerTo(presence, peer);
     } else if (attempt != null && attempt.hasStaleOffer(presence)) {
       retry(attempt, "the peer came back to the room");
     }
-    Optional.ofNullable(open.get(peer)).ifPresent(PeerSession::onRouteAvailable);
+    Optional.ofNullable(open.get(peer)).ifPresent(PeerNegotiation::onRouteAvailable);
     discovery.peerJoined(presence.room(), peer);
   }
 
@@ -383,7 +383,7 @@ public final class DataChannelTransport
     if (isLast) {
       discovery.peerLeft(presence.room(), peer);
     }
-    PeerSession attempt = attempts.get(peer);
+    PeerNegotiation attempt = attempts.get(peer);
     if (attempt != null && attempt.isUnanswered() && attempt.presence().equals(presence)) {
       retry(attempt, "the peer left the room"); // The offer may not have been delivered.
     }
@@ -406,10 +406,10 @@ public final class DataChannelTransport
         throw new ProtocolViolationException("a message without a valid connection id");
       }
       switch (data.text("kind", 32)) {
-        case PeerSession.OFFER -> handleOffer(from, connection, data);
-        case PeerSession.ANSWER -> handleAnswer(from, connection, data);
-        case PeerSession.CANDIDATE -> {
-          PeerSession session = sessions.get(connection);
+        case PeerNegotiation.OFFER -> handleOffer(from, connection, data);
+        case PeerNegotiation.ANSWER -> handleAnswer(from, connection, data);
+        case PeerNegotiation.CANDIDATE -> {
+          PeerNegotiation session = sessions.get(connection);
           if (session != null) { // A candidate for an older attempt is ignored.
             session.handleCandidate(data);
           }
@@ -437,15 +437,15 @@ public final class DataChannelTransport
       throw new ProtocolViolationException(
           "an offer in the name of " + peer + ", which this node does not accept");
     }
-    PeerSession known = sessions.get(connection);
+    PeerNegotiation known = sessions.get(connection);
     if (known != null && known.remote().equals(peer)) {
       if (known.mayRestart()) {
-        verifySignature(PeerSession.OFFER, from, connection, data, peer, new byte[0]);
+        verifySignature(PeerNegotiation.OFFER, from, connection, data, peer, new byte[0]);
         known.handleRestartOffer(nonce, sdp, known.round(data));
       }
       return;
     }
-    PeerSession attempt = attempts.get(peer);
+    PeerNegotiation attempt = attempts.get(peer);
     if (attempt != null && attempt.isOffering() && self.compareTo(peer) < 0) {
       return; // The local offer wins, and the peer will receive it.
     }
@@ -454,13 +454,13 @@ public final class DataChannelTransport
     }
     SdpValidator.fingerprint(sdp);
     offers.check(from);
-    verifySignature(PeerSession.OFFER, from, connection, data, peer, new byte[0]);
+    verifySignature(PeerNegotiation.OFFER, from, connection, data, peer, new byte[0]);
     offers.count(from);
     if (attempt != null) {
       attempts.remove(peer);
       attempt.fail("the other offer takes precedence");
     }
-    Optional<PeerSession> created = createSession(from, peer, connection, false);
+    Optional<PeerNegotiation> created = createSession(from, peer, connection, false);
     if (created.isPresent()) {
       created.get().handleOffer(nonce, sdp, created.get().round(data));
     }
@@ -468,7 +468,7 @@ public final class DataChannelTransport
 
   private void handleAnswer(RoomTracker.Presence from, String connection, SignalJson data)
       throws ProtocolViolationException {
-    PeerSession session = sessions.get(connection);
+    PeerNegotiation session = sessions.get(connection);
     if (session == null) {
       return; // The answer belongs to an older attempt.
     }
@@ -478,7 +478,7 @@ public final class DataChannelTransport
           "an answer of " + peer + " to an offer for " + session.remote());
     }
     if (session.awaitsAnswerTo(session.round(data))) {
-      verifySignature(PeerSession.ANSWER, from, connection, data, peer, session.nonce());
+      verifySignature(PeerNegotiation.ANSWER, from, connection, data, peer, session.nonce());
       session.handleAnswer(data.bytes("nonce", 32), data.text("sdp", SdpValidator.CHARS_MAX));
     }
   }
@@ -526,12 +526,12 @@ public final class DataChannelTransport
   }
 
   @Override
-  public void sendSignal(PeerSession session, SignalJson data) {
+  public void sendSignal(PeerNegotiation session, SignalJson data) {
     route(session).ifPresent(presence -> rooms.send(presence, session.id(), data));
   }
 
   @Override
-  public boolean canSignal(PeerSession session) {
+  public boolean canSignal(PeerNegotiation session) {
     return route(session).isPresent();
   }
 
@@ -539,7 +539,7 @@ public final class DataChannelTransport
    * Returns the signalling route to the peer. This is the route on which the session began, or the
    * route on which the peer has appeared since.
    */
-  private Optional<RoomTracker.Presence> route(PeerSession session) {
+  private Optional<RoomTracker.Presence> route(PeerNegotiation session) {
     RoomTracker.Presence initial = session.presence();
     if (!session.isEstablished() && rooms.isPresent(initial)) {
       return Optional.of(initial);
@@ -549,7 +549,7 @@ public final class DataChannelTransport
 
   @Override
   public SignalJson describe(
-      PeerSession session, String kind, byte[] nonce, byte[] offerNonce, String sdp) {
+      PeerNegotiation session, String kind, byte[] nonce, byte[] offerNonce, String sdp) {
     SignallingClient.Envelope envelope = route(session).orElse(session.presence()).to(session.id());
     SignalJson data = new SignalJson();
     data.put("kind", kind);
@@ -562,10 +562,10 @@ public final class DataChannelTransport
   }
 
   @Override
-  public void onEstablished(PeerSession session) {
+  public void onEstablished(PeerNegotiation session) {
     PeerId peer = session.remote();
     attempts.remove(peer, session);
-    PeerSession older = open.get(peer);
+    PeerNegotiation older = open.get(peer);
     if (older == null && open.size() >= options.limit(Limit.CONNECTIONS_MAX)) {
       String reason = "more than " + open.size() + " connections";
       fault("peer " + peer + ": " + reason);
@@ -587,7 +587,7 @@ public final class DataChannelTransport
   }
 
   @Override
-  public void onEnded(PeerSession session, String reason) {
+  public void onEnded(PeerNegotiation session, String reason) {
     PeerId peer = session.remote();
     open.remove(peer, session);
     if (attempts.remove(peer, session)) {
@@ -596,7 +596,7 @@ public final class DataChannelTransport
   }
 
   @Override
-  public void onClosed(PeerSession session) {
+  public void onClosed(PeerNegotiation session) {
     sessions.remove(session.id(), session);
     closedIds.add(session.id());
     peerExecutors.release(session.remote());

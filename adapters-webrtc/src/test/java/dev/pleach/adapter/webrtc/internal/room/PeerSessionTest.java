@@ -29,14 +29,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests which offers a {@link PeerSession} accepts. There is no network, and scheduled tasks never
- * run.
+ * Tests which offers a {@link PeerNegotiation} accepts. There is no network, and scheduled tasks
+ * never run.
  */
 @Tag("integration")
-class PeerSessionTest implements PeerSession.Host {
+class PeerSessionTest implements PeerNegotiation.Host {
   private static final byte[] NONCE = new byte[32];
   private String sdp = "";
-  private PeerSession session;
+  private PeerNegotiation session;
   private boolean isEnded;
 
   @BeforeEach
@@ -44,7 +44,7 @@ class PeerSessionTest implements PeerSession.Host {
     WebRtcAssumptions.assumeAvailable();
     sdp = createOffer();
     RoomTracker.Presence presence = new RoomTracker.Presence(0, RecordingPeer.ROOM, "us", "them");
-    session = new PeerSession(this, presence, RecordingPeer.id(2), "id", false, NONCE);
+    session = new PeerNegotiation(this, presence, RecordingPeer.id(2), "id", false, NONCE);
     session.handleOffer(NONCE, sdp, 1);
   }
 
@@ -117,7 +117,7 @@ class PeerSessionTest implements PeerSession.Host {
   void unparsableOffer_isRejectedAndEndsTheAttempt() {
     session.free();
     RoomTracker.Presence presence = new RoomTracker.Presence(0, RecordingPeer.ROOM, "us", "them");
-    session = new PeerSession(this, presence, RecordingPeer.id(3), "another", false, NONCE);
+    session = new PeerNegotiation(this, presence, RecordingPeer.id(3), "another", false, NONCE);
     String unreadable = sdp.replace("o=", "q=");
     assertThatThrownBy(() -> session.handleOffer(NONCE, unreadable, 1))
         .isInstanceOf(ProtocolViolationException.class)
@@ -153,16 +153,16 @@ class PeerSessionTest implements PeerSession.Host {
   }
 
   @Override
-  public void sendSignal(PeerSession source, SignalJson data) {}
+  public void sendSignal(PeerNegotiation source, SignalJson data) {}
 
   @Override
-  public boolean canSignal(PeerSession source) {
+  public boolean canSignal(PeerNegotiation source) {
     return false;
   }
 
   @Override
   public SignalJson describe(
-      PeerSession source, String kind, byte[] nonce, byte[] offerNonce, String sdp) {
+      PeerNegotiation source, String kind, byte[] nonce, byte[] offerNonce, String sdp) {
     return new SignalJson();
   }
 
@@ -172,15 +172,15 @@ class PeerSessionTest implements PeerSession.Host {
   }
 
   @Override
-  public void onEstablished(PeerSession source) {}
+  public void onEstablished(PeerNegotiation source) {}
 
   @Override
-  public void onEnded(PeerSession source, String reason) {
+  public void onEnded(PeerNegotiation source, String reason) {
     isEnded = true;
   }
 
   @Override
-  public void onClosed(PeerSession source) {}
+  public void onClosed(PeerNegotiation source) {}
 
   @Override
   public void fault(String line) {}

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
  * Registers the listeners of scopes and of single documents, and notifies them of changes. Must be
  * used only on the engine thread.
  */
-public final class Subscriptions {
-  private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
+public final class DocumentListeners {
+  private static final Logger LOG = LoggerFactory.getLogger(DocumentListeners.class);
 
   private final Listeners<ScopeId> scopeListeners = new Listeners<>();
   private final Listeners<DocumentId> documentListeners = new Listeners<>();

@@ -34,7 +34,7 @@ import java.util.Set;
  * sender sees them. This prevents a man-in-the-middle attack on the channel itself, regardless of
  * what was signed elsewhere.
  */
-public final class PeerSession
+public final class PeerNegotiation
     implements PeerConnection.Listener, DataConnection.Owner, IceRestarter.Actions {
   public static final String OFFER = "offer";
   static final String ANSWER = "answer";
@@ -59,25 +59,25 @@ public final class PeerSession
     PeerConnection connect(boolean offers, PeerConnection.Listener listener);
 
     /** Sends a signalling message to the peer over any route that is currently available. */
-    void sendSignal(PeerSession session, SignalJson data);
+    void sendSignal(PeerNegotiation session, SignalJson data);
 
     /** Returns true if a signalling route to the peer is currently available. */
-    boolean canSignal(PeerSession session);
+    boolean canSignal(PeerNegotiation session);
 
     /** Returns a signed signalling message that contains a session description. */
     SignalJson describe(
-        PeerSession session, String kind, byte[] nonce, byte[] offerNonce, String sdp);
+        PeerNegotiation session, String kind, byte[] nonce, byte[] offerNonce, String sdp);
 
     Lane acquireExecutor(PeerId peer);
 
     /** Reports that both ends are authenticated. */
-    void onEstablished(PeerSession session);
+    void onEstablished(PeerNegotiation session);
 
     /** Reports that the attempt has failed or that its connection has ended. */
-    void onEnded(PeerSession session, String reason);
+    void onEnded(PeerNegotiation session, String reason);
 
     /** Reports that the peer connection is closed and that no more events follow. */
-    void onClosed(PeerSession session);
+    void onClosed(PeerNegotiation session);
 
     void fault(String line);
   }
@@ -129,7 +129,7 @@ public final class PeerSession
   private boolean isFreed;
 
   /** Creates a session. The caller then calls {@link #offer} or {@link #handleOffer}. */
-  PeerSession(
+  PeerNegotiation(
       Host host,
       RoomTracker.Presence presence,
       PeerId remote,

@@ -17,15 +17,15 @@ import java.util.Optional;
  *     ChangeCause#COMMITTED}
  * @param from the sender of the new blocks; empty if this replica wrote them
  */
-public record ChangeEvent(
+public record CommitEvent(
     ChangeCause cause,
     ScopeId scope,
     List<DocumentId> documents,
     List<SignedBlock> added,
     Optional<PeerId> from) {
   /** Returns an event without new blocks. */
-  public static ChangeEvent of(ChangeCause cause, ScopeId scope, List<DocumentId> documents) {
-    return new ChangeEvent(cause, scope, documents, List.of(), Optional.empty());
+  public static CommitEvent of(ChangeCause cause, ScopeId scope, List<DocumentId> documents) {
+    return new CommitEvent(cause, scope, documents, List.of(), Optional.empty());
   }
 
   /** Returns the document of an event that is not a removal. */
