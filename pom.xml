@@ -158,7 +158,7 @@
     <!-- The classes that the coverage report of a module includes. -->
     <pleach.coverage.includes>dev.pleach.*</pleach.coverage.includes>
 
-    <!-- The tags of the tests that run; CONTRIBUTING.md explains the tags. -->
+    <!-- The tags of the tests that run; docs/contributing/tests.md explains the tags. -->
     <pleach.test.groups/>
     <pleach.test.excludedGroups>integration &amp; !smoke,interop,long,soak,fuzz</pleach.test.excludedGroups>
     <!-- The share of its declared tries that a jqwik property runs. -->
@@ -975,7 +975,7 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- What Maven Central asks for; CONTRIBUTING.md has the commands. -->
+      <!-- What Maven Central asks for; docs/contributing/releasing.md has the commands. -->
       <id>release</id>
       <modules>
         <module>extensions/kotlin</module>

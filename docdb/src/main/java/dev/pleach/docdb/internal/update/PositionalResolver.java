@@ -64,7 +64,8 @@ public final class PositionalResolver {
       throw new InvalidQueryException(
           "$["
               + name
-              + "] needs an array filter: UpdateOptions.defaults().withArrayFilters(Filter.gt(\""
+              + "] needs an array filter in 'arrayFilters'; in Java:"
+              + " UpdateOptions.defaults().withArrayFilters(Filter.gt(\""
               + name
               + ".FIELD\", 1))");
     }

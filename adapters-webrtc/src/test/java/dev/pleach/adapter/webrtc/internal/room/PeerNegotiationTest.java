@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
  * never run.
  */
 @Tag("integration")
-class PeerSessionTest implements PeerNegotiation.Host {
+class PeerNegotiationTest implements PeerNegotiation.Host {
   private static final byte[] NONCE = new byte[32];
   private String sdp = "";
   private PeerNegotiation session;
