@@ -9,7 +9,10 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Member;
+import dev.pleach.docdb.Members;
+import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.Update;
+import dev.pleach.port.PeerId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -128,6 +131,48 @@ class AccountsTest extends MemberFixture {
     members(owner).revoke("viewer");
     network.settle();
     assertNotes(owner, "first", "kept");
+  }
+
+  @Test
+  void lostDevice_documentedRecipe_keepsWritesAndAdmitsReplacement() {
+    TestDevice lost = add("bob", Role.WRITE);
+    PeerId lostDevice = lost.peerId();
+    insert(lost, "kept");
+    network.settle();
+    network.partition(lost);
+    Pleach pleach = owner.pleach();
+    Members members = members(owner);
+
+    pleach.sync(Duration.ofMinutes(1));
+    members.removeDevice(lostDevice);
+    Invite invite = members.inviteDevice("bob", Optional.of(Duration.ofDays(1)));
+
+    insert(lost, "revoked");
+    heal();
+    TestDevice phone = join(network.device("phone"), invite);
+    insert(phone, "later");
+    network.settle();
+    assertThat(self(phone).name()).isEqualTo("bob");
+    assertNotes(phone, "first", "kept", "later");
+    assertNotes(owner, "first", "kept", "later");
+  }
+
+  @Test
+  void signOut_documentedRecipe_deliversWritesAndRemoval() {
+    TestDevice tablet = add("bob", Role.WRITE);
+    Pleach pleach = tablet.pleach();
+    Database database = database(tablet);
+    insert(tablet, "last");
+
+    if (pleach.sync(Duration.ofMinutes(1)).isComplete()) {
+      database.members().signOut();
+      pleach.sync(Duration.ofMinutes(1)); // Sends the removal, and reports this device as removed.
+    }
+    tablet.stop();
+    network.settle();
+
+    assertThat(activeDevices(owner)).containsExactly("owner");
+    assertNotes(owner, "first", "last");
   }
 
   @Test

@@ -1,0 +1,184 @@
+package dev.pleach.node.docs;
+
+import static dev.pleach.node.docs.ShellRecipe.client;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.pleach.node.CommandRun;
+import dev.pleach.node.internal.process.NodeProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the shell recipes that remove, restore or move data. */
+@Tag("integration")
+@Tag("long")
+class DataRecipesTest {
+  private static final String[] LOOPBACK = {"--listen", "/ip4/127.0.0.1/tcp/0"};
+
+  @TempDir private static Path folder;
+  private static NodeProcess alice;
+
+  @BeforeAll
+  static void startNode() {
+    alice = start("alice");
+  }
+
+  /** The recipes name no database, so each recipe needs a node without other databases. */
+  @AfterEach
+  void deleteDatabase() {
+    field(client(alice, "database", "list"), "address").forEach(DataRecipesTest::delete);
+  }
+
+  private static void delete(String address) {
+    client(alice, "--database", address, "database", "delete", "--discard-unsent", "--yes");
+  }
+
+  @AfterAll
+  static void stopNode() {
+    alice.close();
+  }
+
+  @Test
+  void roles_invitedDemotedAndRemoved_keepsTheMembersWrite() throws IOException {
+    try (ShellRecipe recipe =
+        ShellRecipe.read("how-to/access-control.md", "Roles from the shell")) {
+      recipe.runNext(alice);
+      create("plans");
+      recipe.replace("pleach:…", field(recipe.runNext(alice), "link").get(0));
+      try (NodeProcess bob = recipe.startNext(folder, LOOPBACK)) {
+        client(bob, "sync");
+        client(bob, "doc", "insert", "plans", "{\"_id\": \"gate\"}");
+        await("Alice has Bob's write").until(() -> ids(alice, "plans").contains("gate"));
+        assertThat(field(recipe.runNext(alice), "role")).containsExactly("owner", "write");
+        recipe.runNext(alice);
+        assertThat(roles()).containsExactly("owner", "read");
+        recipe.runNext(alice);
+        assertThat(roles()).containsExactly("owner", "");
+        assertThat(ids(alice, "plans")).containsExactly("gate");
+      }
+    }
+  }
+
+  @Test
+  void limitedReader_invited_isGrantedOneCollection() throws IOException {
+    ShellRecipe.read("how-to/access-control.md", "Readers of some collections").runRemaining(alice);
+
+    assertThat(client(alice, "database", "members").values().get(1).toString())
+        .contains("\"Eve\"", "\"read\"", "[\"jobs\"]");
+  }
+
+  @Test
+  void erase_person_removesOnlyThePersonsDocuments() throws IOException {
+    client(alice, "database", "create");
+    create("people", "{'_id': 'meier'}", "{'_id': 'lund'}");
+    create("orders", "{'_id': 'a', 'customer': 'meier'}", "{'_id': 'b', 'customer': 'lund'}");
+
+    ShellRecipe.read("how-to/erase.md", "Erasing a person").runRemaining(alice);
+
+    assertThat(ids(alice, "people")).containsExactly("lund");
+    assertThat(ids(alice, "orders")).containsExactly("b");
+    CommandRun history =
+        CommandRun.of("client", "--http", alice.http(), "doc", "history", "people", "meier");
+    assertThat(history.output()).isEmpty();
+  }
+
+  @Test
+  void purge_overwrittenValue_leavesOnlyTheCurrentValue() throws IOException {
+    client(alice, "database", "create");
+    create("notes", "{'_id': 'a', 'title': 'secret'}");
+    client(alice, "doc", "update", "notes", "a", "{\"$set\": {\"title\": \"public\"}}");
+
+    ShellRecipe.read("how-to/purge.md", "Purging former values").runRemaining(alice);
+
+    assertThat(client(alice, "doc", "history", "notes", "a", "title").output())
+        .contains("public")
+        .doesNotContain("secret");
+  }
+
+  @Test
+  void backup_restoredIntoNewDirectory_hasTheDocuments() throws IOException {
+    client(alice, "database", "create");
+    create("todos", "{'_id': 'hedge'}");
+    try (ShellRecipe recipe = ShellRecipe.read("how-to/backup.md", "By command")) {
+      List.of("alice", "garden.car", "restored")
+          .forEach(name -> recipe.replace(name, folder.resolve(name)));
+      recipe.runNext();
+      assertThat(recipe.runNext().output()).contains("todos");
+      recipe.runNext();
+      try (NodeProcess restored = recipe.startNext(folder, LOOPBACK)) {
+        assertThat(ids(restored, "todos")).containsExactly("hedge");
+      }
+    }
+  }
+
+  @Test
+  void changeFeed_fromPrintedPosition_returnsOnlyLaterChanges() throws IOException {
+    client(alice, "database", "create");
+    create("orders", "{'_id': 'a'}");
+    try (ShellRecipe recipe = ShellRecipe.read("how-to/change-feed.md", "Exactly-once delivery")) {
+      CommandRun first = recipe.runNext(alice);
+      assertThat(field(first, "kind")).containsExactly("upserted");
+      client(alice, "doc", "insert", "orders", "{\"_id\": \"b\"}");
+      recipe.replace("POSITION", field(first, "position").get(0));
+      assertThat(recipe.runNext(alice).output()).contains("\"b\"").doesNotContain("\"a\"");
+    }
+  }
+
+  @Test
+  void shards_databaseMoved_newShardHasEarlierAndLaterWrites() throws IOException {
+    client(alice, "database", "create");
+    create("todos", "{'_id': 'earlier'}");
+    try (ShellRecipe recipe = ShellRecipe.read("how-to/operate/stores.md", "Shards");
+        NodeProcess shard = start("shard");
+        NodeProcess device = start("device")) {
+      client(device, "database", "join", share(alice));
+      client(device, "sync");
+      String oldAddress = field(client(device, "p2p", "replicator", "list"), "address").get(0);
+
+      recipe.replace("OLD-INVITE", share(alice)).runNext(shard);
+      recipe.replace("NEW-INVITE", share(shard)).runNext(device);
+      recipe.replace("OLD-ADDRESS", oldAddress).runNext(device);
+      recipe.runNext(shard);
+      delete(field(recipe.runNext(alice), "left").get(0));
+
+      client(device, "doc", "insert", "todos", "{\"_id\": \"later\"}");
+      await("the new shard has both writes")
+          .untilAsserted(() -> assertThat(ids(shard, "todos")).containsExactly("earlier", "later"));
+    }
+  }
+
+  private static NodeProcess start(String name) {
+    return NodeProcess.start(
+        folder.resolve(name), folder.resolve(name + ".log"), List.of(LOOPBACK));
+  }
+
+  private static String share(NodeProcess node) {
+    return field(client(node, "database", "share"), "link").get(0);
+  }
+
+  private static void create(String collection, String... documents) {
+    client(alice, "collection", "create", collection);
+    for (String document : documents) {
+      client(alice, "doc", "insert", collection, document.replace('\'', '"'));
+    }
+  }
+
+  private static List<String> roles() {
+    return field(client(alice, "database", "members"), "role");
+  }
+
+  private static List<String> ids(NodeProcess node, String collection) {
+    return field(client(node, "doc", "find", collection), "_id");
+  }
+
+  private static List<String> field(CommandRun run, String name) {
+    return run.values().stream().map(value -> value.path(name).asText("")).toList();
+  }
+}

@@ -1,0 +1,83 @@
+package dev.pleach.node.docs;
+
+import static dev.pleach.node.docs.ShellRecipe.client;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.node.internal.process.NodeProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the backup, restore, update and rollback scripts of the production guide in a shell. */
+@Tag("integration")
+@Tag("long")
+@EnabledOnOs(OS.LINUX)
+class ServiceRecipesTest {
+  /** Replaces the commands that need root. The test starts and stops the node itself. */
+  private static final String FUNCTIONS =
+      """
+      systemctl() { :; }
+      apt() { :; }
+      chown() { :; }
+      runuser() { shift 3; "$@"; }
+      pleach() { "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 dev.pleach.node.Main "$@"; }
+      """;
+
+  @TempDir private Path folder;
+
+  @Test
+  void restoreAndRollback_asPrinted_keepIdentityAndDocuments() throws Exception {
+    Files.createDirectories(folder.resolve("backups"));
+    String peerId;
+    try (NodeProcess node = startNode()) {
+      peerId = node.peerId();
+      client(node, "database", "create", "--private", "--name", "Office");
+      client(node, "collection", "create", "todos");
+      client(node, "doc", "insert", "todos", "{\"_id\": \"before the backup\"}");
+      runScript("Backup");
+    }
+    runScript("Restore");
+    runScript("Update");
+    try (NodeProcess node = startNode()) {
+      client(node, "doc", "insert", "todos", "{\"_id\": \"after the update\"}");
+    }
+    runScript("Rollback");
+    try (NodeProcess node = startNode()) {
+      assertThat(node.peerId()).isEqualTo(peerId);
+      assertThat(client(node, "doc", "find", "todos").output())
+          .contains("before the backup", "after the update");
+    }
+  }
+
+  private NodeProcess startNode() {
+    return NodeProcess.start(
+        folder.resolve("lib/pleach"), folder.resolve("node.log"), List.of("--no-p2p"));
+  }
+
+  /** Runs the first code block under a heading, with the temporary folder in place of /var. */
+  private void runScript(String heading) throws Exception {
+    String page = Files.readString(ReferenceFile.ROOT.resolve("docs/how-to/operate/production.md"));
+    String script =
+        Pattern.compile("(?s)### " + heading + "\n.*?```\n(.*?)```")
+            .matcher(page)
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group(1)
+            .replace("/var/", "./");
+    assertThat(script).as("a script without absolute paths").doesNotContain(" /");
+    ProcessBuilder shell = new ProcessBuilder("sh", "-ec", FUNCTIONS + script);
+    shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    shell.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    Process process = shell.directory(folder.toFile()).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+  }
+}
