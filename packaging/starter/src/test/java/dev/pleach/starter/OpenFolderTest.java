@@ -8,10 +8,12 @@ import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.SigningKey;
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.ChangeEvent;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.Update;
@@ -30,11 +32,13 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
@@ -142,6 +146,33 @@ class OpenFolderTest {
 
       await(todos(alice), Filter.eq("times", 2));
       await(todos(bob), Filter.eq("times", 2));
+    }
+  }
+
+  /** Follows the remedy for a copied folder in docs/how-to/open.md. */
+  @Test
+  void open_copiedFolderWithoutPeerKey_syncsAfterAnInvite() throws IOException {
+    try (Pleach alice = open("alice")) {
+      alice.privateDatabase("garden");
+      todos(alice).insertOne(Document.of("_id", 1).with("times", 0));
+    }
+    Path original = devices.resolve("alice");
+    try (Stream<Path> files = Files.walk(original)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, devices.resolve("bob").resolve(original.relativize(file)));
+      }
+    }
+    Files.delete(devices.resolve("bob/keys/peer.key"));
+
+    try (Pleach alice = open("alice");
+        Pleach bob = open("bob")) {
+      bob.join(alice.database("garden").members().invite(InviteTerms.of(Role.WRITE)).link())
+          .awaitCollection("todos", Duration.ofMinutes(1));
+      todos(alice).updateOne(Filter.all(), Update.inc("times", 1));
+      await(todos(bob), Filter.eq("times", 1));
+      todos(bob).updateOne(Filter.all(), Update.inc("times", 1));
+
+      await(todos(alice), Filter.eq("times", 2));
     }
   }
 

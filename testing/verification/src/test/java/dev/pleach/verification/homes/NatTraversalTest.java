@@ -66,7 +66,7 @@ class NatTraversalTest {
     return peer;
   }
 
-  /** Tests the router combinations in the table of docs/how-to/operate/networking.md. */
+  /** Tests the router combinations of docs/how-to/operate/networking.md. */
   @ParameterizedTest
   @CsvSource({
     "keeps-ports, keeps-ports, direct",
