@@ -13,13 +13,18 @@ export class PleachError extends Error {
    * - `BulkWrite`: some of several writes failed; the other writes remain in effect
    * - `Unavailable`: no connected peer has the bytes of an attachment
    * - `Timeout`: other peers did not respond in time
-   * - `Interrupted`: the outcome of a write is unknown, for example after `close()`; check whether the change was made
-   * - `Closed`: `close()` was called
-   * - `Cleared`: the browser has deleted the site's data; call `open` again
-   * - `LoadFailed`: `worker.js` or `pleach.wasm` cannot be loaded
-   * - `Unresponsive`: the browser has suspended the tab that runs the engine
+   * - `Interrupted`: the outcome of a write is unknown; check whether the change was made. Either `close()` was
+   *   called, or another tab took over during `publish` or during a write whose result is not stored, because the disk
+   *   was full or a compaction followed
+   * - `Closed`: `close()` was called; call `open` again
+   * - `Cleared`: the browser has deleted the site's data; call `open` again, and join the databases again
+   * - `LoadFailed`: `worker.js` or `pleach.wasm` cannot be loaded; check the network and the server. An open peer
+   *   retries by itself
+   * - `Unresponsive`: the browser has suspended the tab that runs the engine, which has been silent for 15 seconds;
+   *   switch to that tab once or close that tab, and then check whether a failed write was made
    * - `Store`: the browser cannot store more data, or refuses to
-   * - `Unsupported`: the page is served without https, or the browser is too old or gives the page no files
+   * - `Unsupported`: the page is served without https, or the browser is too old or gives the page no files, as in
+   *   a private window of Firefox; use a normal window, or `open({ memory: true })`
    * - `InvalidState`: the call is not valid in the current state; the message explains why
    */
   readonly kind: 'DuplicateId' | 'InvalidArgument' | 'InvalidQuery' | 'InvalidDocument' | 'InvalidJson' | 'WrongKey' |
