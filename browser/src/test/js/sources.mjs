@@ -33,7 +33,8 @@ const examples = [...readme.matchAll(/^ *```([jt]sx?)\n(.*?)^ *```/gms)].map(({ 
   const line = readme.slice(0, index).split('\n').length
   const imports = /\bopen\b.*from 'pleach'/.test(code) ? '' : "import { open } from 'pleach';"
   // The empty lines make the line numbers of errors equal to the line numbers of the README.
-  return { file: `README-${line}.${language}`, code: imports + '\n'.repeat(line) + code }
+  const heading = readme.slice(0, index).match(/(?<=^#+ ).*/gm).at(-1)
+  return { heading, file: `README-${line}.${language}`, code: imports + '\n'.repeat(line) + code }
 })
 const runnable = examples.filter(({ file, code }) => file.endsWith('.js') && !CANNOT_RUN.test(code))
 assert.ok(runnable.length > 0, 'the README has no example that can run')
@@ -51,13 +52,21 @@ test('all examples match the declarations', () => {
   assertCompiles('--checkJs', '--strict', 'false', '--skipLibCheck', '--jsx', 'react-jsx', 'prelude.d.ts', ...examples.map(one => one.file))
 })
 
-for (const { file, code } of runnable) {
+const { outcomes } = await importFromProject('outcomes.mjs')
+for (const heading of Object.keys(outcomes)) {
+  assert.ok(runnable.some(example => example.heading === heading), `the README has no runnable example under '${heading}'`)
+}
+
+for (const { heading, file, code } of runnable) {
   test(`the example ${file} runs`, { timeout: 120_000 }, async context => {
     const { defineVariables, network } = await importFromProject('prelude.mjs')
     context.after(() => network.close())
     const invite = await defineVariables()
-    fs.writeFileSync(inProject(file), code.replaceAll("from 'pleach'", "from './prelude.mjs'").replaceAll('pleach:…', invite))
-    await importFromProject(file)
+    const outcome = outcomes[heading]
+    const source = code.replaceAll("from 'pleach'", "from './prelude.mjs'").replaceAll('pleach:…', invite)
+    fs.writeFileSync(inProject(file), `${source}export { ${outcome?.variables ?? ''} }`)
+    const variables = await importFromProject(file)
+    await outcome?.check(variables)
     await network.awaitInSync() // completes the calls that the example did not await
   })
 }

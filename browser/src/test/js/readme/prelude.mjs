@@ -12,6 +12,7 @@ export async function defineVariables () {
   const database = await pleach.createDatabase()
   const todos = database.collection('todos')
   await todos.insertOne({ _id: 'hedge', title: 'water the hedge', notes: 'The hedge needs water twice a week.' })
+  await database.collection('orders').insertMany([{ _id: 'oslo', region: 'north' }, { _id: 'rome', region: 'south' }])
   Object.assign(globalThis, { pleach, database, todos })
   return database.invite()
 }

@@ -54,8 +54,8 @@ import java.util.stream.Stream;
  * UnknownCollectionException}. The asynchronous variants fail their stage with the same exceptions.
  *
  * <p><b>MongoDB compatibility.</b> Methods, filters and updates have the same meaning as in
- * MongoDB. See docs/reference/aggregation.md for the differences and their reasons. Every blocking method
- * that takes a filter or an update also accepts a {@link Document} in MongoDB syntax.
+ * MongoDB. See docs/reference/aggregation.md for the differences and their reasons. Every blocking
+ * method that takes a filter or an update also accepts a {@link Document} in MongoDB syntax.
  *
  * <p><b>Reading.</b> Queries read from the store; the collection is not kept in memory. Once a
  * write has returned, every later query sees the write. An {@link Index} lets a query skip

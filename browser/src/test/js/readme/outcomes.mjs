@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict'
+import { open } from 'pleach'
+
+/** Maps a heading of the README to the check of its example, and to the example's variables that the check reads. */
+export const outcomes = {
+  'A part of a collection': {
+    variables: 'database',
+    async check ({ database }) {
+      assert.deepEqual(await database.collection('orders').distinct('_id'), ['oslo'])
+    }
+  },
+  Backups: {
+    variables: 'archive, warnings, databases',
+    async check ({ archive, warnings, databases }) {
+      assert.deepEqual(warnings, [])
+      const newDevice = await open({ memory: true })
+      try {
+        for (const [database] of [databases, (await newDevice.restore(archive)).databases]) {
+          assert.deepEqual(await database.collection('todos').distinct('title'), ['water the hedge'])
+        }
+      } finally {
+        newDevice.close()
+      }
+    }
+  }
+}
