@@ -87,7 +87,7 @@ class ConflictTableTest {
     Map<Pair, String> cells = new LinkedHashMap<>();
     List<String> header = List.of();
     for (String line :
-        page.substring(page.indexOf("### Pairs"), page.indexOf("### Earlier"))
+        page.substring(page.indexOf("### Pairs"), page.indexOf("## Clocks"))
             .lines()
             .filter(one -> one.startsWith("| "))
             .toList()) {
