@@ -9,7 +9,6 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.attachment.AttachmentReference;
-import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.executor.Waiter;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.expression.SortOrder;
@@ -306,15 +305,18 @@ public final class ApiBridge {
   }
 
   public static List<String> incompleteCollections(Database database) {
-    return database.catalogueIfReadable().map(Catalogue::incompleteNames).orElse(List.of());
+    return database
+        .collectionsIfReadable()
+        .map(all -> all.states().incompleteNames())
+        .orElse(List.of());
   }
 
   public static List<String> listedCollections(Database database) {
-    return database.catalogueIfReadable().map(Catalogue::names).orElse(List.of());
+    return database.collectionsIfReadable().map(all -> all.states().names()).orElse(List.of());
   }
 
   public static CompletionStage<Void> markArriving(Database database, String collection) {
-    return database.catalogueIfReadable().orElseThrow().markArriving(collection);
+    return database.collectionsIfReadable().orElseThrow().waits().markArriving(collection);
   }
 
   public static UnknownDatabaseException newUnknownDatabaseException() {

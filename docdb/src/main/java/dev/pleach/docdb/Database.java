@@ -10,6 +10,8 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.access.DirectAccess;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.catalog.Catalogue;
+import dev.pleach.docdb.internal.catalog.CollectionOpener;
+import dev.pleach.docdb.internal.catalog.DatabaseCollections;
 import dev.pleach.docdb.internal.catalog.DatabaseNames;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.DatabaseSyncState;
@@ -234,8 +236,8 @@ public final class Database implements JsonConvertible {
     Objects.requireNonNull(lease.getAndSet(Optional.empty())).ifPresent(one -> one.release().run());
   }
 
-  private Catalogue catalogue() {
-    return database().requireCatalogue();
+  private DatabaseCollections collections() {
+    return database().requireCollections();
   }
 
   /**
@@ -305,7 +307,7 @@ public final class Database implements JsonConvertible {
    * @throws NotAMemberException if this device cannot read the database
    */
   public ScopeMembership scope(String collection) {
-    return catalogue().secrets().membership(collection);
+    return collections().catalogue().secrets().membership(collection);
   }
 
   /**
@@ -315,11 +317,11 @@ public final class Database implements JsonConvertible {
   public Set<ScopeId> scopes() {
     Set<ScopeId> scopes = new TreeSet<>();
     database()
-        .catalogueIfReadable()
+        .collectionsIfReadable()
         .ifPresent(
-            readableCatalogue -> {
-              scopes.add(readableCatalogue.scope());
-              readableCatalogue.localNames().forEach(name -> scopes.add(scope(name).scopeId()));
+            all -> {
+              scopes.add(all.catalogue().scope());
+              all.states().localNames().forEach(name -> scopes.add(scope(name).scopeId()));
             });
     if (isPrivate()) {
       scopes.add(database().commonScope());
@@ -393,7 +395,7 @@ public final class Database implements JsonConvertible {
    */
   @InternalApi
   public boolean isRequested(String collection) {
-    return catalogue().isRequested(collection);
+    return collections().states().isRequested(collection);
   }
 
   /**
@@ -460,7 +462,7 @@ public final class Database implements JsonConvertible {
    * database. The method reads the entire catalogue.
    */
   public List<String> collectionNames() {
-    return database().catalogueIfReadable().map(Catalogue::names).orElse(List.of());
+    return database().collectionsIfReadable().map(all -> all.states().names()).orElse(List.of());
   }
 
   /**
@@ -468,11 +470,14 @@ public final class Database implements JsonConvertible {
    * finished.
    */
   public List<String> localCollections() {
-    return database().catalogueIfReadable().map(Catalogue::localNames).orElse(List.of());
+    return database()
+        .collectionsIfReadable()
+        .map(all -> all.states().localNames())
+        .orElse(List.of());
   }
 
-  Optional<Catalogue> catalogueIfReadable() {
-    return database().catalogueIfReadable();
+  Optional<DatabaseCollections> collectionsIfReadable() {
+    return database().collectionsIfReadable();
   }
 
   /**
@@ -491,7 +496,7 @@ public final class Database implements JsonConvertible {
    * @throws UnknownCollectionException if the name is not in {@link #collectionNames}
    */
   public CollectionState collectionState(String name) {
-    return catalogue().state(name);
+    return collections().states().state(name);
   }
 
   /**
@@ -549,7 +554,10 @@ public final class Database implements JsonConvertible {
    * collections joins it.
    */
   public List<String> collectionsOverLimit() {
-    return database().catalogueIfReadable().map(Catalogue::namesOverLimit).orElse(List.of());
+    return database()
+        .collectionsIfReadable()
+        .map(all -> all.selector().namesOverLimit())
+        .orElse(List.of());
   }
 
   /**
@@ -576,10 +584,10 @@ public final class Database implements JsonConvertible {
 
   /** Creates a collection without blocking. See {@link #createCollection}. */
   public CompletionStage<Collection> createCollectionAsync(String name) {
-    Catalogue catalogue = catalogue();
-    return catalogue
+    CollectionOpener opener = collections().opener();
+    return opener
         .create(CollectionName.require(name))
-        .thenApply(local -> newCollection(catalogue, local));
+        .thenApply(local -> newCollection(opener, local));
   }
 
   /**
@@ -609,11 +617,11 @@ public final class Database implements JsonConvertible {
 
   /** Opens an existing collection without blocking. See {@link #collection(String)}. */
   public CompletionStage<Collection> collectionAsync(String name) {
-    return open(catalogue(), name);
+    return open(collections().opener(), name);
   }
 
-  private CompletionStage<Collection> open(Catalogue catalogue, String name) {
-    return catalogue.open(name).thenApply(local -> newCollection(catalogue, local));
+  private CompletionStage<Collection> open(CollectionOpener opener, String name) {
+    return opener.open(name).thenApply(local -> newCollection(opener, local));
   }
 
   /**
@@ -624,9 +632,9 @@ public final class Database implements JsonConvertible {
     return new Subscriptions(replica, executor, databases, this::database, collection);
   }
 
-  private Collection newCollection(Catalogue catalogue, LocalCollection local) {
+  private Collection newCollection(CollectionOpener opener, LocalCollection local) {
     return new Collection(
-        local, local.access(), executor, name -> executor.await(() -> open(catalogue, name)));
+        local, local.access(), executor, name -> executor.await(() -> open(opener, name)));
   }
 
   /**
@@ -707,7 +715,7 @@ public final class Database implements JsonConvertible {
   public UndoManager undoManager(String... collections) {
     Set<String> names = new TreeSet<>();
     List.of(collections).forEach(name -> names.add(CollectionName.require(name)));
-    return new UndoManager(replica, executor, transactions, undoManagers, this::catalogue, names)
+    return new UndoManager(replica, executor, transactions, undoManagers, this::collections, names)
         .open();
   }
 
@@ -731,7 +739,8 @@ public final class Database implements JsonConvertible {
    */
   public RevertResult revert(List<Cid> commits) {
     transactions.requireNoTransaction();
-    return new WriteReverter(replica, executor, catalogue()).revert(commits);
+    DatabaseCollections all = collections();
+    return new WriteReverter(replica, executor, all.states(), all.opener()).revert(commits);
   }
 
   /**
@@ -764,7 +773,13 @@ public final class Database implements JsonConvertible {
    * thread.
    */
   public CompletionStage<Boolean> awaitInitialSyncAsync(String name, Duration timeout) {
-    return catalogue().awaitInitialSync(name, timeout);
+    DatabaseCollections all = collections();
+    return replica.withDeadline(
+        timeout,
+        deadline ->
+            all.opener()
+                .open(name)
+                .thenCompose(open -> all.waits().awaitInitialSync(name, deadline)));
   }
 
   /**
@@ -824,12 +839,15 @@ public final class Database implements JsonConvertible {
 
   private CompletionStage<Collection> openWhenListed(String name, CompletionStage<Void> deadline) {
     JoinedDatabase joined = database();
-    CompletableFuture<Catalogue> readable = joined.catalogue().thenApply(result -> result);
+    CompletableFuture<DatabaseCollections> readable =
+        joined.collections().thenApply(result -> result);
     deadline.thenRun(() -> readable.cancel(false));
     return readable
-        .thenCompose(list -> list.awaitListed(name, deadline).thenApply(listed -> list))
+        .thenCompose(
+            all -> all.waits().awaitListed(name, deadline).thenApply(listed -> all.opener()))
         .handle(
-            (list, timeout) -> timeout == null ? open(list, name) : failWithReason(joined, name))
+            (opener, timeout) ->
+                timeout == null ? open(opener, name) : failWithReason(joined, name))
         .thenCompose(stage -> stage);
   }
 
@@ -871,7 +889,8 @@ public final class Database implements JsonConvertible {
    *     if a replicator for the address already replicates all data
    */
   public void addReplicator(PeerAddress peer, List<String> collections) {
-    executor.awaitWrite(() -> catalogue().replicate(peer, collections, Optional.empty()));
+    executor.awaitWrite(
+        () -> collections().opener().replicate(peer, collections, Optional.empty()));
   }
 
   /**
@@ -880,7 +899,8 @@ public final class Database implements JsonConvertible {
    * calls without a direction leave the direction unchanged.
    */
   public void addReplicator(PeerAddress peer, List<String> collections, Direction direction) {
-    executor.awaitWrite(() -> catalogue().replicate(peer, collections, Optional.of(direction)));
+    executor.awaitWrite(
+        () -> collections().opener().replicate(peer, collections, Optional.of(direction)));
   }
 
   /**
@@ -934,7 +954,7 @@ public final class Database implements JsonConvertible {
    *     evicted or dropped. {@link UnsentChanges#DISCARD} is also accepted for a pending removal
    */
   public boolean evictCollection(String name, UnsentChanges unsent) {
-    return executor.awaitWrite(() -> catalogue().evict(name, unsent));
+    return executor.awaitWrite(() -> collections().remover().evict(name, unsent));
   }
 
   /**
@@ -955,7 +975,7 @@ public final class Database implements JsonConvertible {
    * @throws UnknownCollectionException if the collection is unknown on this device
    */
   public void dropCollectionEverywhere(String name) {
-    executor.awaitWrite(() -> catalogue().dropEverywhere(name));
+    executor.awaitWrite(() -> collections().remover().dropEverywhere(name));
   }
 
   /**
@@ -968,7 +988,7 @@ public final class Database implements JsonConvertible {
    *     already erased
    */
   public void eraseCollection(String name) {
-    executor.awaitWrite(() -> catalogue().erase(CollectionName.require(name)));
+    executor.awaitWrite(() -> collections().remover().erase(CollectionName.require(name)));
   }
 
   /**
@@ -995,11 +1015,11 @@ public final class Database implements JsonConvertible {
   }
 
   private Catalogue catalogueWith(String collection) {
-    Catalogue catalogue = catalogue();
-    if (!catalogue.exists(collection)) {
+    DatabaseCollections all = collections();
+    if (!all.states().exists(collection)) {
       throw ApiBridge.newUnknownCollectionException(collection);
     }
-    return catalogue;
+    return all.catalogue();
   }
 
   /**
@@ -1012,7 +1032,7 @@ public final class Database implements JsonConvertible {
    * @throws dev.pleach.replica.NotAllowedException if this device is no admin
    */
   public void recordWriteRule() {
-    executor.awaitWrite(() -> catalogue().rules().recordWriteRule());
+    executor.awaitWrite(() -> collections().catalogue().rules().recordWriteRule());
   }
 
   /**
@@ -1021,7 +1041,7 @@ public final class Database implements JsonConvertible {
    * does not purge.
    */
   public boolean matchesRecordedWriteRule() {
-    return executor.await(() -> catalogue().rules().matchesWriteRule());
+    return executor.await(() -> collections().catalogue().rules().matchesWriteRule());
   }
 
   /**
@@ -1033,7 +1053,7 @@ public final class Database implements JsonConvertible {
       ScopeId scope = scope(name).scopeId();
       DocumentIdMapper ids =
           new DocumentIdMapper(
-              catalogue().secrets().documentSecret(name), scope, replica.erasures());
+              collections().catalogue().secrets().documentSecret(name), scope, replica.erasures());
       problems.stream()
           .filter(problem -> problem.scope().equals(scope))
           .forEach(

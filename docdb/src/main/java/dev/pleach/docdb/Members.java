@@ -11,7 +11,7 @@ import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.member.MemberEntries;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
-import dev.pleach.docdb.internal.catalog.Catalogue;
+import dev.pleach.docdb.internal.catalog.DatabaseCollections;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.history.MemberNames;
@@ -148,11 +148,14 @@ public final class Members {
   private Map<ScopeId, String> collectionNamesByScope() {
     Map<ScopeId, String> known = new TreeMap<>();
     database
-        .catalogueIfReadable()
+        .collectionsIfReadable()
         .ifPresent(
             all ->
-                all.names()
-                    .forEach(name -> known.put(all.secrets().membership(name).scopeId(), name)));
+                all.states()
+                    .names()
+                    .forEach(
+                        name ->
+                            known.put(all.catalogue().secrets().membership(name).scopeId(), name)));
     return known;
   }
 
@@ -245,7 +248,7 @@ public final class Members {
   }
 
   private List<Value> ids(String collection, List<DocumentId> documents) {
-    DatabaseSecrets secrets = database.requireCatalogue().secrets();
+    DatabaseSecrets secrets = database.requireCollections().catalogue().secrets();
     DocumentIdMapper naming =
         new DocumentIdMapper(
             secrets.documentSecret(collection),
@@ -292,7 +295,7 @@ public final class Members {
   /** Returns the member log entries that give a restricted reader the names of its collections. */
   private List<byte[]> labelEntries(
       MemberEntries entries, MemberState state, Role role, List<String> collections) {
-    DatabaseSecrets secrets = database.requireCatalogue().secrets();
+    DatabaseSecrets secrets = database.requireCollections().catalogue().secrets();
     List<byte[]> labels = new ArrayList<>();
     for (String name : role == Role.READ ? collections : List.<String>of()) {
       labels.add(
@@ -411,14 +414,14 @@ public final class Members {
   }
 
   private Set<ScopeId> scopes(List<String> collections) {
-    Catalogue known = database.requireCatalogue();
+    DatabaseCollections known = database.requireCollections();
     return collections.stream()
         .map(
             name -> {
-              if (!known.isListed(name)) {
+              if (!known.states().isListed(name)) {
                 throw new UnknownCollectionException(name);
               }
-              return known.secrets().membership(name).scopeId();
+              return known.catalogue().secrets().membership(name).scopeId();
             })
         .collect(Collectors.toSet());
   }
@@ -507,11 +510,17 @@ public final class Members {
    * collections.
    */
   public List<String> unprotectedCollections() {
-    return database.catalogueIfReadable().map(Catalogue::incompleteNames).orElse(List.of());
+    return database
+        .collectionsIfReadable()
+        .map(all -> all.states().incompleteNames())
+        .orElse(List.of());
   }
 
   private Set<ScopeId> arrivingScopes() {
-    return database.catalogueIfReadable().map(Catalogue::arrivingScopes).orElse(Set.of());
+    return database
+        .collectionsIfReadable()
+        .map(all -> all.states().arrivingScopes())
+        .orElse(Set.of());
   }
 
   private void warnIfUnprotected() {

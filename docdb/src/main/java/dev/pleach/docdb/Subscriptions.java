@@ -1,7 +1,7 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.catalog.Catalogue;
+import dev.pleach.docdb.internal.catalog.DatabaseCollections;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
@@ -148,15 +148,19 @@ public final class Subscriptions {
    * is {@link CollectionState#HERE} is always complete.
    */
   public Coverage coverage() {
-    Catalogue catalogue =
-        database.get().catalogueIfReadable().filter(one -> one.exists(collection)).orElse(null);
-    if (catalogue == null) {
+    DatabaseCollections all =
+        database
+            .get()
+            .collectionsIfReadable()
+            .filter(one -> one.states().exists(collection))
+            .orElse(null);
+    if (all == null) {
       return Coverage.UNKNOWN_COLLECTION;
     }
-    if (!catalogue.isLocalCollection(collection)) {
+    if (!all.states().isLocalCollection(collection)) {
       return Coverage.OFFLINE;
     }
-    return switch (catalogue.state(collection)) {
+    return switch (all.states().state(collection)) {
       case HERE -> Coverage.COMPLETE;
       case ARRIVING -> Coverage.SYNCING;
       case ELSEWHERE -> Coverage.OFFLINE;
@@ -165,7 +169,7 @@ public final class Subscriptions {
               () ->
                   replica
                       .partialSync()
-                      .coverage(catalogue.secrets().membership(collection).scopeId()));
+                      .coverage(all.catalogue().secrets().membership(collection).scopeId()));
     };
   }
 
@@ -272,14 +276,14 @@ public final class Subscriptions {
       CompletionStage<Void> deadline,
       Request request,
       Function<LocalCollection, List<Document>> read) {
-    Catalogue catalogue = database.get().requireCatalogue();
-    if (!catalogue.isLocalCollection(collection)) {
+    DatabaseCollections all = database.get().requireCollections();
+    if (!all.states().isLocalCollection(collection)) {
       change(record -> record.withPartial(true));
     }
-    LocalCollection local = executor.await(() -> catalogue.open(collection));
-    if (catalogue.state(collection) != CollectionState.PARTIAL) {
+    LocalCollection local = executor.await(() -> all.opener().open(collection));
+    if (all.states().state(collection) != CollectionState.PARTIAL) {
       return waiter
-          .waitFor(catalogue.whenArrived(collection).applyToEither(deadline, any -> true))
+          .waitFor(all.waits().whenArrived(collection).applyToEither(deadline, any -> true))
           .thenApply(arrived -> coverage())
           .thenApply(coverage -> new RemoteResult(read.apply(local), coverage));
     }
@@ -298,18 +302,15 @@ public final class Subscriptions {
   /** A device that has just joined does not know the collections of the database yet. */
   private CompletionStage<Boolean> whenExisting(CompletionStage<Void> deadline) {
     JoinedDatabase joined = database.get();
-    if (joined
-        .catalogueIfReadable()
-        .filter(catalogue -> catalogue.exists(collection))
-        .isPresent()) {
+    if (joined.collectionsIfReadable().filter(all -> all.states().exists(collection)).isPresent()) {
       return CompletableFuture.completedFuture(true);
     }
     CompletableFuture<Boolean> exists = new CompletableFuture<>();
     deadline.thenRun(() -> exists.complete(false));
     var unused =
         joined
-            .catalogue()
-            .thenAccept(catalogue -> catalogue.completeWhenExisting(collection, exists));
+            .collections()
+            .thenAccept(all -> all.waits().completeWhenExisting(collection, exists));
     return exists;
   }
 

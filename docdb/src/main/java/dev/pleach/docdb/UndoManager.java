@@ -5,7 +5,7 @@ import dev.pleach.crdt.Reversible;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.internal.access.TransactionRunner;
-import dev.pleach.docdb.internal.catalog.Catalogue;
+import dev.pleach.docdb.internal.catalog.DatabaseCollections;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.revert.ReopenedCollections;
 import dev.pleach.docdb.internal.revert.StepReverter;
@@ -77,14 +77,14 @@ public final class UndoManager implements AutoCloseable {
       EngineInvoker executor,
       TransactionRunner transactions,
       UndoManagers undoManagers,
-      Supplier<Catalogue> catalogue,
+      Supplier<DatabaseCollections> database,
       Set<String> collections) {
     this.replica = replica;
     this.executor = executor;
     this.transactions = transactions;
     this.undoManagers = undoManagers;
-    this.reopened = new ReopenedCollections(executor, catalogue);
-    this.catalogue = catalogue.get().scope();
+    this.reopened = new ReopenedCollections(executor, database);
+    this.catalogue = database.get().catalogue().scope();
     this.collections = collections;
   }
 

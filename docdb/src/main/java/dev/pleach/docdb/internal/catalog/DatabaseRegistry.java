@@ -185,8 +185,8 @@ public final class DatabaseRegistry {
         .thenCompose(
             joined ->
                 joined
-                    .catalogueIfReadable()
-                    .map(catalogue -> catalogue.openEvaluator(scope.scopeId(), lease.release()))
+                    .collectionsIfReadable()
+                    .map(all -> all.opener().openEvaluator(scope.scopeId(), lease.release()))
                     .orElse(none))
         .whenComplete(
             (opened, failure) -> {
@@ -303,7 +303,7 @@ public final class DatabaseRegistry {
                         replica,
                         executor,
                         entry.resources,
-                        secrets -> openCatalogue(entry, secrets)))
+                        secrets -> openCollections(entry, secrets)))
             .thenCompose(stage -> stage)
             .whenComplete(
                 (joined, failure) -> {
@@ -321,20 +321,19 @@ public final class DatabaseRegistry {
     return entry;
   }
 
-  private CompletionStage<Catalogue> openCatalogue(
+  private CompletionStage<DatabaseCollections> openCollections(
       LoadedDatabase database, DatabaseSecrets secrets) {
     SyncSelection selection =
         new SyncSelection(replica, options.store().states(), database.id, options.keeps());
-    return new Catalogue(
-            replica,
-            executor,
-            database.resources,
-            factory,
-            prefetcher,
-            secrets,
-            selection,
-            options.collectionsMax())
-        .open();
+    return DatabaseCollections.open(
+        replica,
+        executor,
+        database.resources,
+        factory,
+        prefetcher,
+        secrets,
+        selection,
+        options.collectionsMax());
   }
 
   /**

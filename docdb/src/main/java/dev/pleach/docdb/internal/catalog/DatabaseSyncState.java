@@ -51,11 +51,14 @@ public final class DatabaseSyncState {
   private Map<ScopeId, String> collections() {
     Map<ScopeId, String> names = new HashMap<>();
     database
-        .catalogueIfReadable()
+        .collectionsIfReadable()
         .ifPresent(
-            list ->
-                list.localNames()
-                    .forEach(name -> names.put(list.secrets().membership(name).scopeId(), name)));
+            all ->
+                all.states()
+                    .localNames()
+                    .forEach(
+                        name ->
+                            names.put(all.catalogue().secrets().membership(name).scopeId(), name)));
     return names;
   }
 
@@ -67,8 +70,8 @@ public final class DatabaseSyncState {
             (leaving, left) ->
                 Stream.concat(
                         leaving.stream(),
-                        database.catalogueIfReadable().stream()
-                            .flatMap(list -> list.ownScopesAmong(left)))
+                        database.collectionsIfReadable().stream()
+                            .flatMap(all -> all.catalogue().ownScopesAmong(left)))
                     .toList())
         .thenCompose(
             leaving -> {
@@ -87,7 +90,7 @@ public final class DatabaseSyncState {
     Map<ScopeId, Long> unsent = summary.unsentDocuments();
     Set<ScopeId> metadata = database.metadataScopes();
     // A relay reads no catalogue, and learns the scopes from the member log.
-    boolean knowsCollections = database.catalogueIfReadable().isPresent() || unsent.size() > 1;
+    boolean knowsCollections = database.collectionsIfReadable().isPresent() || unsent.size() > 1;
     long missing = prefetcher.map(one -> one.countMissing(names::containsKey)).orElse(0L);
     List<String> incomplete =
         names.entrySet().stream()

@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins, opens and leaves the scopes of a database's local collections, as the {@link Catalogue}
- * decides. Operations on the same name run in the order of the calls, so recreating a collection
- * waits until the previous collection is removed. Must be used only on the engine thread, unless a
- * method states otherwise.
+ * Joins, opens and leaves the scopes of a database's local collections, as the {@link
+ * CollectionSelector} decides. Operations on the same name run in the order of the calls, so
+ * recreating a collection waits until the previous collection is removed. Must be used only on the
+ * engine thread, unless a method states otherwise.
  */
 final class JoinedCollections {
   private static final Logger LOG = LoggerFactory.getLogger(JoinedCollections.class);

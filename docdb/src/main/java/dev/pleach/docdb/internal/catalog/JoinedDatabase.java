@@ -36,12 +36,12 @@ public final class JoinedDatabase {
   private final Optional<MembersHandle> members;
   private final Replica replica;
   private final EngineInvoker executor;
-  private final CompletableFuture<Catalogue> catalogue = new CompletableFuture<>();
+  private final CompletableFuture<DatabaseCollections> collections = new CompletableFuture<>();
 
   private final List<MembersBroadcaster> broadcasters = new ArrayList<>();
 
   /** The latest attempt to open the catalogue. Only the engine thread starts an attempt. */
-  private volatile @Nullable CompletableFuture<Catalogue> opening;
+  private volatile @Nullable CompletableFuture<DatabaseCollections> opening;
 
   private volatile boolean mayOpen = true;
   private volatile boolean hasTopics;
@@ -63,7 +63,7 @@ public final class JoinedDatabase {
       Replica replica,
       EngineInvoker executor,
       OpenResources resources,
-      Function<DatabaseSecrets, CompletionStage<Catalogue>> opener) {
+      Function<DatabaseSecrets, CompletionStage<DatabaseCollections>> opener) {
     return id.isPrivate()
         ? replica
             .members(id)
@@ -80,7 +80,7 @@ public final class JoinedDatabase {
   private static CompletionStage<JoinedDatabase> loadPrivate(
       JoinedDatabase joined,
       OpenResources resources,
-      Function<DatabaseSecrets, CompletionStage<Catalogue>> opener) {
+      Function<DatabaseSecrets, CompletionStage<DatabaseCollections>> opener) {
     MembersHandle members = joined.members.orElseThrow();
     return resources
         .addSubscription(
@@ -96,7 +96,8 @@ public final class JoinedDatabase {
   }
 
   private void openLater(
-      OpenResources resources, Function<DatabaseSecrets, CompletionStage<Catalogue>> opener) {
+      OpenResources resources,
+      Function<DatabaseSecrets, CompletionStage<DatabaseCollections>> opener) {
     MembersHandle handle = members.orElseThrow();
     CompletionStage<Void> opened =
         handle
@@ -104,11 +105,11 @@ public final class JoinedDatabase {
             .thenCompose(access -> openIfReadable(opener, access))
             .thenAccept(
                 joined ->
-                    catalogueIfReadable()
+                    collectionsIfReadable()
                         .ifPresent(
                             loaded -> {
-                              loaded.refreshReadAccess(handle);
-                              loaded.compareWriteRule();
+                              loaded.selector().refreshReadAccess(handle);
+                              loaded.selector().compareWriteRule();
                             }));
     resources.retryOnStoreFailure(
         commonScope(), replica.syncStates().trackJoin(opened), () -> openLater(resources, opener));
@@ -120,16 +121,16 @@ public final class JoinedDatabase {
   }
 
   /** Returns the attempt to open the catalogue that is running or has succeeded. */
-  private Optional<CompletionStage<Catalogue>> activeAttempt() {
-    CompletableFuture<Catalogue> attempt = opening;
+  private Optional<CompletionStage<DatabaseCollections>> activeAttempt() {
+    CompletableFuture<DatabaseCollections> attempt = opening;
     return attempt == null || attempt.isCompletedExceptionally()
         ? Optional.empty()
         : Optional.of(attempt);
   }
 
   private CompletionStage<JoinedDatabase> openIfReadable(
-      Function<DatabaseSecrets, CompletionStage<Catalogue>> opener, ReadAccess access) {
-    Optional<CompletionStage<Catalogue>> attempt = activeAttempt();
+      Function<DatabaseSecrets, CompletionStage<DatabaseCollections>> opener, ReadAccess access) {
+    Optional<CompletionStage<DatabaseCollections>> attempt = activeAttempt();
     if (attempt.isPresent()) {
       return attempt.get().thenApply(loaded -> this);
     }
@@ -139,13 +140,13 @@ public final class JoinedDatabase {
   }
 
   private CompletionStage<JoinedDatabase> open(
-      Function<DatabaseSecrets, CompletionStage<Catalogue>> opener, ReadAccess access) {
-    CompletableFuture<Catalogue> attempt =
+      Function<DatabaseSecrets, CompletionStage<DatabaseCollections>> opener, ReadAccess access) {
+    CompletableFuture<DatabaseCollections> attempt =
         opener
             .apply(new DatabaseSecrets(id, access))
             .thenApply(
                 loaded -> {
-                  catalogue.complete(loaded);
+                  collections.complete(loaded);
                   return loaded;
                 })
             .toCompletableFuture();
@@ -174,7 +175,10 @@ public final class JoinedDatabase {
         .call(
             () ->
                 activeAttempt()
-                    .map(attempt -> attempt.thenCompose(loaded -> loaded.setSyncPatterns(patterns)))
+                    .map(
+                        attempt ->
+                            attempt.thenCompose(
+                                loaded -> loaded.selector().setSyncPatterns(patterns)))
                     .orElseGet(() -> replica.putState(MetadataRecords.syncPatterns(id, patterns))))
         .thenCompose(stage -> stage);
   }
@@ -182,7 +186,7 @@ public final class JoinedDatabase {
   /** Applies a record that was just stored. Must be called on the engine thread. */
   CompletionStage<Void> applySubscriptions(SubscriptionRecord record) {
     return activeAttempt()
-        .map(attempt -> attempt.thenCompose(loaded -> loaded.applySubscriptions(record)))
+        .map(attempt -> attempt.thenCompose(loaded -> loaded.selector().applySubscriptions(record)))
         .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 
@@ -190,13 +194,13 @@ public final class JoinedDatabase {
   boolean isIdle() {
     return !hasTopics
         && (activeAttempt().isEmpty()
-            || catalogueIfReadable().filter(Catalogue::isIdle).isPresent());
+            || collectionsIfReadable().filter(loaded -> loaded.selector().isIdle()).isPresent());
   }
 
   /** Stops observing the database. Must be called on the engine thread. */
   void unload() {
     preventOpening();
-    catalogueIfReadable().ifPresent(Catalogue::unload);
+    collectionsIfReadable().ifPresent(loaded -> loaded.selector().unload());
   }
 
   public DatabaseId id() {
@@ -208,22 +212,22 @@ public final class JoinedDatabase {
     return members;
   }
 
-  /** Returns a future that completes with the catalogue when this device has read access. */
-  public CompletableFuture<Catalogue> catalogue() {
-    return catalogue;
+  /** Returns a future that completes with the collections when this device has read access. */
+  public CompletableFuture<DatabaseCollections> collections() {
+    return collections;
   }
 
   /** Returns the scope that every peer of the database has joined. */
   public ScopeId commonScope() {
     return members.isPresent()
         ? ScopeMembership.memberLog(id).scopeId()
-        : requireCatalogue().scope();
+        : requireCollections().catalogue().scope();
   }
 
   /** Returns the scopes of the member log and of the readable catalogue. */
   public Set<ScopeId> metadataScopes() {
     Set<ScopeId> scopes = new TreeSet<>(Set.of(commonScope()));
-    catalogueIfReadable().ifPresent(list -> scopes.add(list.scope()));
+    collectionsIfReadable().ifPresent(loaded -> scopes.add(loaded.catalogue().scope()));
     return scopes;
   }
 
@@ -235,24 +239,24 @@ public final class JoinedDatabase {
         .scopeId();
   }
 
-  /** Returns the catalogue, or empty if this device cannot read the database. */
-  public Optional<Catalogue> catalogueIfReadable() {
-    return Optional.ofNullable(catalogue.getNow(null));
+  /** Returns the collections, or empty if this device cannot read the database. */
+  public Optional<DatabaseCollections> collectionsIfReadable() {
+    return Optional.ofNullable(collections.getNow(null));
   }
 
   /**
-   * Returns the catalogue.
+   * Returns the collections.
    *
    * @throws NotAMemberException if this device cannot read the database
    * @throws dev.pleach.port.StoreException if the latest attempt to open the catalogue has failed
    *     in the store
    */
-  public Catalogue requireCatalogue() {
-    CompletableFuture<Catalogue> attempt = opening;
+  public DatabaseCollections requireCollections() {
+    CompletableFuture<DatabaseCollections> attempt = opening;
     if (attempt != null && attempt.isCompletedExceptionally()) {
       return executor.await(() -> attempt);
     }
-    return catalogueIfReadable()
+    return collectionsIfReadable()
         .orElseThrow(
             () ->
                 ApiBridge.newNotAMemberException(

@@ -66,6 +66,11 @@ public final class EngineInvoker {
         : workers.evaluate(search);
   }
 
+  /** Starts asynchronous work on the engine thread, and completes with the result of the work. */
+  public <T> CompletionStage<T> compose(Supplier<CompletionStage<T>> work) {
+    return call(work).thenCompose(stage -> stage);
+  }
+
   /** Runs a task on the engine thread. If the task throws, the result fails with that exception. */
   public <T> CompletionStage<T> call(Supplier<T> task) {
     CompletableFuture<T> result = new CompletableFuture<>();

@@ -150,7 +150,7 @@ public final class DatabaseDeleter {
               Set<ScopeId> ids = new TreeSet<>();
               scopes.forEach(scope -> ids.add(scope.scopeId()));
               // A member keeps the member log, which may be the only record of its rights and keys.
-              if (database.catalogueIfReadable().isEmpty()) {
+              if (database.collectionsIfReadable().isEmpty()) {
                 ids.add(database.commonScope());
               }
               return writeRecords(id, ids, unsent)

@@ -81,8 +81,8 @@ public final class DatabaseLeaver {
   private CompletionStage<Void> leaveScopes(JoinedDatabase joined, UnsentChanges unsent) {
     CompletionStage<Void> left =
         joined
-            .catalogueIfReadable()
-            .map(catalogue -> catalogue.leave(unsent))
+            .collectionsIfReadable()
+            .map(all -> all.remover().leave(unsent))
             .orElseGet(() -> CompletableFuture.completedFuture(null));
     return joined.members().isEmpty()
         ? left

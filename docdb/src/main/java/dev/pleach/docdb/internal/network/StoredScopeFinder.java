@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.network;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.internal.catalog.Catalogue;
+import dev.pleach.docdb.internal.catalog.CollectionStates;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.store.CollectionName;
@@ -37,8 +38,8 @@ final class StoredScopeFinder {
     Consumer<ScopeMembership> add = scope -> candidates.put(scope.scopeId(), scope);
     List<ScopeMembership> found = new ArrayList<>();
     return SequentialRunner.run(
-            database.catalogueIfReadable().stream().toList(),
-            catalogue -> visitCatalogue(catalogue, add))
+            database.collectionsIfReadable().stream().toList(),
+            all -> visitCatalogue(all.catalogue(), all.states(), add))
         .thenCompose(
             done ->
                 SequentialRunner.run(
@@ -62,10 +63,10 @@ final class StoredScopeFinder {
   }
 
   private CompletionStage<Void> visitCatalogue(
-      Catalogue catalogue, Consumer<ScopeMembership> visitor) {
+      Catalogue catalogue, CollectionStates states, Consumer<ScopeMembership> visitor) {
     DatabaseSecrets secrets = catalogue.secrets();
     visitor.accept(secrets.membership(""));
-    catalogue.localNames().forEach(name -> visitor.accept(secrets.membership(name)));
+    states.localNames().forEach(name -> visitor.accept(secrets.membership(name)));
     if (!secrets.known().hasAll()) {
       return CompletableFuture.completedFuture(null);
     }

@@ -2,7 +2,8 @@ package dev.pleach.docdb.internal.revert;
 
 import dev.pleach.docdb.NotAMemberException;
 import dev.pleach.docdb.UnknownDatabaseException;
-import dev.pleach.docdb.internal.catalog.Catalogue;
+import dev.pleach.docdb.internal.catalog.CollectionOpener;
+import dev.pleach.docdb.internal.catalog.DatabaseCollections;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.store.CollectionScope;
@@ -13,9 +14,10 @@ import java.util.function.Supplier;
  * Finds the current collection of an undo step whose collection was closed after the write, for
  * example by an eviction. Thread-safe.
  *
- * @param catalogue returns the catalogue, and loads the database if necessary
+ * @param collections returns the collections of the database, and loads the database if necessary
  */
-public record ReopenedCollections(EngineInvoker executor, Supplier<Catalogue> catalogue) {
+public record ReopenedCollections(
+    EngineInvoker executor, Supplier<DatabaseCollections> collections) {
 
   /**
    * Returns true if a collection is on this device. An erased collection is never on this device
@@ -23,7 +25,7 @@ public record ReopenedCollections(EngineInvoker executor, Supplier<Catalogue> ca
    */
   public boolean isLocal(CollectionScope scope) {
     try {
-      return !scope.isClosed() || catalogue.get().localNameOf(scope.id()).isPresent();
+      return !scope.isClosed() || collections.get().states().localNameOf(scope.id()).isPresent();
     } catch (UnknownDatabaseException | NotAMemberException e) {
       return false;
     }
@@ -37,7 +39,7 @@ public record ReopenedCollections(EngineInvoker executor, Supplier<Catalogue> ca
     if (!part.scope().isClosed()) {
       return part;
     }
-    Catalogue current = catalogue.get();
+    CollectionOpener current = collections.get().opener();
     LocalCollection collection = executor.await(() -> current.open(part.scope().name()));
     return new UndoStep.Part(
         collection.scope(), collection.schema(), part.originalName(), part.name(), part.change());

@@ -16,7 +16,8 @@ import dev.pleach.dag.block.Frontier;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.RevertResult;
 import dev.pleach.docdb.internal.access.CommitLimit;
-import dev.pleach.docdb.internal.catalog.Catalogue;
+import dev.pleach.docdb.internal.catalog.CollectionOpener;
+import dev.pleach.docdb.internal.catalog.CollectionStates;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.history.DocumentHistory;
@@ -39,14 +40,17 @@ import java.util.stream.Collectors;
 public final class WriteReverter {
   private final Replica replica;
   private final EngineInvoker executor;
-  private final Catalogue catalogue;
+  private final CollectionStates states;
+  private final CollectionOpener opener;
   private final Map<ScopeId, LocalCollection> collections = new HashMap<>();
   private final Set<DocumentId> transactionDocuments = new HashSet<>();
 
-  public WriteReverter(Replica replica, EngineInvoker executor, Catalogue catalogue) {
+  public WriteReverter(
+      Replica replica, EngineInvoker executor, CollectionStates states, CollectionOpener opener) {
     this.replica = replica;
     this.executor = executor;
-    this.catalogue = catalogue;
+    this.states = states;
+    this.opener = opener;
   }
 
   /** Implements {@link dev.pleach.docdb.Database#revert(List)}. */
@@ -77,8 +81,8 @@ public final class WriteReverter {
   }
 
   private LocalCollection open(ScopeId scope) {
-    String name = catalogue.localNameOf(scope).orElseThrow(WriteReverter::unknownCommit);
-    return executor.await(() -> catalogue.open(name));
+    String name = states.localNameOf(scope).orElseThrow(WriteReverter::unknownCommit);
+    return executor.await(() -> opener.open(name));
   }
 
   private UndoStep.Part partOf(DocumentName name, Set<Cid> commits) {

@@ -1,0 +1,149 @@
+package dev.pleach.docdb.internal.catalog;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.docdb.internal.catalog.JoinedCollections.Origin;
+import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.executor.SequentialRunner;
+import dev.pleach.docdb.internal.store.DatabaseSecrets;
+import dev.pleach.docdb.internal.store.KnownSecrets;
+import dev.pleach.docdb.internal.subscription.CollectionEvaluator;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.replica.Direction;
+import dev.pleach.replica.FilterEvaluator;
+import dev.pleach.replica.Replica;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Creates and opens the collections of a database, for the application and for peers. Thread-safe.
+ */
+public final class CollectionOpener {
+  private final Replica replica;
+  private final EngineInvoker executor;
+  private final Catalogue catalogue;
+  private final JoinedCollections joined;
+  private final CollectionStates states;
+  private final CollectionSelector selector;
+  private final DatabaseSecrets secrets;
+
+  CollectionOpener(
+      Replica replica,
+      EngineInvoker executor,
+      Catalogue catalogue,
+      JoinedCollections joined,
+      CollectionStates states,
+      CollectionSelector selector) {
+    this.replica = replica;
+    this.executor = executor;
+    this.catalogue = catalogue;
+    this.joined = joined;
+    this.states = states;
+    this.selector = selector;
+    secrets = catalogue.secrets();
+  }
+
+  /** Opens a collection, and makes the collection local if necessary. */
+  public CompletionStage<LocalCollection> open(String name) {
+    return joined.opened(name).orElseGet(() -> executor.compose(() -> requestCollection(name)));
+  }
+
+  private CompletionStage<LocalCollection> requestCollection(String name) {
+    states.requireListed(name);
+    return states.isLocalCollection(name)
+        ? joined.open(name)
+        : selector
+            .joinWithinLimit(name, Origin.REMOTE)
+            .thenCompose(local -> requestCollection(name));
+  }
+
+  public CompletionStage<LocalCollection> create(String name) {
+    return executor
+        .compose(() -> states.isLocalCollection(name) ? addToList(name) : createNew(name))
+        .thenCompose(listed -> open(name));
+  }
+
+  /**
+   * Joins a collection and then lists it. Joining comes first, so that a call that exceeds the
+   * collection limit writes nothing to the catalogue.
+   */
+  private CompletionStage<Void> createNew(String name) {
+    if (!secrets.known().has(name)) {
+      throw KnownSecrets.limitedReaderException();
+    }
+    return selector
+        .joinWithinLimit(name, originOf(name))
+        .thenCompose(local -> addToList(name))
+        .thenRun(() -> selector.decideIfTentative(name))
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                replica.scheduler().run(() -> selector.leaveUnlessListed(name));
+              }
+            });
+  }
+
+  private Origin originOf(String name) {
+    if (catalogue.contains(name)) {
+      return Origin.REMOTE;
+    }
+    boolean isNew =
+        joined.isDelivered(Catalogue.LISTING)
+            && replica.historyOnLane(catalogue.entryId(name)).isEmpty();
+    return isNew ? Origin.CREATED : Origin.TENTATIVE;
+  }
+
+  private CompletionStage<Void> addToList(String name) {
+    return catalogue.add(name, () -> joined.isDelivered(Catalogue.LISTING));
+  }
+
+  /** Opens an evaluator if a scope belongs to a local collection. */
+  CompletionStage<Optional<FilterEvaluator>> openEvaluator(ScopeId scope, Runnable onClose) {
+    return executor.compose(
+        () ->
+            states
+                .localNameOf(scope)
+                .map(
+                    name ->
+                        joined
+                            .open(name)
+                            .thenApply(
+                                open ->
+                                    Optional.<FilterEvaluator>of(
+                                        new CollectionEvaluator(
+                                            open.scope(),
+                                            open.indexes(),
+                                            replica,
+                                            executor,
+                                            () -> !states.isIncomplete(name),
+                                            onClose))))
+                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
+  }
+
+  /**
+   * Adds a replicator for the given collections. The catalogue is replicated too, because otherwise
+   * the peer would not learn that the collections exist.
+   */
+  public CompletionStage<Void> replicate(
+      PeerAddress peer, List<String> names, Optional<Direction> direction) {
+    Set<ScopeId> scopes = new HashSet<>();
+    for (String name : names) {
+      states.requireListed(name);
+      scopes.add(secrets.membership(name).scopeId());
+    }
+    if (!scopes.isEmpty()) {
+      scopes.add(catalogue.scope());
+    }
+    return SequentialRunner.run(
+            names.stream().filter(name -> !states.isLocalCollection(name)).toList(),
+            name -> open(name).thenAccept(open -> {}))
+        .thenCompose(
+            local ->
+                direction.isPresent()
+                    ? replica.addReplicator(peer, scopes, direction.get())
+                    : replica.addReplicator(peer, scopes));
+  }
+}
