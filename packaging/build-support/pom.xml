@@ -14,7 +14,7 @@
   <!-- Every module with tests depends on this module, so the tests of this module are in verification. -->
   <artifactId>pleach-build-support</artifactId>
   <name>Pleach build support</name>
-  <description>Settings for the tests of all modules, and the checks that CI runs on the build's output.</description>
+  <description>Settings and tools for the tests of all modules, and the checks that CI runs on the build's output.</description>
 
   <properties>
     <!-- Not published. The module is installed, so that the tests of a single module can run. -->
@@ -35,6 +35,22 @@
     <dependency>
       <groupId>net.jqwik</groupId>
       <artifactId>jqwik-api</artifactId>
+    </dependency>
+    <!-- The modules whose tests control Chromium have these libraries. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>provided</scope>
     </dependency>
   </dependencies>
 </project>

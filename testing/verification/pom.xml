@@ -177,4 +177,45 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Some tests open pages that are peers, so the npm package is built first. -->
+      <id>interop</id>
+      <dependencies>
+        <dependency>
+          <groupId>dev.pleach</groupId>
+          <artifactId>pleach-browser</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- The same dependency as in the profile "interop". -->
+      <id>all</id>
+      <dependencies>
+        <dependency>
+          <groupId>dev.pleach</groupId>
+          <artifactId>pleach-browser</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -14,9 +14,9 @@ final class Sleeps {
       Set.of(
           // These two methods measure the processor time that is used in a fixed interval.
           "dev.pleach.node.internal.cli.SignallingRoomTest#assertIdle",
-          "dev.pleach.node.browser.PageFigures#awaitIdle",
+          "dev.pleach.verification.browser.PageFigures#awaitIdle",
           // This method suspends a browser for a fixed time, and measures the recovery.
-          "dev.pleach.node.browser.PageFigures#wakingUp");
+          "dev.pleach.verification.browser.PageFigures#wakingUp");
 
   private static final Pattern SLEEPING_METHOD =
       Pattern.compile(

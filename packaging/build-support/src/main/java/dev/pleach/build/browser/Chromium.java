@@ -1,4 +1,4 @@
-package dev.pleach.node.browser;
+package dev.pleach.build.browser;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs a headless Chromium for one test. The test is skipped if Chromium is not installed. */
-final class Chromium implements AutoCloseable {
+public final class Chromium implements AutoCloseable {
   private final Process process;
   private final int port;
 
@@ -22,7 +22,7 @@ final class Chromium implements AutoCloseable {
     this.port = port;
   }
 
-  static Chromium start(Path folder) throws IOException {
+  public static Chromium start(Path folder) throws IOException {
     Optional<String> program =
         Stream.of("/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome")
             .filter(path -> Files.isExecutable(Path.of(path)))
@@ -33,7 +33,7 @@ final class Chromium implements AutoCloseable {
     Files.deleteIfExists(port); // left over from a killed browser
     Process process =
         new ProcessBuilder(
-                program.get(),
+                program.orElseThrow(),
                 "--headless=new",
                 "--no-sandbox",
                 "--disable-gpu",
@@ -51,19 +51,12 @@ final class Chromium implements AutoCloseable {
   }
 
   /** Opens a page in a new tab. */
-  BrowserTab open(String page) throws IOException, InterruptedException {
+  public BrowserTab open(String page) throws IOException, InterruptedException {
     return BrowserTab.open(port, page);
   }
 
-  /** Opens the empty page of a site in a new tab, and waits until the page has loaded. */
-  BrowserTab open(TestSite site) throws Exception {
-    BrowserTab tab = open(site.origin());
-    tab.awaitValue("location.origin + document.readyState", site.origin() + "complete");
-    return tab;
-  }
-
   /** Returns the processor time that the browser's live processes have used. */
-  long cpuMillis() {
+  public long cpuMillis() {
     return processes()
         .mapToLong(one -> one.info().totalCpuDuration().orElse(Duration.ZERO).toMillis())
         .sum();
@@ -73,7 +66,7 @@ final class Chromium implements AutoCloseable {
    * Sends a signal to all processes of the browser. {@code STOP} and {@code CONT} simulate a system
    * sleep.
    */
-  void signal(String name) throws IOException, InterruptedException {
+  public void signal(String name) throws IOException, InterruptedException {
     String ids = processes().map(one -> " " + one.pid()).collect(Collectors.joining());
     new ProcessBuilder("sh", "-c", "kill -" + name + ids).start().waitFor();
   }
@@ -83,7 +76,7 @@ final class Chromium implements AutoCloseable {
   }
 
   /** Kills the browser abruptly, as a phone kills a page when the phone needs memory. */
-  void kill() throws InterruptedException {
+  public void kill() throws InterruptedException {
     process.descendants().forEach(ProcessHandle::destroyForcibly);
     process.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
   }

@@ -1,9 +1,11 @@
-package dev.pleach.node.browser;
+package dev.pleach.verification.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.pleach.build.browser.BrowserTab;
+import dev.pleach.build.browser.Chromium;
 import dev.pleach.node.internal.demo.PageDemo;
 import dev.pleach.node.internal.text.Json;
 import java.net.InetAddress;

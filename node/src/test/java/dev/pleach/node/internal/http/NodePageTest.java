@@ -1,4 +1,4 @@
-package dev.pleach.node.browser;
+package dev.pleach.node.internal.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,7 +8,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.adapter.webrtc.WebRtcTransports;
-import dev.pleach.node.internal.http.AdminClient;
+import dev.pleach.build.browser.BrowserTab;
+import dev.pleach.build.browser.Chromium;
 import dev.pleach.node.internal.process.NodeProcess;
 import dev.pleach.node.internal.text.HostPort;
 import dev.pleach.node.internal.text.Json;

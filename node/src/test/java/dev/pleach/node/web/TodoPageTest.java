@@ -1,9 +1,11 @@
-package dev.pleach.node.browser;
+package dev.pleach.node.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pleach.adapter.webrtc.WebRtcTransports;
+import dev.pleach.build.browser.BrowserTab;
+import dev.pleach.build.browser.Chromium;
 import dev.pleach.node.internal.demo.WebDemo;
 import dev.pleach.node.internal.text.Json;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import { buildSync } from 'esbuild'
 const { outputFiles } = buildSync({
   absWorkingDir: import.meta.dirname,
   entryPoints: ['index.js'],
-  alias: { pleach: '../../../../../browser/target/npm' },
+  alias: { pleach: '../../../../target/npm' },
   nodePaths: ['../node_modules'],
   bundle: true,
   minifyWhitespace: true,

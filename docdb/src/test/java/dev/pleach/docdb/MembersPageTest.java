@@ -1,4 +1,4 @@
-package dev.pleach.node.browser;
+package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,15 +6,6 @@ import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.member.Role;
-import dev.pleach.docdb.Collection;
-import dev.pleach.docdb.Database;
-import dev.pleach.docdb.Document;
-import dev.pleach.docdb.Filter;
-import dev.pleach.docdb.Invite;
-import dev.pleach.docdb.InviteTerms;
-import dev.pleach.docdb.Pleach;
-import dev.pleach.docdb.PleachOptions;
-import dev.pleach.docdb.WatchStart;
 import dev.pleach.port.KeyStore;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

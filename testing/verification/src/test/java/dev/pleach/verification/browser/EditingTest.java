@@ -1,10 +1,12 @@
-package dev.pleach.node.browser;
+package dev.pleach.verification.browser;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import dev.pleach.build.browser.BrowserTab;
+import dev.pleach.build.browser.Chromium;
 import dev.pleach.node.internal.text.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests the editor bindings and the React hooks in Chromium, with two peers that sync through a
- * node. Most tests are scripts in {@code src/test/js/editing}. The system property {@code
+ * node. Most tests are scripts in {@code browser/src/test/js/editing}. The system property {@code
  * pleach.editing.seeds} sets the number of runs of each randomized script.
  */
 @Tag("interop")
@@ -31,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EditingTest {
   private static final Path ROOT = Path.of(System.getProperty("pleach.root", ".."));
   private static final Path NODE = ROOT.resolve("target/interop/bin/node");
-  private static final Path FIXTURE = ROOT.resolve("node/src/test/js");
+  private static final Path FIXTURE = ROOT.resolve("browser/src/test/js");
   private static final int SEEDS = Integer.getInteger("pleach.editing.seeds", 1);
   private static final int CONTROL = 2;
   private static final int SHIFT = 8;
@@ -45,7 +47,7 @@ class EditingTest {
         Files.isExecutable(NODE) && Files.isDirectory(FIXTURE.resolve("node_modules/esbuild")),
         "the editors are not installed: run .ci/interop-setup, or build with -Pinterop");
     TestSite site = register(new TestSite(folder));
-    tab = register(register(Chromium.start(folder)).open(site));
+    tab = register(site.openIn(register(Chromium.start(folder))));
     tab.sendCommand("Emulation.setFocusEmulationEnabled", Json.node("enabled", true));
     tab.evaluate(bundleScripts());
     tab.run(

@@ -1,7 +1,9 @@
-package dev.pleach.node.browser;
+package dev.pleach.verification.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.build.browser.BrowserTab;
+import dev.pleach.build.browser.Chromium;
 import dev.pleach.docdb.Document;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,8 +49,8 @@ class PagePlatformTest {
       String script = Files.readString(TestSite.PACKAGE.resolve("error.js"));
       site.replaceFile("error.js", "globalThis.process = { env: {} };\n" + script);
       site.todos().insertOne(Document.of("title", "eggs"));
-      try (BrowserTab first = browser.open(site);
-          BrowserTab second = browser.open(site)) {
+      try (BrowserTab first = site.openIn(browser);
+          BrowserTab second = site.openIn(browser)) {
         assertThat(open(first, KEY)).isEqualTo("opened");
         first.run(site.join(site.nodePort()));
         first.await(TestSite.TITLES, "eggs");

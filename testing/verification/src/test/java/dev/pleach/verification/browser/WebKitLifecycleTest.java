@@ -1,6 +1,6 @@
-package dev.pleach.node.browser;
+package dev.pleach.verification.browser;
 
-import static dev.pleach.node.browser.TabLifecycleContract.failureOf;
+import static dev.pleach.verification.browser.TabLifecycleContract.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;

@@ -1,5 +1,7 @@
-package dev.pleach.node.browser;
+package dev.pleach.verification.browser;
 
+import dev.pleach.build.browser.BrowserTab;
+import dev.pleach.build.browser.Chromium;
 import dev.pleach.docdb.Document;
 import dev.pleach.node.internal.process.Pause;
 import java.io.IOException;
@@ -64,7 +66,7 @@ class PageFigures {
       }
       for (int run = 0; run < RUNS; run++) {
         try (Chromium browser = start(run);
-            BrowserTab tab = browser.open(site)) {
+            BrowserTab tab = site.openIn(browser)) {
           awaitIdle(browser);
           measure("open(), first visit", browser, () -> tab.run(TestSite.OPEN));
           measure(
@@ -75,7 +77,7 @@ class PageFigures {
                 tab.await("todos.countDocuments()", String.valueOf(DOCUMENTS));
               });
           tab.run("pleach.close()");
-          try (BrowserTab again = browser.open(site)) {
+          try (BrowserTab again = site.openIn(browser)) {
             awaitIdle(browser);
             measure("open(), with the documents", browser, () -> again.run(TestSite.OPEN));
           }
@@ -94,7 +96,7 @@ class PageFigures {
         Forwarder router = new Forwarder(site.nodePort())) {
       for (int run = 0; run < 2 * RUNS; run++) {
         try (Chromium browser = start(run);
-            BrowserTab tab = browser.open(site)) {
+            BrowserTab tab = site.openIn(browser)) {
           tab.run(TestSite.OPEN);
           tab.run(site.join(router.port()));
           awaitIdle(browser);

@@ -1,8 +1,10 @@
-package dev.pleach.node.browser;
+package dev.pleach.verification.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.build.browser.BrowserTab;
+import dev.pleach.build.browser.Chromium;
 import dev.pleach.docdb.Document;
 import dev.pleach.node.internal.text.Json;
 import java.nio.file.Path;
@@ -23,7 +25,7 @@ class ChromiumLifecycleTest extends TabLifecycleContract<BrowserTab> {
 
   @Override
   BrowserTab createTab() throws Exception {
-    return browser.open(site);
+    return site.openIn(browser);
   }
 
   @Override

@@ -1,4 +1,4 @@
-package dev.pleach.node.browser;
+package dev.pleach.verification.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

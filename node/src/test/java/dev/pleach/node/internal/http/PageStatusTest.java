@@ -1,4 +1,4 @@
-package dev.pleach.node.browser;
+package dev.pleach.node.internal.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,10 +1,12 @@
-package dev.pleach.node.browser;
+package dev.pleach.verification.browser;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.pleach.build.browser.BrowserTab;
+import dev.pleach.build.browser.Chromium;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;
@@ -98,6 +100,13 @@ final class TestSite implements AutoCloseable {
   /** Adds a header to all later responses. */
   void addHeader(String name, String value) {
     headers.put(name, value);
+  }
+
+  /** Opens the empty page in a new tab, and waits until the page has loaded. */
+  BrowserTab openIn(Chromium browser) throws Exception {
+    BrowserTab tab = browser.open(origin());
+    tab.awaitValue("location.origin + document.readyState", origin() + "complete");
+    return tab;
   }
 
   String origin() {

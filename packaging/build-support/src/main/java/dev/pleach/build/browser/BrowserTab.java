@@ -1,11 +1,12 @@
-package dev.pleach.node.browser;
+package dev.pleach.build.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,15 +24,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 
 /** Controls a tab of a running Chromium through the DevTools protocol. */
-final class BrowserTab implements ScriptRunner, WebSocket.Listener, AutoCloseable {
+public final class BrowserTab implements ScriptRunner, WebSocket.Listener, AutoCloseable {
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Map<Integer, CompletableFuture<JsonNode>> pending = new ConcurrentHashMap<>();
   private final AtomicInteger ids = new AtomicInteger();
   private final StringBuilder partial = new StringBuilder();
   private final WebSocket socket;
 
-  BrowserTab(URI debugger) {
+  public BrowserTab(URI debugger) {
     socket = CLIENT.newWebSocketBuilder().buildAsync(debugger, this).join();
   }
 
@@ -43,47 +45,60 @@ final class BrowserTab implements ScriptRunner, WebSocket.Listener, AutoCloseabl
             .PUT(HttpRequest.BodyPublishers.noBody())
             .build();
     String response = CLIENT.send(request, HttpResponse.BodyHandlers.ofString()).body();
-    return new BrowserTab(
-        URI.create(Json.parse("the tab", response).path("webSocketDebuggerUrl").asText()));
+    return new BrowserTab(URI.create(parse(response).path("webSocketDebuggerUrl").asText()));
   }
 
-  JsonNode sendCommand(String method, ObjectNode parameters) throws Exception {
+  private static JsonNode parse(String json) {
+    try {
+      return JSON.readTree(json);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public JsonNode sendCommand(String method, ObjectNode parameters) throws Exception {
     int id = ids.incrementAndGet();
     CompletableFuture<JsonNode> response = new CompletableFuture<>();
     pending.put(id, response);
-    ObjectNode message = Json.node("id", id, "method", method);
+    ObjectNode message = JSON.createObjectNode().put("id", id).put("method", method);
     message.set("params", parameters);
     socket.sendText(message.toString(), true).get(30, TimeUnit.SECONDS);
     return response.get(150, TimeUnit.SECONDS).path("result");
   }
 
   /** Evaluates an expression and returns the result as a string. */
-  String evaluateToString(String expression) throws Exception {
+  public String evaluateToString(String expression) throws Exception {
     JsonNode result =
         sendCommand(
             "Runtime.evaluate",
-            Json.node("expression", "String(" + expression + ")", "awaitPromise", true));
+            JSON.createObjectNode()
+                .put("expression", "String(" + expression + ")")
+                .put("awaitPromise", true));
     return result.path("result").path("value").asText();
   }
 
   @Override
   public String evaluate(String promise) throws Exception {
     JsonNode result =
-        sendCommand("Runtime.evaluate", Json.node("expression", promise, "awaitPromise", true));
+        sendCommand(
+            "Runtime.evaluate",
+            JSON.createObjectNode().put("expression", promise).put("awaitPromise", true));
     return result.path("result").path("value").asText(result.toString());
   }
 
   /** Waits until an expression evaluates to the expected string. */
-  void awaitValue(String expression, String expected) throws Exception {
+  public void awaitValue(String expression, String expected) throws Exception {
     Awaitility.await()
         .untilAsserted(
             () -> assertThat(evaluateToString(expression)).as(expression).isEqualTo(expected));
   }
 
   /** Saves a screenshot for manual inspection. */
-  void saveScreenshot(Path file) throws Exception {
+  public void saveScreenshot(Path file) throws Exception {
     String png =
-        sendCommand("Page.captureScreenshot", Json.node("format", "png")).path("data").asText();
+        sendCommand("Page.captureScreenshot", JSON.createObjectNode().put("format", "png"))
+            .path("data")
+            .asText();
     Files.createDirectories(file.toAbsolutePath().getParent());
     Files.write(file, Base64.getDecoder().decode(png));
   }
@@ -92,7 +107,7 @@ final class BrowserTab implements ScriptRunner, WebSocket.Listener, AutoCloseabl
   public CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
     partial.append(text);
     if (last) {
-      JsonNode message = Json.parse("a message", partial.toString());
+      JsonNode message = parse(partial.toString());
       partial.setLength(0);
       CompletableFuture<JsonNode> response = pending.remove(message.path("id").asInt());
       if (response != null) {

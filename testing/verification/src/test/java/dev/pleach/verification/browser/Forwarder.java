@@ -1,4 +1,4 @@
-package dev.pleach.node.browser;
+package dev.pleach.verification.browser;
 
 import java.io.IOException;
 import java.net.InetAddress;

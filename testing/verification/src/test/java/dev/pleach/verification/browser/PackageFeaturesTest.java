@@ -1,10 +1,10 @@
-package dev.pleach.node.browser;
+package dev.pleach.verification.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.pleach.node.CommandRun;
 import dev.pleach.node.internal.process.NodeProcess;
+import dev.pleach.node.internal.runtime.HostTokens;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +24,7 @@ class PackageFeaturesTest {
   void features_underNode_pass(@TempDir Path folder) throws Exception {
     Path node = ROOT.resolve("target/interop/bin/node");
     assumeTrue(Files.exists(node), "needs the Node version that .ci/interop-setup installs");
-    String token = CommandRun.of("host-token", "alice", "--host-for", SECRET).output().strip();
+    String token = new HostTokens(List.of(SECRET)).issue("alice");
     List<String> options = List.of("--listen", "/ip4/127.0.0.1/tcp/0/ws", "--host-for", SECRET);
     try (NodeProcess host =
         NodeProcess.start(folder.resolve("host"), folder.resolve("host.log"), options)) {

@@ -1,4 +1,4 @@
-package dev.pleach.node.browser;
+package dev.pleach.build.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 
 /** Runs JavaScript in a page of any browser. */
-interface ScriptRunner {
+public interface ScriptRunner {
   /** Evaluates an expression that yields a promise, and returns the resolved string. */
   String evaluate(String promise) throws Exception;
 

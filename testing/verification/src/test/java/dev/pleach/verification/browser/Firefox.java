@@ -1,4 +1,4 @@
-package dev.pleach.node.browser;
+package dev.pleach.verification.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.build.browser.BrowserTab;
+import dev.pleach.build.browser.ScriptRunner;
 import dev.pleach.node.internal.text.Json;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,9 +1,10 @@
-package dev.pleach.node.browser;
+package dev.pleach.verification.browser;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.build.browser.ScriptRunner;
 import dev.pleach.node.internal.text.Json;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,8 +1,10 @@
-package dev.pleach.node.browser;
+package dev.pleach.verification.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pleach.build.browser.BrowserTab;
+import dev.pleach.build.browser.Chromium;
 import dev.pleach.docdb.Document;
 import dev.pleach.node.internal.text.Json;
 import java.nio.file.Path;
@@ -81,7 +83,7 @@ class PackageInBrowsersTest {
   void quotaExceeded_isReported_losesNoData_andWritesResume() throws Exception {
     try (TestSite site = new TestSite(folder);
         Chromium browser = Chromium.start(folder);
-        BrowserTab tab = browser.open(site)) {
+        BrowserTab tab = site.openIn(browser)) {
       setQuota(tab, site, 1_000);
       assertThat(
               tab.run(
@@ -117,7 +119,7 @@ class PackageInBrowsersTest {
   void largeAttachment_afterReopen_isUnchanged() throws Exception {
     try (TestSite site = new TestSite(folder);
         Chromium browser = Chromium.start(folder);
-        BrowserTab tab = browser.open(site)) {
+        BrowserTab tab = site.openIn(browser)) {
       tab.run(TestSite.OPEN);
       tab.run(
           """
@@ -140,7 +142,7 @@ class PackageInBrowsersTest {
   void sync_highlyCompressibleValues_worksInBothDirections() throws Exception {
     try (TestSite site = new TestSite(folder);
         Chromium browser = Chromium.start(folder);
-        BrowserTab tab = browser.open(site)) {
+        BrowserTab tab = site.openIn(browser)) {
       site.todos().insertOne(Document.of("bytes", new byte[100_001]));
       tab.run(TestSite.OPEN);
       tab.run(site.join(site.nodePort()));
@@ -158,7 +160,7 @@ class PackageInBrowsersTest {
   void privateDatabaseOfPage_afterNodeJoins_reachesReader() throws Exception {
     try (TestSite site = new TestSite(folder);
         Chromium browser = Chromium.start(folder);
-        BrowserTab tab = browser.open(site)) {
+        BrowserTab tab = site.openIn(browser)) {
       String link =
           tab.run(
               """
@@ -200,7 +202,7 @@ class PackageInBrowsersTest {
     try (TestSite site = new TestSite(folder);
         Forwarder router = new Forwarder(site.nodePort());
         Chromium browser = Chromium.start(folder);
-        BrowserTab tab = browser.open(site)) {
+        BrowserTab tab = site.openIn(browser)) {
       tab.run(TestSite.OPEN);
       tab.run(site.join(router.port()));
 
