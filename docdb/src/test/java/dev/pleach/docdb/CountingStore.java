@@ -12,7 +12,7 @@ import java.util.function.BiPredicate;
  * Forwards all calls to another store, and counts the index scans and the accesses to the block
  * store. Thread-safe.
  */
-record CountingStore(
+public record CountingStore(
     Store inner, AtomicInteger scans, AtomicInteger blockReads, Runnable beforeScan)
     implements ForwardingStore {
   CountingStore(Store inner) {

@@ -69,7 +69,7 @@ public final class DocumentArbitraries {
         Combinators.combine(keys, keys, keys).as((a, b, c) -> a + "." + b + "." + c));
   }
 
-  static Arbitrary<Value> filters(int depth) {
+  public static Arbitrary<Value> filters(int depth) {
     Arbitrary<Value> fields =
         Arbitraries.maps(paths(), conditions(2))
             .ofMinSize(1)

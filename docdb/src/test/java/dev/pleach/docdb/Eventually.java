@@ -10,13 +10,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Waits for the documents and change events that the commits of another peer produce. */
-final class Eventually {
+public final class Eventually {
   private static final int TIMEOUT_SECONDS = 60;
 
   private Eventually() {}
 
   /** A listener that records the change events that it receives. */
-  static final class RecordingListener implements ChangeListener {
+  public static final class RecordingListener implements ChangeListener {
     private final BlockingQueue<ChangeEvent> events = new LinkedBlockingQueue<>();
 
     @Override
@@ -24,7 +24,7 @@ final class Eventually {
       events.add(event);
     }
 
-    ChangeEvent next() {
+    public ChangeEvent next() {
       try {
         ChangeEvent event = events.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertThat(event).as("an event before the timeout").isNotNull();
@@ -34,19 +34,19 @@ final class Eventually {
       }
     }
 
-    List<ChangeEvent> all() {
+    public List<ChangeEvent> all() {
       return List.copyOf(events);
     }
   }
 
   /** Waits until the collection contains the given document. */
-  static void contains(Collection collection, Document document) {
+  public static void contains(Collection collection, Document document) {
     Value id = document.id().orElseThrow();
     await().untilAsserted(() -> assertThat(collection.findById(id)).contains(document));
   }
 
   /** Waits until the collection contains no document with the given id. */
-  static void doesNotContain(Collection collection, Object id) {
+  public static void doesNotContain(Collection collection, Object id) {
     await().untilAsserted(() -> assertThat(collection.findById(id)).isEmpty());
   }
 }

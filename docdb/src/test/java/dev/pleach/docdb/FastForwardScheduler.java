@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * Schedules the tasks of an engine on one thread, and runs tasks with a delay of two minutes or
  * more only when the test requests it.
  */
-final class FastForwardScheduler implements Scheduler, AutoCloseable {
+public final class FastForwardScheduler implements Scheduler, AutoCloseable {
   private static final Duration LONG_DELAY = Duration.ofMinutes(2);
 
   private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
@@ -36,7 +36,7 @@ final class FastForwardScheduler implements Scheduler, AutoCloseable {
   }
 
   /** Runs all tasks that were scheduled with a long delay, and waits until they have finished. */
-  void runDelayedTasks() {
+  public void runDelayedTasks() {
     List<Runnable> due = List.copyOf(delayedTasks);
     delayedTasks.removeAll(due);
     CompletableFuture.runAsync(() -> due.forEach(Runnable::run), executor).join();

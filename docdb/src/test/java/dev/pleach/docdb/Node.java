@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A test node with an in-memory store that can be closed and restarted. Not thread-safe. */
-final class Node implements AutoCloseable {
+public final class Node implements AutoCloseable {
   private volatile Runnable beforeScan = () -> {};
   private final CountingStore store =
       new CountingStore(InMemStore.create(), () -> beforeScan.run());
@@ -36,18 +36,18 @@ final class Node implements AutoCloseable {
   private Pleach pleach;
   private Optional<Scheduler> scheduler = Optional.empty();
 
-  Node(InMemNetwork network) {
+  public Node(InMemNetwork network) {
     this(network, write -> true);
   }
 
-  Node(InMemNetwork network, WriteRule rule) {
+  public Node(InMemNetwork network, WriteRule rule) {
     this.network = network;
     this.rule = Optional.of(rule);
     this.pleach = open();
   }
 
   /** Creates a node that no peer can reach. */
-  static Node isolated() {
+  public static Node isolated() {
     return new Node(InMemNetwork.on(Runnable::run));
   }
 
@@ -70,12 +70,12 @@ final class Node implements AutoCloseable {
    * Sets a callback that receives each batch before the store commits the batch. The callback may
    * throw to fail the commit.
    */
-  void beforeEachCommit(Consumer<Batch> callback) {
+  public void beforeEachCommit(Consumer<Batch> callback) {
     beforeCommit = callback;
   }
 
   /** Sets a task that runs before each row scan, on the scanning thread. */
-  void beforeEachScan(Runnable task) {
+  public void beforeEachScan(Runnable task) {
     beforeScan = task;
   }
 
@@ -93,13 +93,13 @@ final class Node implements AutoCloseable {
   }
 
   /** Restarts the node without a write rule, so that no view is rebuilt at startup. */
-  Node restartWithoutRule() {
+  public Node restartWithoutRule() {
     rule = Optional.empty();
     return restart();
   }
 
   /** Restarts the node with another write rule. */
-  Node restartWithRule(WriteRule other) {
+  public Node restartWithRule(WriteRule other) {
     rule = Optional.of(other);
     return restart();
   }
@@ -108,14 +108,14 @@ final class Node implements AutoCloseable {
    * Restarts the node as a host for other peers, on the given scheduler. The host has no write rule
    * and stores all attachments.
    */
-  Node restartAsHostOn(Scheduler hostScheduler) {
+  public Node restartAsHostOn(Scheduler hostScheduler) {
     scheduler = Optional.of(hostScheduler);
     rule = Optional.empty();
     return restartStoringAttachments();
   }
 
   /** Restarts the node with the given maximum number of collections. */
-  Node restartWithCollectionLimit(int collections) {
+  public Node restartWithCollectionLimit(int collections) {
     collectionsMax = collections;
     return restart();
   }
@@ -124,7 +124,7 @@ final class Node implements AutoCloseable {
    * Restarts the node so that only the collections whose names match the predicate are synced
    * automatically.
    */
-  Node restartSyncingOnly(Predicate<String> byName) {
+  public Node restartSyncingOnly(Predicate<String> byName) {
     syncedCollections = byName;
     return restart();
   }
@@ -133,18 +133,18 @@ final class Node implements AutoCloseable {
    * Restarts the node with a wall clock that is ahead by the given duration, or behind if the
    * duration is negative.
    */
-  Node restartWithClockAheadBy(Duration offset) {
+  public Node restartWithClockAheadBy(Duration offset) {
     clockAhead = offset;
     return restart();
   }
 
   /** Sets the offset of the wall clock, to simulate a wrong clock or elapsed time. */
-  void setClockAheadBy(Duration offset) {
+  public void setClockAheadBy(Duration offset) {
     clockAhead = offset;
   }
 
   /** Restarts the node so that it downloads and stores all attachments. */
-  Node restartStoringAttachments() {
+  public Node restartStoringAttachments() {
     return restartStoringAttachmentsWhile(() -> true);
   }
 
@@ -152,45 +152,45 @@ final class Node implements AutoCloseable {
    * Restarts the node so that it downloads and stores all attachments while the supplier reports
    * free disk space.
    */
-  Node restartStoringAttachmentsWhile(BooleanSupplier hasSpace) {
+  public Node restartStoringAttachmentsWhile(BooleanSupplier hasSpace) {
     storesAllAttachments = true;
     hasSpaceForAttachments = hasSpace;
     return restart();
   }
 
-  Pleach pleach() {
+  public Pleach pleach() {
     return pleach;
   }
 
-  Store store() {
+  public Store store() {
     return store;
   }
 
   /** Returns the number of row scans in the store. */
-  int scanCount() {
+  public int scanCount() {
     return store.scans().get();
   }
 
-  PeerId peerId() {
+  public PeerId peerId() {
     return new PeerId(keys.peerKey().publicKey());
   }
 
-  Node restart() {
+  public Node restart() {
     pleach.close();
     pleach = open();
     return this;
   }
 
-  Database join(Database database) {
+  public Database join(Database database) {
     return pleach.joinDatabase(database.id());
   }
 
-  Database database(DatabaseId id) {
+  public Database database(DatabaseId id) {
     return pleach.database(id);
   }
 
   /** Adds a replicator that keeps the other node up to date from now on. */
-  void replicateWith(Node other) {
+  public void replicateWith(Node other) {
     pleach
         .replica()
         .addReplicator(other.pleach.replica().listenAddresses().get(0))
@@ -205,7 +205,7 @@ final class Node implements AutoCloseable {
   }
 
   /** Returns the number of block reads from the store. */
-  int blockReadCount() {
+  public int blockReadCount() {
     return store.blockReads().get();
   }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.Executors;
  * Two test nodes, Alice and Bob, that share one collection and sync only on request. Not
  * thread-safe.
  */
-final class NodePair implements AutoCloseable {
+public final class NodePair implements AutoCloseable {
   private static final long REDIAL_DELAY_NANOS = 1_200_000_000L;
 
   private final ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
@@ -26,26 +26,26 @@ final class NodePair implements AutoCloseable {
   private final Collection bobCollection;
   private long lastDialNanos;
 
-  NodePair() {
+  public NodePair() {
     Database database = alice.pleach().createDatabase();
     aliceCollection = database.createCollection("c");
     bobCollection = bob.join(database).createCollection("c");
     disconnect();
   }
 
-  Collection aliceCollection() {
+  public Collection aliceCollection() {
     return aliceCollection;
   }
 
-  Collection bobCollection() {
+  public Collection bobCollection() {
     return bobCollection;
   }
 
-  Node alice() {
+  public Node alice() {
     return alice;
   }
 
-  Node bob() {
+  public Node bob() {
     return bob;
   }
 
@@ -57,7 +57,7 @@ final class NodePair implements AutoCloseable {
    * Connects the nodes until their histories are equal, disconnects the nodes, and asserts that
    * their contents are equal.
    */
-  void sync() {
+  public void sync() {
     network.mend(alice.peerId(), bob.peerId());
     connect();
     awaitEqualHistories();
@@ -67,7 +67,7 @@ final class NodePair implements AutoCloseable {
   }
 
   /** Connects the nodes, and reconnects the nodes whenever the connection ends. */
-  void connectPermanently() {
+  public void connectPermanently() {
     network.mend(alice.peerId(), bob.peerId());
     alice.replicateWith(bob);
   }

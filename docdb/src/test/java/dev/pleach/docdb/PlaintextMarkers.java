@@ -14,7 +14,7 @@ import java.util.Map;
  * plaintext. Each marker is labelled with the place where the test uses the marker. Not
  * thread-safe.
  */
-final class PlaintextMarkers {
+public final class PlaintextMarkers {
   private static final int WORD_LENGTH = 16;
 
   /** The length of half a marker word. A record may contain only half of a word. */
@@ -27,7 +27,7 @@ final class PlaintextMarkers {
    * Returns a marker word of 16 characters, some of them upper case, and registers both halves as
    * patterns.
    */
-  String word(String label) {
+  public String word(String label) {
     byte[] digest = Digest.sha256(label.getBytes(StandardCharsets.UTF_8)).bytes();
     StringBuilder word = new StringBuilder();
     for (int i = 0; i < WORD_LENGTH; i++) {
@@ -64,12 +64,12 @@ final class PlaintextMarkers {
   }
 
   /** Returns the labels of all patterns. */
-  List<String> labels() {
+  public List<String> labels() {
     return List.copyOf(patterns.keySet());
   }
 
   /** Returns the labels of the patterns that occur in the given bytes, ignoring case. */
-  List<String> findIn(byte[] bytes) {
+  public List<String> findIn(byte[] bytes) {
     byte[] lowerCase = toLowerCase(bytes);
     List<String> found = new ArrayList<>();
     patterns.forEach(

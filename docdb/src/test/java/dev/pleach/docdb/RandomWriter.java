@@ -12,13 +12,13 @@ import java.util.Random;
  * Performs random writes of all kinds on two documents. The values come from small sets, so equal
  * values are frequent.
  */
-final class RandomWriter {
+public final class RandomWriter {
   private static final List<String> PATHS =
       List.of("n", "s", "t", "l", "o", "o.n", "o.s", "o.l", "l.0", "l.1", "l.0.n", "tree.a.s");
 
   private final Random random;
 
-  RandomWriter(long seed) {
+  public RandomWriter(long seed) {
     random = new Random(seed);
   }
 
@@ -26,7 +26,7 @@ final class RandomWriter {
    * Performs one random write, which may be rejected or change nothing, and returns a description
    * of the write.
    */
-  String write(Collection collection) {
+  public String write(Collection collection) {
     String id = random.nextInt(8) == 0 ? "b" : "a";
     Filter filter = Filter.eq("_id", id);
     try {

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
  * Records the calls of a watched query. Like a list view, the listener applies the changes of each
  * call to its own list, and asserts that this list equals the reported result.
  */
-final class RecordingResultListener implements ResultListener {
-  record Call(List<Document> documents, List<ResultChange> changes) {}
+public final class RecordingResultListener implements ResultListener {
+  public record Call(List<Document> documents, List<ResultChange> changes) {}
 
   private final BlockingQueue<Call> calls = new LinkedBlockingQueue<>();
   private final List<Document> currentResult = new ArrayList<>();
@@ -23,7 +23,7 @@ final class RecordingResultListener implements ResultListener {
     calls.add(new Call(documents, changes));
   }
 
-  Call nextCall() {
+  public Call nextCall() {
     try {
       Call call = calls.poll(60, TimeUnit.SECONDS);
       assertThat(call).as("a call after %s", currentResult).isNotNull();
@@ -35,7 +35,7 @@ final class RecordingResultListener implements ResultListener {
     }
   }
 
-  void awaitResult(List<Document> expected) {
+  public void awaitResult(List<Document> expected) {
     while (!currentResult.equals(expected)) {
       nextCall();
     }

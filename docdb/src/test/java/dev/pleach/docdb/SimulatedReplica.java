@@ -48,7 +48,7 @@ public final class SimulatedReplica {
     return List.copyOf(blocks.values());
   }
 
-  DocumentSnapshot snapshot() {
+  public DocumentSnapshot snapshot() {
     return state.snapshot();
   }
 
@@ -102,7 +102,7 @@ public final class SimulatedReplica {
   }
 
   /** Returns the state that results from replaying all blocks in one pass. */
-  DocumentSnapshot replay() {
+  public DocumentSnapshot replay() {
     return DocumentCrdt.MAP.replay(graph).snapshot();
   }
 }

@@ -19,25 +19,25 @@ import org.jspecify.annotations.Nullable;
  * at a time, late and in any order. If two devices have changed the same file, the version of the
  * device that syncs later is renamed.
  */
-final class CloudDrive {
+public final class CloudDrive {
   private final SortedMap<String, byte[]> files = new TreeMap<>();
   private int folders;
 
   /** The local folder of one device. */
-  final class Folder {
+  public final class Folder {
     private final int number = ++folders;
     private final SortedMap<String, byte[]> files = new TreeMap<>();
 
     /** The version of each file at the time of its last sync. */
     private final SortedMap<String, byte[]> lastSynced = new TreeMap<>();
 
-    RemoteStorage open() {
+    public RemoteStorage open() {
       return new RemoteStorage(
           "folder:/cloud", new FolderContentStore(this), new FolderNameSystem(this));
     }
 
     /** Corrupts some files, by truncating a file or by flipping a bit. */
-    void corruptFiles(Random random) {
+    public void corruptFiles(Random random) {
       for (String name : List.copyOf(files.keySet())) {
         byte[] bytes = files.get(name).clone();
         if (random.nextInt(3) == 0) {
@@ -48,22 +48,22 @@ final class CloudDrive {
     }
 
     /** Returns the contents of all files. */
-    List<byte[]> files() {
+    public List<byte[]> files() {
       return List.copyOf(files.values());
     }
 
     /** Returns the mutable map of files by name, so that a test can change the files. */
-    SortedMap<String, byte[]> filesByName() {
+    public SortedMap<String, byte[]> filesByName() {
       return files;
     }
 
     /** Deletes all files in this folder. */
-    void deleteAllFiles() {
+    public void deleteAllFiles() {
       files.clear();
     }
 
     /** Syncs each file with the probability {@code probability}. */
-    void sync(Random random, double probability) {
+    public void sync(Random random, double probability) {
       SortedMap<String, byte[]> all = new TreeMap<>(files);
       all.putAll(lastSynced);
       all.putAll(CloudDrive.this.files);

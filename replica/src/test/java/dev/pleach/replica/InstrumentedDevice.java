@@ -31,8 +31,8 @@ import java.util.stream.Stream;
  * Runs a replica on a {@link ManualScheduler}, and intercepts its outgoing frames so that a test
  * can count or modify them.
  */
-final class InstrumentedDevice {
-  static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
+public final class InstrumentedDevice {
+  public static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
   /** The offset of the last byte of {@code caps} in a handshake frame. */
   private static final int CAPS_OFFSET = 6;
@@ -40,15 +40,15 @@ final class InstrumentedDevice {
   private final ManualScheduler scheduler;
   private final InMemNetwork network;
   private final Random random;
-  final KeyStore keys;
+  public final KeyStore keys;
   private Transport transport;
   private int writeCount;
 
-  final List<Problem> problems = new ArrayList<>();
-  Store store = InMemStore.create();
-  Replica replica;
+  public final List<Problem> problems = new ArrayList<>();
+  public Store store = InMemStore.create();
+  public Replica replica;
   UnaryOperator<Transport> transportWrapper = inner -> inner;
-  UnaryOperator<byte[]> frameTransform = frame -> frame;
+  public UnaryOperator<byte[]> frameTransform = frame -> frame;
 
   /**
    * Whether handshakes omit the capability for one-way replication, so that the peer behaves like
@@ -57,13 +57,13 @@ final class InstrumentedDevice {
   boolean hidesFlowCapability;
 
   /** Whether handshakes omit the capability for subscriptions. */
-  boolean hidesSubscriptionCapability;
+  public boolean hidesSubscriptionCapability;
 
   long framesSent;
   long bytesSent;
-  long packsSent;
+  public long packsSent;
 
-  InstrumentedDevice(ManualScheduler scheduler, InMemNetwork network, long seed) {
+  public InstrumentedDevice(ManualScheduler scheduler, InMemNetwork network, long seed) {
     this.scheduler = scheduler;
     this.network = network;
     random = new Random(seed);
@@ -123,7 +123,7 @@ final class InstrumentedDevice {
     return frameTransform.apply(frame);
   }
 
-  static Optional<Message> messageOf(byte[] frame) {
+  public static Optional<Message> messageOf(byte[] frame) {
     return frame[0] == 0
         ? MessageCodec.decode(Arrays.copyOfRange(frame, 1, frame.length)).value()
         : Optional.empty();
@@ -141,15 +141,15 @@ final class InstrumentedDevice {
     scheduler.runUntilIdle();
   }
 
-  PeerAddress address() {
+  public PeerAddress address() {
     return replica.listenAddresses().get(0);
   }
 
-  static DocumentId id(String document) {
+  public static DocumentId id(String document) {
     return SCOPE.document(document).documentId();
   }
 
-  List<Cid> write(String document) {
+  public List<Cid> write(String document) {
     Value value = Value.of(++writeCount);
     return scheduler
         .await(
@@ -159,7 +159,7 @@ final class InstrumentedDevice {
   }
 
   /** Returns the blocks of all documents. */
-  Set<Cid> blocks() {
+  public Set<Cid> blocks() {
     Set<Cid> all = new HashSet<>();
     for (DocumentId document : scheduler.await(replica.documents(SCOPE.scopeId()))) {
       scheduler.await(replica.history(document)).forEach(block -> all.add(block.cid()));
@@ -167,7 +167,7 @@ final class InstrumentedDevice {
     return all;
   }
 
-  ReplicaStatus status() {
+  public ReplicaStatus status() {
     return scheduler.await(replica.status());
   }
 }

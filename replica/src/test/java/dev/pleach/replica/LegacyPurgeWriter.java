@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Purges a history as earlier releases do: writes a history generation and its erasure entry. */
-final class LegacyPurgeWriter {
+public final class LegacyPurgeWriter {
   private LegacyPurgeWriter() {}
 
   /**
@@ -28,7 +28,7 @@ final class LegacyPurgeWriter {
    * @param list the scope whose erasure list receives the entry
    * @param scope the scope of the document
    */
-  static CompletionStage<Void> purge(
+  public static CompletionStage<Void> purge(
       Replica replica, ScopeId list, ScopeMembership scope, DocumentName original) {
     return replica
         .executor

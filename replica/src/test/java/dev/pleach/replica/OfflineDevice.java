@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * Simulates a device without a network, which runs only occasionally and syncs through a remote
  * storage.
  */
-final class OfflineDevice {
+public final class OfflineDevice {
   private final Random random;
   private final KeyStore keys;
   private final Supplier<RemoteStorage> storage;
@@ -25,19 +25,19 @@ final class OfflineDevice {
 
   private long millis = 1_700_000_000_000L;
 
-  OfflineDevice(Supplier<RemoteStorage> storage) {
+  public OfflineDevice(Supplier<RemoteStorage> storage) {
     this(storage, new Random());
   }
 
   /** Creates a device whose keys, clock and file names are derived from a seed. */
-  OfflineDevice(Supplier<RemoteStorage> storage, Random seeds) {
+  public OfflineDevice(Supplier<RemoteStorage> storage, Random seeds) {
     this.storage = storage;
     this.random = new Random(seeds.nextLong());
     this.keys = InMemKeyStore.create(random::nextBytes);
   }
 
   /** Opens the device's replica without joining a scope or syncing. */
-  Replica open() {
+  public Replica open() {
     millis += random.nextInt(1_000);
     long now = millis;
     ReplicaPorts defaults = ReplicaPorts.of(store, keys);
@@ -48,21 +48,21 @@ final class OfflineDevice {
         ReplicaOptions.defaults());
   }
 
-  KeyStore keys() {
+  public KeyStore keys() {
     return keys;
   }
 
-  Store store() {
+  public Store store() {
     return store;
   }
 
   /** Replaces the store, as if a backup had been restored or the disk had been copied. */
-  void replaceStore(Store other) {
+  public void replaceStore(Store other) {
     store = other;
   }
 
   /** An action that a device performs while its replica is open. */
-  interface SessionAction {
+  public interface SessionAction {
     void run(Replica replica);
   }
 
@@ -71,7 +71,7 @@ final class OfflineDevice {
    *
    * @return the status of the storage after the last sync
    */
-  StorageStatus runSession(SessionAction action) {
+  public StorageStatus runSession(SessionAction action) {
     Replica replica = open();
     try (RemoteStorage opened = storage.get()) {
       try {
@@ -91,7 +91,7 @@ final class OfflineDevice {
    * Runs an action like {@link #runSession}, but does not wait for the syncs and ignores their
    * failures.
    */
-  void runSessionIgnoringSyncFailures(SessionAction action) {
+  public void runSessionIgnoringSyncFailures(SessionAction action) {
     Replica replica = open();
     try (RemoteStorage opened = storage.get()) {
       await(replica.join(ScopeMembership.open(Histories.SECRET)));
@@ -102,7 +102,7 @@ final class OfflineDevice {
   }
 
   /** Returns the number of fields that a document has on this device. */
-  int fieldCount(String document) {
+  public int fieldCount(String document) {
     Replica replica = open();
     try {
       return await(replica.read(Histories.name(document).documentId()))
@@ -113,7 +113,7 @@ final class OfflineDevice {
     }
   }
 
-  ReplicaRoots roots() {
+  public ReplicaRoots roots() {
     Replica replica = open();
     try {
       return await(replica.roots());
@@ -122,14 +122,14 @@ final class OfflineDevice {
     }
   }
 
-  static void set(Replica replica, String document, String field, String value) {
+  public static void set(Replica replica, String document, String field, String value) {
     await(
         replica.edit(
             Histories.name(document),
             (editor, now) -> editor.set(Path.of(field), Value.of(value))));
   }
 
-  static <T> T await(CompletionStage<T> stage) {
+  public static <T> T await(CompletionStage<T> stage) {
     return stage.toCompletableFuture().join();
   }
 }

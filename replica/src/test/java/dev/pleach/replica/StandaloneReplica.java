@@ -14,16 +14,16 @@ import java.util.concurrent.CompletionStage;
  * Runs a replica without peers on a {@link ManualScheduler}. The replica has joined the default
  * test scope.
  */
-final class StandaloneReplica {
-  static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
-  static final ScopeId ID = SCOPE.scopeId();
+public final class StandaloneReplica {
+  public static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
+  public static final ScopeId ID = SCOPE.scopeId();
 
   private final Store store;
   private final KeyStore keys = InMemKeyStore.create(SystemPorts.entropy());
   private ManualScheduler scheduler = new ManualScheduler();
   private Replica replica;
 
-  StandaloneReplica(Store store) {
+  public StandaloneReplica(Store store) {
     this.store = store;
     this.replica = open();
     await(replica.join(SCOPE));
@@ -42,11 +42,11 @@ final class StandaloneReplica {
         ReplicaOptions.defaults());
   }
 
-  Replica replica() {
+  public Replica replica() {
     return replica;
   }
 
-  ManualScheduler scheduler() {
+  public ManualScheduler scheduler() {
     return scheduler;
   }
 
@@ -54,24 +54,24 @@ final class StandaloneReplica {
    * Simulates a crash and a restart. Nothing is closed, and the pending tasks of the old replica
    * never run.
    */
-  void crash() {
+  public void crash() {
     scheduler = new ManualScheduler();
     replica = open();
     scheduler.runUntilIdle();
   }
 
-  <T> T await(CompletionStage<T> stage) {
+  public <T> T await(CompletionStage<T> stage) {
     return scheduler.await(stage);
   }
 
-  void set(String document, String field, String value) {
+  public void set(String document, String field, String value) {
     await(
         replica.edit(
             Histories.name(document),
             (editor, now) -> editor.set(Path.of(field), Value.of(value))));
   }
 
-  void unset(String document, String field) {
+  public void unset(String document, String field) {
     await(replica.edit(Histories.name(document), (editor, now) -> editor.unset(Path.of(field))));
   }
 }

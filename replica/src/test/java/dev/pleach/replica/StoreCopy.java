@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Copies a store in memory, as {@code cp -r} copies a data directory. */
-final class StoreCopy {
+public final class StoreCopy {
   private static final List<String> INDEXES =
       List.of(
           "h",
@@ -42,7 +42,7 @@ final class StoreCopy {
 
   private StoreCopy() {}
 
-  static Store of(Store from) {
+  public static Store of(Store from) {
     List<SignedBlock> blocks = new ArrayList<>();
     from.blocks().forEach(one -> blocks.add(from.blocks().get(one.cid()).orElseThrow()));
     List<HeadMove> heads = new ArrayList<>();

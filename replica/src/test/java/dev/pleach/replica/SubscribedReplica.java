@@ -34,31 +34,31 @@ import java.util.function.Predicate;
  * A replica with a subscriber, a manual clock, and a store that can fail a chosen write. A test
  * delivers blocks directly, one document at a time.
  */
-final class SubscribedReplica {
+public final class SubscribedReplica {
   /** The time after which the engine has resolved an in-doubt commit. */
-  static final Duration RECOVERY_DELAY = Duration.ofSeconds(5);
+  public static final Duration RECOVERY_DELAY = Duration.ofSeconds(5);
 
-  ManualScheduler scheduler = new ManualScheduler();
-  final CorruptibleStore store = new CorruptibleStore(InMemStore.create());
-  final List<DocumentChange> changes = new ArrayList<>();
+  public ManualScheduler scheduler = new ManualScheduler();
+  public final CorruptibleStore store = new CorruptibleStore(InMemStore.create());
+  public final List<DocumentChange> changes = new ArrayList<>();
   private final Random random;
   private final KeyStore keys;
-  Replica replica;
+  public Replica replica;
 
   /** Fails every write while true. */
-  boolean isStoreDown;
+  public boolean isStoreDown;
 
   private Predicate<Batch> shouldFail = batch -> false;
   private boolean isFailedWriteStored;
 
-  SubscribedReplica(int seed) {
+  public SubscribedReplica(int seed) {
     random = new Random(seed);
     keys = InMemKeyStore.create(random::nextBytes);
     open();
   }
 
   /** Simulates a crash and a restart. The pending tasks of the old replica never run. */
-  void crash() {
+  public void crash() {
     scheduler = new ManualScheduler();
     open();
   }
@@ -79,11 +79,11 @@ final class SubscribedReplica {
     await(replica.subscribe(StandaloneReplica.ID, changes::add));
   }
 
-  static DocumentId id(String document) {
+  public static DocumentId id(String document) {
     return Histories.name(document).documentId();
   }
 
-  static DocumentEdit titleEdit(String document, String title) {
+  public static DocumentEdit titleEdit(String document, String title) {
     return new DocumentEdit(
         Histories.name(document),
         (editor, current) -> editor.set(Path.of("title"), Value.of(title)));
@@ -92,40 +92,40 @@ final class SubscribedReplica {
   /**
    * Runs all ready tasks, and returns the result. A result that is still pending fails the test.
    */
-  <T> T await(CompletionStage<T> stage) {
+  public <T> T await(CompletionStage<T> stage) {
     CompletableFuture<T> result = run(stage);
     assertThat(result).isDone();
     return result.join();
   }
 
   /** Runs all ready tasks, and returns the future in its current state. */
-  <T> CompletableFuture<T> run(CompletionStage<T> stage) {
+  public <T> CompletableFuture<T> run(CompletionStage<T> stage) {
     scheduler.runUntilIdle();
     return stage.toCompletableFuture();
   }
 
-  CompletableFuture<List<EditResult>> setTitle(String document, String title) {
+  public CompletableFuture<List<EditResult>> setTitle(String document, String title) {
     return run(replica.edit(List.of(titleEdit(document, title))));
   }
 
   /** Edits two documents in one transaction. */
-  void commitTransaction(String first, String second) {
+  public void commitTransaction(String first, String second) {
     Transaction transaction = replica.transaction();
     await(transaction.edit(List.of(titleEdit(first, "one"), titleEdit(second, "two"))));
     assertThat(await(transaction.commit(() -> true))).isPresent();
   }
 
   /** Delivers all blocks that the sender has of one document. */
-  void receive(SubscribedReplica sender, String document) {
+  public void receive(SubscribedReplica sender, String document) {
     receive(Histories.name(document), sender.storedBlocks(id(document)));
   }
 
-  DeliveryResult receive(DocumentName name, List<SignedBlock> blocks) {
+  public DeliveryResult receive(DocumentName name, List<SignedBlock> blocks) {
     return await(deliver(replica, name, blocks));
   }
 
   /** Passes blocks to a replica as if a peer had sent them. */
-  static CompletionStage<DeliveryResult> deliver(
+  public static CompletionStage<DeliveryResult> deliver(
       Replica replica, DocumentName name, List<SignedBlock> blocks) {
     List<PackRecord> records =
         blocks.stream()
@@ -145,39 +145,39 @@ final class SubscribedReplica {
   }
 
   /** Returns the blocks and stubs of a document as they are stored, in causal order. */
-  List<SignedBlock> storedBlocks(DocumentId document) {
+  public List<SignedBlock> storedBlocks(DocumentId document) {
     BlockReader blocks = replica.engine.localStore().blocks();
     return blocks.history(document).stream()
         .map(block -> blocks.require(document, block.cid()))
         .toList();
   }
 
-  List<DocumentChange> changesOf(String document) {
+  public List<DocumentChange> changesOf(String document) {
     return changes.stream().filter(change -> change.document().equals(id(document))).toList();
   }
 
-  List<ChangeCause> causesOf(String document) {
+  public List<ChangeCause> causesOf(String document) {
     return changesOf(document).stream().map(DocumentChange::cause).toList();
   }
 
-  List<DocumentId> waitingDocuments() {
+  public List<DocumentId> waitingDocuments() {
     return await(replica.documentsAwaitingTransactions());
   }
 
   /** Fails the next matching write after the store has applied the batch. */
-  void failAfterWriting(Predicate<Batch> matches) {
+  public void failAfterWriting(Predicate<Batch> matches) {
     shouldFail = matches;
     isFailedWriteStored = true;
   }
 
   /** Fails the next matching write without changing the store. */
-  void failBeforeWriting(Predicate<Batch> matches) {
+  public void failBeforeWriting(Predicate<Batch> matches) {
     shouldFail = matches;
     isFailedWriteStored = false;
   }
 
   /** Returns true if a batch starts or ends the wait of a document for a transaction. */
-  static boolean changesWaitingDocuments(Batch batch) {
+  public static boolean changesWaitingDocuments(Batch batch) {
     return batch.states().stream().anyMatch(record -> record.name().startsWith("held/"));
   }
 
