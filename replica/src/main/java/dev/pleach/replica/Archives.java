@@ -33,7 +33,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Exports and imports archives while a replica is running. The archives have the same format as
@@ -44,7 +46,9 @@ import java.util.function.Predicate;
  */
 public final class Archives {
 
-  private final Engine engine;
+  private final Supplier<ArchiveSnapshot> newSnapshot;
+  private final Function<List<DatabaseId>, ArchiveImporter> newImporter;
+  private final ReplicaEvents events;
   private final ChunkTable chunks;
   private final BlockingEngineCalls engineCalls;
 
@@ -84,12 +88,14 @@ public final class Archives {
 
   /** Creates the exporter and importer of a replica. */
   public Archives(Replica replica) {
-
-    this.engine = replica.engine;
-    this.chunks = replica.engine.chunks();
+    Engine engine = replica.engine;
+    this.chunks = engine.chunks();
+    this.events = engine.events();
     this.engineCalls =
         new BlockingEngineCalls(
             replica.executor, engine.localStore().store(), engine.localStore().rows());
+    this.newSnapshot = () -> engine.newSnapshot(engineCalls);
+    this.newImporter = databases -> engine.newArchiveImporter(engineCalls, databases);
   }
 
   /**
@@ -118,7 +124,7 @@ public final class Archives {
       OutputStream out,
       TransferProgress progress)
       throws IOException {
-    try (ArchiveSnapshot snapshot = engine.newSnapshot(engineCalls)) {
+    try (ArchiveSnapshot snapshot = newSnapshot.get()) {
       snapshot.copyScopes(content.scopes(), content.chunks().orElse(bytes -> List.of()));
       boolean includesAllChunks = content.includesAllChunks();
       List<DocumentName> incomplete =
@@ -178,7 +184,7 @@ public final class Archives {
    * @throws UncheckedIOException if the temporary file fails
    */
   public byte[] save(List<DocumentName> documents) {
-    try (ArchiveSnapshot snapshot = engine.newSnapshot(engineCalls)) {
+    try (ArchiveSnapshot snapshot = newSnapshot.get()) {
       snapshot.copyDocuments(List.copyOf(documents));
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       var unused =
@@ -249,7 +255,7 @@ public final class Archives {
   @InternalApi
   public Decoded<Long> importBlocks(DocumentName name, List<SignedBlock> blocks)
       throws IOException {
-    try (ArchiveImporter importer = engine.newArchiveImporter(engineCalls, List.of())) {
+    try (ArchiveImporter importer = newImporter.apply(List.of())) {
       importer.importRuns(List.of(new BlockRun(name, blocks)));
       importer.finish();
       return importer.erasedDocuments() > 0
@@ -263,7 +269,7 @@ public final class Archives {
   private StoreImport.Report take(ArchiveReader reader, TransferProgress progress)
       throws IOException {
     ArchiveFormat.Manifest manifest = reader.manifest();
-    try (ArchiveImporter importer = engine.newArchiveImporter(engineCalls, manifest.databases())) {
+    try (ArchiveImporter importer = newImporter.apply(manifest.databases())) {
       while (reader.hasList()) {
         importer.importRuns(reader.nextList());
         progress.at(reader.blocksRead(), manifest.blocks());
@@ -292,8 +298,7 @@ public final class Archives {
       hasNewChunks |= !newChunks.isEmpty();
     }
     if (hasNewChunks) {
-      engineCalls.run(
-          () -> engine.events().notifyListeners(ReplicaEvents.Listener::chunksRestored));
+      engineCalls.run(() -> events.notifyListeners(ReplicaEvents.Listener::chunksRestored));
     }
   }
 }

@@ -1,8 +1,9 @@
 package dev.pleach.replica;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.replica.internal.attachment.AttachmentGc;
+import dev.pleach.replica.internal.chunk.ChunkFetcher;
 import dev.pleach.replica.internal.chunk.ChunkTable;
-import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 
 /**
  * Stores and fetches chunks: pieces of data that is too large for a document, addressed by their
@@ -30,7 +32,9 @@ public final class Chunks {
   public static final int TOGETHER = ChunkTable.CHUNKS_PER_BATCH;
 
   private final EngineExecutor executor;
-  private final Engine engine;
+  private final ChunkTable table;
+  private final ChunkFetcher fetcher;
+  private final BiFunction<ChunkSet.Finder, OptionalLong, AttachmentGc> startGc;
   private final List<StorageWorker> storages;
 
   /**
@@ -38,10 +42,17 @@ public final class Chunks {
    *
    * @param storages the remote storages, which are queried before peers
    */
-  Chunks(EngineExecutor executor, Engine engine, List<StorageWorker> storages) {
+  Chunks(
+      EngineExecutor executor,
+      ChunkTable table,
+      ChunkFetcher fetcher,
+      BiFunction<ChunkSet.Finder, OptionalLong, AttachmentGc> startGc,
+      List<StorageWorker> storages) {
     this.storages = storages;
     this.executor = executor;
-    this.engine = engine;
+    this.table = table;
+    this.fetcher = fetcher;
+    this.startGc = startGc;
   }
 
   /**
@@ -56,7 +67,7 @@ public final class Chunks {
     List<Digest> names = copy.stream().map(Digest::sha256).toList();
     return executor.call(
         () -> {
-          engine.chunks().put(names, copy);
+          table.put(names, copy);
           return names;
         });
   }
@@ -71,12 +82,7 @@ public final class Chunks {
    */
   public CompletionStage<ChunkSets> openSets(ChunkSet.Finder finder, OptionalLong maxStorageBytes) {
     return executor.call(
-        () ->
-            new ChunkSets(
-                executor,
-                engine.chunks(),
-                engine.startAttachmentGc(finder, maxStorageBytes),
-                storages));
+        () -> new ChunkSets(executor, table, startGc.apply(finder, maxStorageBytes), storages));
   }
 
   /**
@@ -85,7 +91,7 @@ public final class Chunks {
    * @throws dev.pleach.port.StoreException if the store cannot be read
    */
   public Optional<byte[]> find(Digest name) {
-    return engine.chunks().find(name);
+    return table.find(name);
   }
 
   /**
@@ -101,7 +107,7 @@ public final class Chunks {
   /** Queries the remote storages in order, starting at the given index, and then the peers. */
   private CompletionStage<byte[]> fetch(Digest name, int storage) {
     if (storage >= storages.size()) {
-      return executor.call(() -> engine.fetches().fetch(name)).thenCompose(fetched -> fetched);
+      return executor.call(() -> fetcher.fetch(name)).thenCompose(fetched -> fetched);
     }
     return storages
         .get(storage)

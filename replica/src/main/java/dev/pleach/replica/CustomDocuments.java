@@ -6,6 +6,8 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.block.Frontier;
+import dev.pleach.replica.internal.commit.DataTypeRegistry;
+import dev.pleach.replica.internal.engine.DocumentReader;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PartialScopeRecord;
@@ -35,31 +37,31 @@ public record CustomDocuments(ScopeMembership scope, SortedMap<DocumentId, Entry
         () ->
             engine.scopes().all().values().stream()
                 .filter(scope -> !PartialScopeRecord.exists(replica.ports.store(), scope.scopeId()))
-                .map(scope -> read(engine, scope))
+                .map(scope -> read(engine.localStore(), engine.types(), engine.reader(), scope))
                 .toList());
   }
 
-  private static CustomDocuments read(Engine engine, ScopeMembership scope) {
-    LocalStore local = engine.localStore();
+  private static CustomDocuments read(
+      LocalStore local, DataTypeRegistry types, DocumentReader reader, ScopeMembership scope) {
     SortedMap<DocumentId, Entry> documents = new TreeMap<>();
     for (DocumentId id : local.documentsOf(scope.scopeId())) {
       local
           .name(id)
           .filter(name -> name.rootType() >= DataType.OWN_MIN)
-          .map(name -> new Entry(name.rootType(), local.heads(id), readState(engine, name)))
+          .map(name -> new Entry(name.rootType(), local.heads(id), readState(types, reader, name)))
           .ifPresent(entry -> documents.put(id, entry));
     }
     return new CustomDocuments(scope, documents);
   }
 
-  private static Optional<State> readState(Engine engine, DocumentName name) {
-    return engine
-        .types()
+  private static Optional<State> readState(
+      DataTypeRegistry types, DocumentReader reader, DocumentName name) {
+    return types
         .findCustom(name.rootType())
         .map(
             type ->
                 new State(
-                    Digest.sha256(engine.canonicalState(name)),
-                    String.valueOf(engine.read(name, type))));
+                    Digest.sha256(reader.canonicalState(name)),
+                    String.valueOf(reader.read(name, type))));
   }
 }

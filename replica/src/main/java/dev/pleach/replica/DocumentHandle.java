@@ -2,8 +2,10 @@ package dev.pleach.replica;
 
 import dev.pleach.crdt.DataType;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
-import dev.pleach.replica.internal.engine.Engine;
+import dev.pleach.replica.internal.engine.DocumentReader;
+import dev.pleach.replica.internal.engine.DocumentWatches;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -21,14 +23,23 @@ import java.util.function.Function;
  */
 public final class DocumentHandle<V, O> {
   private final EngineExecutor executor;
-  private final Engine engine;
+  private final LocalCommitQueue commits;
+  private final DocumentReader reader;
+  private final DocumentWatches watches;
   private final DocumentName name;
   private final DataType<?, V, O> type;
 
   DocumentHandle(
-      EngineExecutor executor, Engine engine, DocumentName name, DataType<?, V, O> type) {
+      EngineExecutor executor,
+      LocalCommitQueue commits,
+      DocumentReader reader,
+      DocumentWatches watches,
+      DocumentName name,
+      DataType<?, V, O> type) {
     this.executor = executor;
-    this.engine = engine;
+    this.commits = commits;
+    this.reader = reader;
+    this.watches = watches;
     this.name = name;
     this.type = type;
   }
@@ -48,8 +59,7 @@ public final class DocumentHandle<V, O> {
    *     An exception fails the edit
    */
   public CompletionStage<V> edit(Function<V, O> edit) {
-    return engine
-        .commits()
+    return commits
         .submit(List.of(LocalEdit.of(name, type, edit)))
         .thenApply(results -> results.get(0));
   }
@@ -59,7 +69,7 @@ public final class DocumentHandle<V, O> {
    * initial value.
    */
   public CompletionStage<V> read() {
-    return executor.call(() -> engine.read(name, type));
+    return executor.call(() -> reader.read(name, type));
   }
 
   /**
@@ -68,6 +78,6 @@ public final class DocumentHandle<V, O> {
    * @param watcher called on the engine thread; must return quickly
    */
   public CompletionStage<Subscription> watch(Consumer<V> watcher) {
-    return executor.call(() -> engine.watch(name, type, watcher));
+    return executor.call(() -> watches.watch(name, type, watcher));
   }
 }

@@ -7,10 +7,16 @@ import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
-import dev.pleach.replica.internal.engine.Engine;
+import dev.pleach.replica.internal.engine.DocumentReader;
+import dev.pleach.replica.internal.engine.HiddenScopeRebaser;
+import dev.pleach.replica.internal.erasure.ErasureApplier;
 import dev.pleach.replica.internal.erasure.ErasureWriter;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.purge.PurgeService;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -47,13 +53,37 @@ import java.util.function.Function;
  */
 public final class Erasures {
   private final EngineExecutor executor;
-  private final Engine engine;
   private final Tombstones tombstones;
+  private final Scopes scopes;
+  private final DocumentReader reader;
+  private final LocalCommitQueue commits;
+  private final ErasureApplier applier;
+  private final PurgeService purges;
+  private final HiddenScopeRebaser scopeRebaser;
+  private final PeerLinks links;
+  private final BiFunction<ScopeId, ScopeMembership, ErasureWriter> newWriter;
 
-  Erasures(EngineExecutor executor, Engine engine) {
+  Erasures(
+      EngineExecutor executor,
+      Tombstones tombstones,
+      Scopes scopes,
+      DocumentReader reader,
+      LocalCommitQueue commits,
+      ErasureApplier applier,
+      PurgeService purges,
+      HiddenScopeRebaser scopeRebaser,
+      PeerLinks links,
+      BiFunction<ScopeId, ScopeMembership, ErasureWriter> newWriter) {
     this.executor = executor;
-    this.engine = engine;
-    this.tombstones = engine.localStore().tombstones();
+    this.tombstones = tombstones;
+    this.scopes = scopes;
+    this.reader = reader;
+    this.commits = commits;
+    this.applier = applier;
+    this.purges = purges;
+    this.scopeRebaser = scopeRebaser;
+    this.links = links;
+    this.newWriter = newWriter;
   }
 
   /**
@@ -89,7 +119,7 @@ public final class Erasures {
     documents.forEach(edit -> requireInScope(scope, edit.name()));
     List<DocumentName> names = documents.stream().map(DocumentEdit::name).distinct().toList();
     return writeInBatches(List.copyOf(documents), this::editExisting)
-        .thenCompose(edited -> executor.call(() -> engine.purges().purge(names)))
+        .thenCompose(edited -> executor.call(() -> purges.purge(names)))
         .thenCompose(result -> result)
         .thenApply(
             result -> {
@@ -104,14 +134,14 @@ public final class Erasures {
   private int editExisting(List<DocumentEdit> edits) {
     List<LocalEdit<?>> existing = new ArrayList<>();
     for (DocumentEdit edit : edits) {
-      if (engine
+      if (reader
           .read(current(edit.name()).documentId())
           .filter(DocumentSnapshot::exists)
           .isPresent()) {
         existing.add(LocalEdit.withCommitsOnly(edit));
       }
     }
-    engine.commits().commitNow(existing, List.of());
+    commits.commitNow(existing, List.of());
     return existing.size();
   }
 
@@ -134,9 +164,9 @@ public final class Erasures {
     return executor
         .call(
             () -> {
-              names.forEach(name -> requireInScope(engine.scopes().require(list), name));
+              names.forEach(name -> requireInScope(scopes.require(list), name));
               eraser(list, scope).eraseScope(names);
-              return engine.erasures().whenIdle();
+              return applier.whenIdle();
             })
         .thenCompose(done -> done);
   }
@@ -149,7 +179,7 @@ public final class Erasures {
   }
 
   private ErasureWriter eraser(ScopeId list, ScopeMembership scope) {
-    return engine.newEraser(list, scope);
+    return newWriter.apply(list, scope);
   }
 
   /**
@@ -171,7 +201,7 @@ public final class Erasures {
 
   /** Completes when all locally stored erasures that can be applied have been applied. */
   public CompletionStage<Void> obeyed() {
-    return executor.call(() -> engine.erasures().whenIdle()).thenCompose(done -> done);
+    return executor.call(() -> applier.whenIdle()).thenCompose(done -> done);
   }
 
   /**
@@ -205,12 +235,12 @@ public final class Erasures {
    * replacement arrives.
    */
   public CompletionStage<List<DocumentId>> awaitedEditions() {
-    return executor.call(() -> engine.erasures().awaitedGenerations());
+    return executor.call(() -> applier.awaitedGenerations());
   }
 
   /** Returns the last 100 erased documents in which this device lost edits, oldest first. */
   public CompletionStage<List<LostEdits>> lostEdits() {
-    return executor.call(() -> engine.erasures().lostEditsReporter().lostEdits());
+    return executor.call(() -> applier.lostEditsReporter().lostEdits());
   }
 
   /**
@@ -219,7 +249,7 @@ public final class Erasures {
    * @param listener called on the engine thread; must return quickly
    */
   public Subscription onLostEdits(Consumer<LostEdits> listener) {
-    return engine.erasures().lostEditsReporter().listen(listener);
+    return applier.lostEditsReporter().listen(listener);
   }
 
   /**
@@ -227,7 +257,7 @@ public final class Erasures {
    * erasure. These peers forward erasures, and apply them after an upgrade.
    */
   public CompletionStage<List<PeerId>> peersThatKeep() {
-    return executor.call(() -> engine.links().peersRetainingErasedData());
+    return executor.call(() -> links.peersRetainingErasedData());
   }
 
   /**
@@ -255,8 +285,8 @@ public final class Erasures {
     return executor
         .call(
             () ->
-                engine.rebaseScope(
-                    hidden, engine.erasures().newScopeRebase(hidden.scopeId(), restored, targetOf)))
+                scopeRebaser.rebaseScope(
+                    hidden, applier.newScopeRebase(hidden.scopeId(), restored, targetOf)))
         .thenCompose(done -> done);
   }
 }

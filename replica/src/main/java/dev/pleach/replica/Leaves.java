@@ -3,8 +3,9 @@ package dev.pleach.replica;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.replica.internal.engine.Engine;
+import dev.pleach.replica.internal.engine.DeferredLeaves;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.scope.Scopes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +23,13 @@ import java.util.concurrent.CompletionStage;
 @InternalApi
 public final class Leaves {
   private final EngineExecutor executor;
-  private final Engine engine;
+  private final DeferredLeaves leaves;
+  private final Scopes scopes;
 
-  Leaves(EngineExecutor executor, Engine engine) {
+  Leaves(EngineExecutor executor, DeferredLeaves leaves, Scopes scopes) {
     this.executor = executor;
-    this.engine = engine;
+    this.leaves = leaves;
+    this.scopes = scopes;
   }
 
   /**
@@ -36,16 +39,12 @@ public final class Leaves {
    * @return true if the scope was left now
    */
   public CompletionStage<Boolean> leaveWhenSent(ScopeId scope, String label) {
-    return executor
-        .call(() -> engine.leaves().request(scope, false, label))
-        .thenCompose(left -> left);
+    return executor.call(() -> leaves.request(scope, false, label)).thenCompose(left -> left);
   }
 
   /** Does what {@link Replica#discard} does, now or later. See {@link #leaveWhenSent}. */
   public CompletionStage<Boolean> discardWhenSent(ScopeId scope, String label) {
-    return executor
-        .call(() -> engine.leaves().request(scope, true, label))
-        .thenCompose(left -> left);
+    return executor.call(() -> leaves.request(scope, true, label)).thenCompose(left -> left);
   }
 
   /**
@@ -53,7 +52,7 @@ public final class Leaves {
    * scope was left.
    */
   public CompletionStage<Boolean> awaitAnswers(ScopeId scope) {
-    return executor.composeWait(() -> engine.leaves().awaitAnswers(scope));
+    return executor.composeWait(() -> leaves.awaitAnswers(scope));
   }
 
   /**
@@ -61,7 +60,7 @@ public final class Leaves {
    * time.
    */
   public CompletionStage<Boolean> leaveIfSent(ScopeId scope) {
-    return executor.call(() -> engine.leaves().leaveIfSent(scope)).thenCompose(left -> left);
+    return executor.call(() -> leaves.leaveIfSent(scope)).thenCompose(left -> left);
   }
 
   /** Returns the joined scopes of a private database, with the member log last. */
@@ -69,23 +68,21 @@ public final class Leaves {
     ScopeId log = ScopeMembership.memberLog(database).scopeId();
     return executor.call(
         () ->
-            engine.scopes().scopesOf(database).stream()
-                .sorted(Comparator.comparing(log::equals))
-                .toList());
+            scopes.scopesOf(database).stream().sorted(Comparator.comparing(log::equals)).toList());
   }
 
   /** Returns the label of each leaving scope. */
   public CompletionStage<Map<ScopeId, String>> labels() {
-    return executor.call(() -> engine.leaves().labels());
+    return executor.call(() -> leaves.labels());
   }
 
   /** Gives up the unsent changes of a leaving scope, and carries out the request now. */
   public CompletionStage<Void> leaveNow(ScopeId scope) {
-    return executor.call(() -> engine.leaves().leaveNow(scope)).thenCompose(left -> left);
+    return executor.call(() -> leaves.leaveNow(scope)).thenCompose(left -> left);
   }
 
   /** Completes when a scope is not leaving, which may be at once. */
   public CompletionStage<Void> whenEnded(ScopeId scope) {
-    return executor.call(() -> engine.leaves().whenEnded(scope)).thenCompose(ended -> ended);
+    return executor.call(() -> leaves.whenEnded(scope)).thenCompose(ended -> ended);
   }
 }

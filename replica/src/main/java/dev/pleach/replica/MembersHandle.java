@@ -17,10 +17,15 @@ import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.OpenDecision;
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.access.MemberLogs;
+import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
-import dev.pleach.replica.internal.engine.Engine;
+import dev.pleach.replica.internal.engine.MemberLogWriter;
+import dev.pleach.replica.internal.engine.MembershipChangeHandler;
+import dev.pleach.replica.internal.engine.RevocationWriter;
 import dev.pleach.replica.internal.engine.RevokedWriteScan;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.store.Tombstones;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,12 +46,33 @@ import java.util.function.Function;
  */
 public final class MembersHandle {
   private final EngineExecutor executor;
-  private final Engine engine;
+  private final MemberLogs logs;
+  private final MemberLogWriter memberWriter;
+  private final MembershipChangeHandler changeHandler;
+  private final RevocationWriter revocations;
+  private final LocalCommitQueue commits;
+  private final Tombstones tombstones;
+  private final Function<DatabaseId, RevokedWriteScan> newScan;
   private final DatabaseId database;
 
-  MembersHandle(EngineExecutor executor, Engine engine, DatabaseId database) {
+  MembersHandle(
+      EngineExecutor executor,
+      MemberLogs logs,
+      MemberLogWriter memberWriter,
+      MembershipChangeHandler changeHandler,
+      RevocationWriter revocations,
+      LocalCommitQueue commits,
+      Tombstones tombstones,
+      Function<DatabaseId, RevokedWriteScan> newScan,
+      DatabaseId database) {
     this.executor = executor;
-    this.engine = engine;
+    this.logs = logs;
+    this.memberWriter = memberWriter;
+    this.changeHandler = changeHandler;
+    this.revocations = revocations;
+    this.commits = commits;
+    this.tombstones = tombstones;
+    this.newScan = newScan;
     this.database = database;
   }
 
@@ -57,7 +83,7 @@ public final class MembersHandle {
 
   /** Returns the current members, as far as this device knows them. */
   public CompletionStage<MemberState> state() {
-    return executor.call(() -> engine.memberLog(database).state());
+    return executor.call(() -> logs.log(database).state());
   }
 
   /**
@@ -66,7 +92,7 @@ public final class MembersHandle {
    * collections.
    */
   public CompletionStage<Optional<DatabaseId>> names() {
-    return executor.call(() -> engine.memberLog(database).namingSecret());
+    return executor.call(() -> logs.log(database).namingSecret());
   }
 
   /**
@@ -74,9 +100,7 @@ public final class MembersHandle {
    * member log ({@link #watch}).
    */
   public CompletionStage<ReadAccess> readAccess() {
-    return executor.call(
-        () ->
-            engine.memberLog(database).readAccess(engine.localStore().tombstones()::isScopeErased));
+    return executor.call(() -> logs.log(database).readAccess(tombstones::isScopeErased));
   }
 
   /**
@@ -85,7 +109,7 @@ public final class MembersHandle {
    * removed.
    */
   public CompletionStage<Optional<byte[]>> messages() {
-    return executor.call(() -> engine.memberLog(database).messageSecret());
+    return executor.call(() -> logs.log(database).messageSecret());
   }
 
   /**
@@ -93,17 +117,17 @@ public final class MembersHandle {
    * not a member.
    */
   public CompletionStage<Optional<String>> trouble() {
-    return executor.call(() -> engine.memberLog(database).joinFailure());
+    return executor.call(() -> logs.log(database).joinFailure());
   }
 
   /** Returns the name that a member has chosen, or empty if this device cannot decrypt the name. */
   public CompletionStage<Optional<String>> nameOf(Member member) {
-    return executor.call(() -> engine.memberLog(database).entries().nameOf(member));
+    return executor.call(() -> logs.log(database).entries().nameOf(member));
   }
 
   /** Returns the name that a device has chosen, or empty if this device cannot decrypt the name. */
   public CompletionStage<Optional<String>> nameOf(Device device) {
-    return executor.call(() -> engine.memberLog(database).entries().nameOf(device));
+    return executor.call(() -> logs.log(database).entries().nameOf(device));
   }
 
   /**
@@ -138,7 +162,7 @@ public final class MembersHandle {
           start,
       Function<RevokedWriteScan.Finding, T> part) {
     return executor
-        .call(() -> start.apply(engine.newRevokedWriteScan(database)))
+        .call(() -> start.apply(newScan.apply(database)))
         .thenCompose(found -> found)
         .thenApply(
             found -> {
@@ -155,17 +179,14 @@ public final class MembersHandle {
    * unless this device is an admin.
    */
   public CompletionStage<Void> decideCollections(PublicKey device) {
-    return engine
+    return memberWriter
         .writeExtensions(
             database,
             Extension.Type.AMENDMENT,
             log ->
-                engine
-                    .revocations()
-                    .amendments(
-                        log,
-                        (devices, scope) ->
-                            devices.stream().anyMatch(one -> one.key().equals(device))))
+                revocations.amendments(
+                    log,
+                    (devices, scope) -> devices.stream().anyMatch(one -> one.key().equals(device))))
         .thenAccept(done -> {});
   }
 
@@ -177,7 +198,7 @@ public final class MembersHandle {
   @InternalApi
   public CompletionStage<Void> writeExtensions(
       Extension.Type type, BiFunction<MemberEntries, MemberState, List<byte[]>> payloads) {
-    return engine
+    return memberWriter
         .writeExtensions(database, type, log -> payloads.apply(log.entries(), log.state()))
         .thenAccept(done -> {});
   }
@@ -190,11 +211,11 @@ public final class MembersHandle {
   public CompletionStage<Subscription> watch(Consumer<MemberState> watcher) {
     return executor.call(
         () -> {
-          engine.members().watch(database, watcher);
+          changeHandler.watch(database, watcher);
           return () ->
               executor.call(
                   () -> {
-                    engine.members().unwatch(database, watcher);
+                    changeHandler.unwatch(database, watcher);
                     return true;
                   });
         });
@@ -211,17 +232,13 @@ public final class MembersHandle {
     return executor
         .call(
             () -> {
-              engine.acceptInvite(database, copy, name);
+              memberWriter.acceptInvite(database, copy, name);
               return true;
             })
         // The result follows the join entry, which the handler of the log submits in the next task.
         .thenCompose(done -> executor.call(() -> true))
         .thenCompose(
-            done ->
-                engine
-                    .commits()
-                    .submit(List.<LocalEdit<Boolean>>of())
-                    .handle((none, failure) -> true))
+            done -> commits.submit(List.<LocalEdit<Boolean>>of()).handle((none, failure) -> true))
         .thenAccept(done -> {});
   }
 
@@ -233,7 +250,7 @@ public final class MembersHandle {
     return executor
         .call(
             () -> {
-              engine.members().recover(engine.memberLog(database), secret, name);
+              changeHandler.recover(logs.log(database), secret, name);
               return true;
             })
         .thenAccept(done -> {});
@@ -246,7 +263,7 @@ public final class MembersHandle {
     return executor
         .call(
             () -> {
-              LocalMemberLog log = engine.memberLog(database);
+              LocalMemberLog log = logs.log(database);
               log.deleteUnusedInvites();
               log.recovery().finish(Optional.empty());
               return log.role().map(any -> log.self());
@@ -264,7 +281,7 @@ public final class MembersHandle {
    * @param entries creates the entries; called once, on the engine thread
    */
   public CompletionStage<Void> write(BiFunction<MemberEntries, MemberState, List<byte[]>> entries) {
-    return engine
+    return memberWriter
         .writeMembers(database, log -> entries.apply(log.entries(), log.state()))
         .thenAccept(done -> {});
   }
@@ -288,13 +305,10 @@ public final class MembersHandle {
    */
   public CompletionStage<Void> decide(
       Cid member, Optional<Role> role, Set<ScopeId> allowedScopes, Set<ScopeId> incompleteScopes) {
-    return engine
+    return memberWriter
         .writeMembers(
             database,
-            log ->
-                engine
-                    .revocations()
-                    .assignAccount(log, member, role, allowedScopes, incompleteScopes))
+            log -> revocations.assignAccount(log, member, role, allowedScopes, incompleteScopes))
         .thenAccept(done -> {});
   }
 
@@ -311,9 +325,8 @@ public final class MembersHandle {
    * completely.
    */
   public CompletionStage<Void> removeDevice(PublicKey device, Set<ScopeId> incompleteScopes) {
-    return engine
-        .writeMembers(
-            database, log -> engine.revocations().removeDevice(log, device, incompleteScopes))
+    return memberWriter
+        .writeMembers(database, log -> revocations.removeDevice(log, device, incompleteScopes))
         .thenAccept(done -> {});
   }
 

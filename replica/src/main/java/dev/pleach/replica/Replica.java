@@ -33,12 +33,13 @@ import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.engine.ProblemDispatcher;
 import dev.pleach.replica.internal.engine.ScopeCommitNotifier;
 import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
-import dev.pleach.replica.internal.peers.PeerPool;
+import dev.pleach.replica.internal.pool.PeerPool;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.Workers;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.Selection;
+import dev.pleach.replica.internal.store.ListenerOrder;
 import dev.pleach.replica.internal.store.LogicalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
@@ -85,7 +86,7 @@ public final class Replica implements AutoCloseable {
             LogicalStore.of(problems.reportingFailures(providedPorts.store()), thresholds),
             executor);
     this.engine = new Engine(ports, executor, options);
-    engine.events().addListener(problems);
+    engine.events().addListener(ListenerOrder.PROBLEMS, problems);
     executor.failure().thenAccept(this::stop);
   }
 
@@ -118,7 +119,7 @@ public final class Replica implements AutoCloseable {
     ExcludedBlockMigration.migrate(ports.store());
     Replica replica = new Replica(ports, options, thresholds);
     replica.executor.initialize(replica.engine::resume);
-    replica.engine.links().start();
+    replica.engine.network().start();
 
     replica.ports.scheduler().run(replica.engine.replicators()::start);
     return replica;
@@ -165,7 +166,7 @@ public final class Replica implements AutoCloseable {
    * membership back.
    */
   public CompletionStage<ScopeId> join(ScopeMembership membership) {
-    return executor.call(() -> engine.join(membership));
+    return executor.call(() -> engine.lifecycle().join(membership));
   }
 
   /**
@@ -173,7 +174,7 @@ public final class Replica implements AutoCloseable {
    * peers.
    */
   public CompletionStage<Void> leave(ScopeId scope) {
-    return run(() -> engine.leave(scope));
+    return run(() -> engine.lifecycle().leave(scope));
   }
 
   /**
@@ -182,7 +183,7 @@ public final class Replica implements AutoCloseable {
    * the replica joins the scope again, it fetches the documents from peers.
    */
   public CompletionStage<Void> discard(ScopeId scope) {
-    return executor.call(() -> engine.discard(scope)).thenCompose(done -> done);
+    return executor.call(() -> engine.scopeRemover().discard(scope)).thenCompose(done -> done);
   }
 
   /** Returns the API that purges former values from the histories of documents on all devices. */
@@ -192,7 +193,17 @@ public final class Replica implements AutoCloseable {
 
   /** Returns the API that erases documents permanently on all devices. */
   public Erasures erasures() {
-    return new Erasures(executor, engine);
+    return new Erasures(
+        executor,
+        engine.localStore().tombstones(),
+        engine.scopes(),
+        engine.reader(),
+        engine.commits(),
+        engine.erasures(),
+        engine.purges(),
+        engine.scopeRebaser(),
+        engine.network().links(),
+        engine::newEraser);
   }
 
   /** Returns the joined scopes. */
@@ -215,7 +226,7 @@ public final class Replica implements AutoCloseable {
    */
   @InternalApi
   public Leaves leaves() {
-    return new Leaves(executor, engine);
+    return new Leaves(executor, engine.leaves(), engine.scopes());
   }
 
   /**
@@ -235,7 +246,17 @@ public final class Replica implements AutoCloseable {
    */
   @InternalApi
   public SyncStates syncStates() {
-    return new SyncStates(executor, engine, storages);
+    return new SyncStates(
+        executor,
+        engine.syncState(),
+        engine.scopes(),
+        engine.events(),
+        engine.commits(),
+        engine.network().links(),
+        engine.replicators(),
+        engine.hostedChunks(),
+        this::newMembersHandle,
+        storages);
   }
 
   /**
@@ -257,7 +278,7 @@ public final class Replica implements AutoCloseable {
    */
   @InternalApi
   public Sum128 digestOnLane(ScopeId scope) {
-    return engine.digest(scope);
+    return engine.statistics().digest(scope);
   }
 
   /**
@@ -269,7 +290,7 @@ public final class Replica implements AutoCloseable {
    */
   @InternalApi
   public void watchScopes(Consumer<ScopeMembership> listener) {
-    engine.events().addListener(new ScopeCommitNotifier(engine.scopes(), listener));
+    engine.events().addObserver(new ScopeCommitNotifier(engine.scopes(), listener));
   }
 
   /**
@@ -350,7 +371,8 @@ public final class Replica implements AutoCloseable {
     engine.types().register(type);
     Digest idHash = scope.secret().idHash(DagCbor.encode(Value.of(id)));
     DocumentName name = new DocumentName(scope.scopeId(), type.number(), idHash);
-    return new DocumentHandle<>(executor, engine, name, type);
+    return new DocumentHandle<>(
+        executor, engine.commits(), engine.reader(), engine.watches(), name, type);
   }
 
   /**
@@ -414,8 +436,21 @@ public final class Replica implements AutoCloseable {
    */
   public CompletionStage<MembersHandle> members(DatabaseId database) {
     return executor
-        .call(() -> engine.join(ScopeMembership.memberLog(database)))
-        .thenApply(scope -> new MembersHandle(executor, engine, database));
+        .call(() -> engine.lifecycle().join(ScopeMembership.memberLog(database)))
+        .thenApply(scope -> newMembersHandle(database));
+  }
+
+  private MembersHandle newMembersHandle(DatabaseId database) {
+    return new MembersHandle(
+        executor,
+        engine.scopes().logs(),
+        engine.memberWriter(),
+        engine.members(),
+        engine.revocations(),
+        engine.commits(),
+        engine.localStore().tombstones(),
+        engine::newRevokedWriteScan,
+        database);
   }
 
   /**
@@ -426,7 +461,7 @@ public final class Replica implements AutoCloseable {
    */
   @InternalApi
   public CompletionStage<Void> rule(ScopeId scope, MemberRule rule) {
-    return run(() -> engine.setWriteRule(scope, rule));
+    return run(() -> engine.rules().setWriteRule(scope, rule));
   }
 
   /**
@@ -436,17 +471,18 @@ public final class Replica implements AutoCloseable {
    */
   @InternalApi
   public RulesHandle rules(DatabaseId database) {
-    return new RulesHandle(executor, engine, database);
+    return new RulesHandle(
+        executor, engine.scopes().logs(), engine.memberWriter(), engine.rules(), database);
   }
 
   /** Leaves all scopes of a private database, like {@link #leave} does for one scope. */
   public CompletionStage<Void> leaveClosed(DatabaseId database) {
-    return run(() -> engine.scopes().scopesOf(database).forEach(engine::leave));
+    return run(() -> engine.scopes().scopesOf(database).forEach(engine.lifecycle()::leave));
   }
 
   /** Returns a document's merged state, or empty if no block of the document is stored. */
   public CompletionStage<Optional<DocumentSnapshot>> read(DocumentId document) {
-    return executor.call(() -> engine.read(document));
+    return executor.call(() -> engine.reader().read(document));
   }
 
   /**
@@ -459,7 +495,7 @@ public final class Replica implements AutoCloseable {
   @InternalApi
   public Optional<DocumentSnapshot> readOnLane(DocumentId document) {
     executor.assertOnEngineThread();
-    return engine.readDuringCommit(document);
+    return engine.reader().visible(document);
   }
 
   /**
@@ -472,7 +508,7 @@ public final class Replica implements AutoCloseable {
   @InternalApi
   public List<Block> historyOnLane(DocumentId document) {
     executor.assertOnEngineThread();
-    return engine.history(document);
+    return engine.histories().read(document);
   }
 
   /**
@@ -499,7 +535,7 @@ public final class Replica implements AutoCloseable {
    * documents. Reads no document. Returns 0 if the scope is not joined.
    */
   public CompletionStage<Long> documentCount(ScopeId scope) {
-    return executor.call(() -> engine.documentCount(scope));
+    return executor.call(() -> engine.statistics().documentCount(scope));
   }
 
   /**
@@ -514,13 +550,13 @@ public final class Replica implements AutoCloseable {
     return executor.call(
         () -> {
           tryRecoverInDoubtCommits();
-          return engine.subscribe(scope, visitor::visit, listener);
+          return engine.watches().subscribe(scope, visitor::visit, listener);
         });
   }
 
   /** Subscribes to all later changes to the documents of a scope. */
   public CompletionStage<Subscription> subscribe(ScopeId scope, DocumentListener listener) {
-    return executor.call(() -> engine.subscribe(scope, listener));
+    return executor.call(() -> engine.watches().subscribe(scope, listener));
   }
 
   /**
@@ -535,7 +571,7 @@ public final class Replica implements AutoCloseable {
    * @param max the maximum number of documents, from 1 to {@link Changes#DOCUMENTS_MAX}
    */
   public CompletionStage<Changes> changes(ScopeId scope, Position after, int max) {
-    return executor.call(() -> engine.changes(scope, after, max));
+    return executor.call(() -> engine.changes().read(scope, after, max));
   }
 
   /**
@@ -543,7 +579,7 @@ public final class Replica implements AutoCloseable {
    * stop waiting, complete or cancel the result.
    */
   public CompletionStage<Changes> awaitChanges(ScopeId scope, Position after, int max) {
-    return executor.startWait(result -> engine.awaitChanges(scope, after, max, result));
+    return executor.startWait(result -> engine.changes().await(scope, after, max, result));
   }
 
   /**
@@ -612,7 +648,8 @@ public final class Replica implements AutoCloseable {
 
   /** Returns the API for chunks, which store data that is too large for documents. */
   public Chunks chunks() {
-    return new Chunks(executor, engine, storages);
+    return new Chunks(
+        executor, engine.chunks(), engine.fetches(), engine::startAttachmentGc, storages);
   }
 
   /** Receives the documents that exist when a subscription begins. */
@@ -629,12 +666,12 @@ public final class Replica implements AutoCloseable {
    * IllegalStateException} if 1,024 documents are already pinned.
    */
   public CompletionStage<Void> pin(DocumentName document) {
-    return run(() -> engine.pin(document));
+    return run(() -> engine.pinner().pin(document));
   }
 
   /** Unpins a document. Completes with false if the document was not pinned. */
   public CompletionStage<Boolean> unpin(DocumentId document) {
-    return executor.call(() -> engine.unpin(document));
+    return executor.call(() -> engine.pinner().unpin(document));
   }
 
   /** Returns a document's heads. The frontier is empty if no block of the document is stored. */
@@ -647,7 +684,7 @@ public final class Replica implements AutoCloseable {
    * decrypted if this device has their key.
    */
   public CompletionStage<List<Block>> history(DocumentId document) {
-    return executor.call(() -> engine.history(document));
+    return executor.call(() -> engine.histories().read(document));
   }
 
   /**
@@ -656,7 +693,7 @@ public final class Replica implements AutoCloseable {
    * seen the block.
    */
   public CompletionStage<Set<Cid>> uncounted(DocumentId document) {
-    return executor.call(() -> engine.revokedBlocks(document));
+    return executor.call(() -> engine.histories().revokedBlocks(document));
   }
 
   /** Returns the author of the purge for each purged block of a document. */
@@ -669,7 +706,7 @@ public final class Replica implements AutoCloseable {
    * blocks ({@link #uncounted}), except that this device's own blocks are never excluded.
    */
   public CompletionStage<Set<Cid>> hidden(DocumentId document) {
-    return executor.call(() -> engine.hiddenBlocks(document));
+    return executor.call(() -> engine.histories().hiddenBlocks(document));
   }
 
   /** Writes a state record durably, for a layer that is built on top of the replica. */
@@ -688,7 +725,7 @@ public final class Replica implements AutoCloseable {
    * effect.
    */
   public CompletionStage<List<Conviction>> convictions() {
-    return executor.call(engine::equivocations);
+    return executor.call(engine.forks()::all);
   }
 
   /**
@@ -696,7 +733,7 @@ public final class Replica implements AutoCloseable {
    * store or fails. {@link dev.pleach.port.Store#trouble} reports an unavailable store immediately.
    */
   public CompletionStage<ReplicaStatus> status() {
-    return executor.call(engine::status);
+    return executor.call(engine.statusReporter()::status);
   }
 
   /**
@@ -744,7 +781,7 @@ public final class Replica implements AutoCloseable {
 
   /** Returns the hashes by which replicas can be compared. Reads every document. */
   public CompletionStage<ReplicaRoots> roots() {
-    return executor.call(engine::roots).thenCompose(roots -> roots);
+    return executor.call(engine.roots()::compute).thenCompose(roots -> roots);
   }
 
   /**
@@ -792,7 +829,7 @@ public final class Replica implements AutoCloseable {
   }
 
   private PeerId recordDial(PeerId peer, PeerAddress address) {
-    var unused = run(() -> engine.links().pools().onOneOffDialAnswered(peer, address));
+    var unused = run(() -> engine.network().pools().onOneOffDialAnswered(peer, address));
     return peer;
   }
 
@@ -804,14 +841,14 @@ public final class Replica implements AutoCloseable {
   public CompletionStage<Void> setOnline(boolean isOnline) {
     return run(
         () -> {
-          engine.links().pools().setOnline(isOnline);
+          engine.network().pools().setOnline(isOnline);
           engine.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged);
         });
   }
 
   /** Closes the connection to a peer. Completes with false if the peer is not connected. */
   public CompletionStage<Boolean> disconnect(PeerId peer) {
-    return executor.call(() -> engine.links().disconnect(peer));
+    return executor.call(() -> engine.network().connections().disconnect(peer));
   }
 
   /**
@@ -823,7 +860,7 @@ public final class Replica implements AutoCloseable {
    * sides have joined.
    */
   public CompletionStage<Void> addReplicator(PeerAddress address) {
-    return run(() -> engine.addReplicator(address, Selection.ALL, Optional.empty()));
+    return run(() -> engine.replicatorEditor().add(address, Selection.ALL, Optional.empty()));
   }
 
   /**
@@ -836,7 +873,7 @@ public final class Replica implements AutoCloseable {
    * sides are in sync when the receiver has everything that the sender has.
    */
   public CompletionStage<Void> addReplicator(PeerAddress address, Direction direction) {
-    return run(() -> engine.addReplicator(address, Selection.ALL, Optional.of(direction)));
+    return run(() -> engine.replicatorEditor().add(address, Selection.ALL, Optional.of(direction)));
   }
 
   /**
@@ -868,7 +905,7 @@ public final class Replica implements AutoCloseable {
       return FutureBackports.failedFuture(
           new IllegalArgumentException("a replicator for '" + address + "' needs a scope"));
     }
-    return run(() -> engine.addReplicator(address, selection, direction));
+    return run(() -> engine.replicatorEditor().add(address, selection, direction));
   }
 
   /**
@@ -876,12 +913,12 @@ public final class Replica implements AutoCloseable {
    * it dials this replica. Completes with false if there is no such replicator.
    */
   public CompletionStage<Boolean> pauseReplicator(PeerAddress address) {
-    return executor.call(() -> engine.pauseReplicator(address, true));
+    return executor.call(() -> engine.replicatorEditor().pause(address, true));
   }
 
   /** Resumes a paused replicator. Completes with false if there is no such replicator. */
   public CompletionStage<Boolean> resumeReplicator(PeerAddress address) {
-    return executor.call(() -> engine.pauseReplicator(address, false));
+    return executor.call(() -> engine.replicatorEditor().pause(address, false));
   }
 
   /**
@@ -889,7 +926,7 @@ public final class Replica implements AutoCloseable {
    * replicator.
    */
   public CompletionStage<Boolean> removeReplicator(PeerAddress address) {
-    return executor.call(() -> engine.removeReplicator(address));
+    return executor.call(() -> engine.replicatorEditor().remove(address));
   }
 
   /**
@@ -906,7 +943,7 @@ public final class Replica implements AutoCloseable {
    */
   public ReplicationPool replicate(Topic topic, PoolOptions options) {
     warnIfDiscoveryIsUnsupported("a replication pool");
-    return startPool(topic, engine.links().pools().create(topic, options));
+    return startPool(topic, engine.network().pools().create(topic, options));
   }
 
   /**
@@ -920,7 +957,7 @@ public final class Replica implements AutoCloseable {
    *     is never sent
    */
   public ReplicationPool discoverPeers(Topic topic) {
-    return startPool(topic, engine.links().pools().createBackground(topic));
+    return startPool(topic, engine.network().pools().createBackground(topic));
   }
 
   /**
@@ -955,7 +992,7 @@ public final class Replica implements AutoCloseable {
   }
 
   private ReplicationPool startPool(Topic topic, PeerPool pool) {
-    var unused = executor.call(() -> engine.links().pools().start(pool));
+    var unused = executor.call(() -> engine.network().pools().start(pool));
     return new ReplicationPool(topic, executor, pool);
   }
 
@@ -1000,7 +1037,7 @@ public final class Replica implements AutoCloseable {
                 .filter(
                     scope ->
                         engine.scopes().find(scope).isEmpty()
-                            || engine.links().peersInSync(scope).contains(peer))
+                            || engine.network().links().peersInSync(scope).contains(peer))
                 .collect(Collectors.toSet()));
   }
 
@@ -1012,7 +1049,7 @@ public final class Replica implements AutoCloseable {
    */
   @InternalApi
   public Requests requests() {
-    return new Requests(executor, engine);
+    return new Requests(executor, engine.network().requests());
   }
 
   /**
@@ -1029,7 +1066,7 @@ public final class Replica implements AutoCloseable {
 
   /** Starts a comparison of all shared scopes with every connected peer. */
   public CompletionStage<Void> compareNow() {
-    return run(() -> engine.links().compareAll());
+    return run(() -> engine.network().updater().compareAll());
   }
 
   /**
@@ -1050,7 +1087,7 @@ public final class Replica implements AutoCloseable {
    */
   public CompletionStage<Boolean> awaitPeers(List<Cid> commits, int peers, Duration timeout) {
     List<Cid> all = List.copyOf(commits);
-    return executor.startWait(result -> engine.links().acks().await(all, peers, timeout, result));
+    return executor.startWait(result -> engine.network().acks().await(all, peers, timeout, result));
   }
 
   /**
@@ -1062,7 +1099,9 @@ public final class Replica implements AutoCloseable {
   @InternalApi
   public CompletionStage<Optional<List<DocumentName>>> documentsOf(List<Cid> commits) {
     List<Cid> all = List.copyOf(commits);
-    return executor.call(() -> engine.links().acks().documentsOf(all)).thenCompose(found -> found);
+    return executor
+        .call(() -> engine.network().acks().documentsOf(all))
+        .thenCompose(found -> found);
   }
 
   /**
@@ -1071,7 +1110,7 @@ public final class Replica implements AutoCloseable {
    */
   public CompletionStage<Boolean> awaitPeers(DocumentId document, int peers, Duration timeout) {
     return executor.startWait(
-        result -> engine.links().acks().await(document, peers, timeout, result));
+        result -> engine.network().acks().await(document, peers, timeout, result));
   }
 
   /**

@@ -71,7 +71,7 @@ final class ReplicaShutdown {
       if (executor.isOpen()) {
         executor.close();
         engine.close();
-        engine.storeScopeSummaries();
+        engine.shutdownWriter().storeScopeSummaries();
       }
     } finally {
       closed.complete(null);

@@ -2,7 +2,7 @@ package dev.pleach.replica;
 
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Topic;
-import dev.pleach.replica.internal.peers.PeerPool;
+import dev.pleach.replica.internal.pool.PeerPool;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.concurrent.CompletionStage;
 

@@ -2,7 +2,6 @@ package dev.pleach.replica;
 
 import dev.pleach.dag.InternalApi;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.peers.RequestExchange;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.time.Duration;
@@ -27,11 +26,11 @@ public final class Requests {
   public static final int BYTES_MAX = RequestExchange.BYTES_MAX;
 
   private final EngineExecutor executor;
-  private final Engine engine;
+  private final RequestExchange exchange;
 
-  Requests(EngineExecutor executor, Engine engine) {
+  Requests(EngineExecutor executor, RequestExchange exchange) {
     this.executor = executor;
-    this.engine = engine;
+    this.exchange = exchange;
   }
 
   /**
@@ -44,8 +43,7 @@ public final class Requests {
    */
   public CompletionStage<Optional<byte[]>> ask(PeerId peer, byte[] request, Duration timeout) {
     byte[] copy = request.clone();
-    return executor.startWait(
-        result -> engine.links().requests().sendRequest(peer, copy, timeout, result));
+    return executor.startWait(result -> exchange.sendRequest(peer, copy, timeout, result));
   }
 
   /**
@@ -57,8 +55,6 @@ public final class Requests {
    */
   public CompletionStage<Void> answerBy(
       BiFunction<PeerId, byte[], CompletionStage<byte[]>> handler) {
-    return executor
-        .call(() -> engine.links().requests())
-        .thenAccept(exchange -> exchange.setHandler(handler));
+    return executor.call(() -> exchange).thenAccept(target -> target.setHandler(handler));
   }
 }

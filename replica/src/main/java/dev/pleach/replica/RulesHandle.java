@@ -8,10 +8,12 @@ import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.member.Extension;
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.access.MemberLogs;
 import dev.pleach.replica.internal.access.RuleRecords;
 import dev.pleach.replica.internal.access.RuleRow;
 import dev.pleach.replica.internal.access.ScopeAccess;
-import dev.pleach.replica.internal.engine.Engine;
+import dev.pleach.replica.internal.engine.MemberLogWriter;
+import dev.pleach.replica.internal.engine.RuleChangeHandler;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.List;
 import java.util.OptionalLong;
@@ -32,7 +34,9 @@ public final class RulesHandle {
   public static final long UNVERSIONED = Long.MIN_VALUE;
 
   private final EngineExecutor executor;
-  private final Engine engine;
+  private final MemberLogs logs;
+  private final MemberLogWriter memberWriter;
+  private final RuleChangeHandler changeHandler;
   private final DatabaseId database;
 
   /**
@@ -43,9 +47,16 @@ public final class RulesHandle {
    */
   public record Target(ScopeId scope, ScopeSecret idSecret, DocumentName entry, int erasures) {}
 
-  RulesHandle(EngineExecutor executor, Engine engine, DatabaseId database) {
+  RulesHandle(
+      EngineExecutor executor,
+      MemberLogs logs,
+      MemberLogWriter memberWriter,
+      RuleChangeHandler changeHandler,
+      DatabaseId database) {
     this.executor = executor;
-    this.engine = engine;
+    this.logs = logs;
+    this.memberWriter = memberWriter;
+    this.changeHandler = changeHandler;
     this.database = database;
   }
 
@@ -56,7 +67,7 @@ public final class RulesHandle {
   public CompletionStage<CollectionRules> read(ScopeId scope) {
     return executor.call(
         () -> {
-          LocalMemberLog log = engine.memberLog(database);
+          LocalMemberLog log = logs.log(database);
           return RuleRecords.of(log.state())
               .rulesOf(scope, log)
               .orElseThrow(() -> new NotAllowedException(RuleRow.UNREADABLE));
@@ -65,7 +76,7 @@ public final class RulesHandle {
 
   /** Sets the rules of the targets that have other rules, atomically. Requires an admin. */
   public CompletionStage<Void> write(List<Target> targets, CollectionRules rules) {
-    return engine
+    return memberWriter
         .writeExtensions(
             database,
             Extension.Type.RULES,
@@ -77,7 +88,7 @@ public final class RulesHandle {
             done ->
                 executor.call(
                     () -> {
-                      engine.rules().memberLogChanged(database);
+                      changeHandler.memberLogChanged(database);
                       return true;
                     }))
         .thenAccept(done -> {});
@@ -100,12 +111,12 @@ public final class RulesHandle {
    * Returns the text with which the ids of this member's documents must begin, which may be empty.
    */
   public String idPrefix(ScopeId scope) {
-    return engine.rules().idPrefix(database, scope);
+    return changeHandler.idPrefix(database, scope);
   }
 
   /** Records the version of the write rule that all devices must have. Requires an admin. */
   public CompletionStage<Void> recordWriteRule(long version) {
-    return engine
+    return memberWriter
         .writeExtensions(
             database,
             Extension.Type.RULES,
@@ -122,7 +133,7 @@ public final class RulesHandle {
   public CompletionStage<Boolean> matchesWriteRule(long version) {
     return executor.call(
         () ->
-            RuleRecords.of(engine.memberLog(database).state()).writeRule().orElse(NO_WRITE_RULE)
+            RuleRecords.of(logs.log(database).state()).writeRule().orElse(NO_WRITE_RULE)
                 == version);
   }
 
@@ -131,9 +142,7 @@ public final class RulesHandle {
    * version stays different.
    */
   public CompletionStage<Boolean> proposeWriteRule(long version) {
-    return executor
-        .call(() -> propose(engine.memberLog(database), version))
-        .thenCompose(result -> result);
+    return executor.call(() -> propose(logs.log(database), version)).thenCompose(result -> result);
   }
 
   private CompletionStage<Boolean> propose(LocalMemberLog log, long version) {
@@ -153,7 +162,7 @@ public final class RulesHandle {
     return executor
         .call(
             () -> {
-              engine.rules().reportOtherWriteRule(scope);
+              changeHandler.reportOtherWriteRule(scope);
               return true;
             })
         .thenAccept(done -> {});

@@ -7,11 +7,16 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
-import dev.pleach.replica.internal.engine.Engine;
+import dev.pleach.replica.internal.commit.LocalCommitQueue;
+import dev.pleach.replica.internal.dial.Replicators;
+import dev.pleach.replica.internal.hosting.HostedChunks;
+import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.ScopeCompleteness.State;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.state.SyncStateService;
 import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Instant;
@@ -36,7 +41,14 @@ import java.util.stream.Collectors;
 @InternalApi
 public final class SyncStates {
   private final EngineExecutor executor;
-  private final Engine engine;
+  private final SyncStateService syncState;
+  private final Scopes joinedScopes;
+  private final ReplicaEvents events;
+  private final LocalCommitQueue commits;
+  private final PeerLinks links;
+  private final Replicators replicators;
+  private final HostedChunks hostedChunks;
+  private final Function<DatabaseId, MembersHandle> membersOf;
   private final List<StorageWorker> storages;
 
   /**
@@ -59,14 +71,31 @@ public final class SyncStates {
       Optional<SyncReason> reason,
       List<PeerId> peersWithFormerRules) {}
 
-  SyncStates(EngineExecutor executor, Engine engine, List<StorageWorker> storages) {
+  SyncStates(
+      EngineExecutor executor,
+      SyncStateService syncState,
+      Scopes joinedScopes,
+      ReplicaEvents events,
+      LocalCommitQueue commits,
+      PeerLinks links,
+      Replicators replicators,
+      HostedChunks hostedChunks,
+      Function<DatabaseId, MembersHandle> membersOf,
+      List<StorageWorker> storages) {
     this.executor = executor;
-    this.engine = engine;
+    this.syncState = syncState;
+    this.joinedScopes = joinedScopes;
+    this.events = events;
+    this.commits = commits;
+    this.links = links;
+    this.replicators = replicators;
+    this.hostedChunks = hostedChunks;
+    this.membersOf = membersOf;
     this.storages = storages;
   }
 
   private ScopeCompleteness completeness() {
-    return engine.syncState().completeness();
+    return syncState.completeness();
   }
 
   /**
@@ -82,7 +111,7 @@ public final class SyncStates {
    * thread.
    */
   public boolean isSyncing(ScopeId scope) {
-    return engine.scopes().find(scope).isPresent();
+    return joinedScopes.find(scope).isPresent();
   }
 
   /** Returns true for a scope that has always been complete on this device. */
@@ -119,7 +148,7 @@ public final class SyncStates {
   private CompletionStage<Void> initialize(ScopeId scope, State state) {
     return run(
         () -> {
-          if (engine.scopes().find(scope).isEmpty() && !completeness().hasRecord(scope)) {
+          if (joinedScopes.find(scope).isEmpty() && !completeness().hasRecord(scope)) {
             completeness().set(scope, state);
           }
         });
@@ -132,7 +161,7 @@ public final class SyncStates {
 
   /** Makes the syncs of this device and of its peers wait for work that may join scopes. */
   public <T> CompletionStage<T> trackJoin(CompletionStage<T> work) {
-    engine.syncState().work().addJoin(work);
+    syncState.work().addJoin(work);
     return work;
   }
 
@@ -140,15 +169,15 @@ public final class SyncStates {
    * Makes the syncs of this device and of its peers wait for an attempt to download attachments.
    */
   public void trackDownload(ScopeId scope, CompletionStage<?> work) {
-    engine.syncState().work().addDownload(scope, work);
+    syncState.work().addDownload(scope, work);
     work.whenComplete(
         (done, failure) ->
-            run(() -> engine.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged)));
+            run(() -> events.notifyListeners(ReplicaEvents.Listener::syncStateChanged)));
   }
 
   /** Sets the function that returns the common scope of a scope's database. */
   public void setCommonScopes(Function<ScopeMembership, Optional<ScopeId>> finder) {
-    engine.syncState().diagnosis().setCommonScopes(finder);
+    syncState.diagnosis().setCommonScopes(finder);
   }
 
   /** Describes a database. The joined scopes of a private database are always included. */
@@ -157,15 +186,14 @@ public final class SyncStates {
         storages.stream().anyMatch(storage -> storage.status().trouble().isEmpty());
     return executor.composeWait(
         () -> {
-          engine.commits().tryRecoverInDoubtCommits();
+          commits.tryRecoverInDoubtCommits();
           CompletionStage<Map<ScopeId, List<DocumentId>>> revoked =
               database.isPrivate()
-                  ? new MembersHandle(executor, engine, database).ownUncounted()
+                  ? membersOf.apply(database).ownUncounted()
                   : CompletableFuture.completedFuture(Map.of());
           return revoked.thenCompose(
               writes ->
-                  engine
-                      .syncState()
+                  syncState
                       .diagnosis()
                       .summarize(withJoined(database, scopes), writes, hasStorage));
         });
@@ -178,14 +206,14 @@ public final class SyncStates {
   public CompletionStage<Set<ScopeId>> leftScopesWithUnsentAttachments() {
     return executor.call(
         () ->
-            engine.syncState().attachments().scopesWithUnsent().stream()
-                .filter(scope -> engine.scopes().find(scope).isEmpty())
+            syncState.attachments().scopesWithUnsent().stream()
+                .filter(scope -> joinedScopes.find(scope).isEmpty())
                 .collect(Collectors.toSet()));
   }
 
   private Set<ScopeId> withJoined(DatabaseId database, Set<ScopeId> scopes) {
     Set<ScopeId> all = new TreeSet<>(scopes);
-    all.addAll(engine.scopes().scopesOf(database));
+    all.addAll(joinedScopes.scopesOf(database));
     return all;
   }
 
@@ -195,8 +223,7 @@ public final class SyncStates {
     return executor.call(
         () -> {
           Set<ScopeId> all = withJoined(database, scopes);
-          return engine
-              .syncState()
+          return syncState
               .diagnosis()
               .peers(
                   all,
@@ -240,7 +267,7 @@ public final class SyncStates {
         new ReplicaEvents.Listener() {
           @Override
           public void peerLinked(PeerId peer) {
-            listener.accept(scope -> engine.links().shares(peer, scope));
+            listener.accept(scope -> links.shares(peer, scope));
           }
 
           @Override
@@ -255,8 +282,7 @@ public final class SyncStates {
    * database.
    */
   public CompletionStage<UploadOutcome> uploadAttachments(PeerId host, ScopeId commonScope) {
-    return executor.composeWait(
-        () -> engine.syncState().attachments().uploader().upload(host, commonScope));
+    return executor.composeWait(() -> syncState.attachments().uploader().upload(host, commonScope));
   }
 
   /**
@@ -264,25 +290,25 @@ public final class SyncStates {
    * on the engine thread.
    */
   public long hostedAttachmentBytes(DatabaseId database) {
-    return engine.hostedChunks().chargedBytes(ScopeMembership.memberLog(database).scopeId());
+    return hostedChunks.chargedBytes(ScopeMembership.memberLog(database).scopeId());
   }
 
   private Subscription listen(ReplicaEvents.Listener listener) {
-    engine.events().addListener(listener);
-    return () -> engine.events().removeListener(listener);
+    events.addObserver(listener);
+    return () -> events.removeObserver(listener);
   }
 
   /**
    * Returns the only peers that may accept data for a deletion, or an empty set for the default.
    */
   public CompletionStage<Set<PeerId>> storagePeers() {
-    return executor.call(engine.syncState().policy()::storagePeers);
+    return executor.call(syncState.policy()::storagePeers);
   }
 
   /** Replaces the {@link #storagePeers} durably. */
   public CompletionStage<Void> setStoragePeers(Set<PeerId> peers) {
     Set<PeerId> copy = Set.copyOf(peers);
-    return run(() -> engine.syncState().setStoragePeers(copy));
+    return run(() -> syncState.setStoragePeers(copy));
   }
 
   /**
@@ -293,12 +319,12 @@ public final class SyncStates {
    */
   public CompletionStage<Void> addReplicator(
       PeerAddress address, ScopeId commonScope, boolean isHint) {
-    return run(() -> engine.replicators().addForDatabase(address, commonScope, isHint));
+    return run(() -> replicators.addForDatabase(address, commonScope, isHint));
   }
 
   /** Removes the replicators that exist only for the scopes of a deleted database. */
   public CompletionStage<Void> removeReplicators(Set<ScopeId> scopes) {
-    return run(() -> engine.replicators().removeScopes(scopes));
+    return run(() -> replicators.removeScopes(scopes));
   }
 
   private CompletionStage<Void> run(Runnable action) {

@@ -46,16 +46,18 @@
  * <p>The packages below {@code internal} are not part of the API. The main ones are:
  *
  * <ul>
- *   <li>{@code engine} connects the components.
+ *   <li>{@code engine} connects the components, joins and leaves scopes, and serves reads.
  *   <li>{@code commit} signs, writes, merges and publishes blocks.
  *   <li>{@code ingest} validates the blocks that untrusted peers send.
- *   <li>{@code peers} manages connections, dialling and pools.
+ *   <li>{@code peers} accepts connections and runs their sync sessions.
+ *   <li>{@code dial} dials peers by address, and {@code pool} connects to the peers of a topic.
  *   <li>{@code scheduling} runs the engine thread and shares its time among peers.
  *   <li>{@code erasure} removes documents and scopes from the store.
  *   <li>{@code purge} removes former values from the histories of documents.
  *   <li>{@code chunk} stores and transfers chunks, and {@code attachment} garbage-collects them.
  *   <li>{@code scope} presents the joined scopes to sync sessions.
- *   <li>{@code store} maintains the index rows of blocks and tracks corruption.
+ *   <li>{@code store} maintains the index rows of blocks and tracks corruption. Its {@code
+ *       ListenerOrder} defines the order in which components receive events.
  *   <li>{@code view} maintains the views, and {@code feed} the change feeds.
  *   <li>{@code archive} reads and writes archives.
  *   <li>{@code legacy} applies the history generations that earlier releases write.

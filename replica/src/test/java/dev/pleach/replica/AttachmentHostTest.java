@@ -78,7 +78,10 @@ class AttachmentHostTest {
     assertThat(send(writer, store(writer, 100, 100))).isEqualTo(MessageType.DONE);
     HostingMessage release =
         HostingMessage.request(
-            MessageType.RELEASE, 0, Digest.sha256(engineOf(host).digest(log).bytes()), List.of(ID));
+            MessageType.RELEASE,
+            0,
+            Digest.sha256(engineOf(host).statistics().digest(log).bytes()),
+            List.of(ID));
 
     for (Replica sender : List.of(writer, removed, device())) {
       assertThat(send(sender, release)).isEqualTo(MessageType.DENIED);
@@ -119,7 +122,10 @@ class AttachmentHostTest {
     connect(sender, host);
     return scheduler
         .await(
-            new HostingRequests(sender.scheduler(), engineOf(sender).links())
+            new HostingRequests(
+                    sender.scheduler(),
+                    engineOf(sender).network().links(),
+                    engineOf(sender).network().notices())
                 .send(peerOf(host), log, request))
         .type();
   }

@@ -41,7 +41,7 @@ final class LegacyPurgeWriter {
     LocalStore local = engine.localStore();
     DocumentName name = local.tombstones().current(original);
     DocumentId id = name.documentId();
-    DocumentSnapshot state = engine.read(id).orElseThrow();
+    DocumentSnapshot state = engine.reader().read(id).orElseThrow();
     SeenBlockSet seen = SeenBlockSet.of(local.rows().tips(id), local.blocks().history(id));
     List<Erasure.Entry> entries = new ArrayList<>();
     DocumentEdit copy =

@@ -75,7 +75,7 @@ public final class ArchiveSnapshot implements ArchiveWriter.BlockSource, AutoClo
   }
 
   private void copy(SnapshotReader reader) {
-    events.addListener(reader);
+    events.addObserver(reader);
     try {
       SnapshotReader.Slice slice;
       do {
@@ -92,7 +92,7 @@ public final class ArchiveSnapshot implements ArchiveWriter.BlockSource, AutoClo
         }
       } while (!slice.isLast());
     } finally {
-      events.removeListener(reader);
+      events.removeObserver(reader);
     }
   }
 

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
  * Serves reads of the change log, and completes waiting reads when a scope changes. Must be used
  * only on the engine thread.
  */
-final class ChangeLogReader implements ReplicaEvents.Listener {
+public final class ChangeLogReader implements ReplicaEvents.Listener {
   private record Reader(Position after, int max, CompletableFuture<Changes> result) {}
 
   private final Scopes scopes;
@@ -36,7 +36,7 @@ final class ChangeLogReader implements ReplicaEvents.Listener {
     this.changeLog = changeLog;
   }
 
-  Changes read(ScopeId scope, Position after, int max) {
+  public Changes read(ScopeId scope, Position after, int max) {
     if (max < 1 || max > Changes.DOCUMENTS_MAX) {
       throw new IllegalArgumentException(
           "max must be between 1 and " + Changes.DOCUMENTS_MAX + " documents, got " + max);
@@ -60,7 +60,7 @@ final class ChangeLogReader implements ReplicaEvents.Listener {
   }
 
   /** Completes the result like {@link #read}, as soon as there is at least one change. */
-  void await(ScopeId scope, Position after, int max, CompletableFuture<Changes> result) {
+  public void await(ScopeId scope, Position after, int max, CompletableFuture<Changes> result) {
     Changes current = read(scope, after, max);
     if (current.documents().isEmpty()) {
       List<Reader> readers = waiting.computeIfAbsent(scope, any -> new ArrayList<>());

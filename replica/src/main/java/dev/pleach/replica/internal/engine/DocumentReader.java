@@ -15,11 +15,11 @@ import java.util.Optional;
  * Decides which state of a document a reader sees. The <i>visible</i> state leaves out the received
  * parts of an incomplete transaction; the <i>latest</i> state includes all stored blocks.
  *
- * <p>The methods may load a document into the cache but never evict one, so they are safe during a
- * commit. Other callers call {@link DocumentCache#trim} first. Must be used only on the engine
- * thread.
+ * <p>{@code visible} and {@code latest} may load a document into the cache but never evict one, so
+ * they are safe during a commit. The other methods trim the cache first. Must be used only on the
+ * engine thread.
  */
-final class DocumentReader {
+public final class DocumentReader {
   private final DocumentCache documents;
   private final HistoryCompactor snapshots;
   private final TransactionGate gate;
@@ -37,7 +37,7 @@ final class DocumentReader {
   }
 
   /** Returns the visible state, or empty if the document has no stored block. */
-  Optional<DocumentSnapshot> visible(DocumentId document) {
+  public Optional<DocumentSnapshot> visible(DocumentId document) {
     return gate.visibleVersion(document).map(CachedDocument::snapshot).or(() -> latest(document));
   }
 
@@ -54,5 +54,29 @@ final class DocumentReader {
   /** Returns the latest state, or empty if the document has no stored block. */
   Optional<DocumentSnapshot> latest(DocumentId document) {
     return snapshots.read(document);
+  }
+
+  /** Returns the visible state of a document. Must not be called during a commit. */
+  public Optional<DocumentSnapshot> read(DocumentId document) {
+    documents.trim();
+    return visible(document);
+  }
+
+  /** Returns the visible state of a typed document. Must not be called during a commit. */
+  public <V> V read(DocumentName name, DataType<?, V, ?> type) {
+    documents.trim();
+    return visible(name, type);
+  }
+
+  /** Returns the latest state of a document. Must not be called during a commit. */
+  Optional<DocumentSnapshot> readLatest(DocumentId document) {
+    documents.trim();
+    return latest(document);
+  }
+
+  /** Returns the canonical bytes of the state that all stored blocks of a document give. */
+  public byte[] canonicalState(DocumentName name) {
+    documents.trim();
+    return documents.open(name).canonicalState();
   }
 }

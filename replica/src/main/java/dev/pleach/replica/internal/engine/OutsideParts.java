@@ -68,6 +68,7 @@ final class OutsideParts implements ReplicaEvents.Listener {
   private final TransactionGate gate;
   private final TransactionReleaser releaser;
   private final PeerLinks links;
+  private final PeerNotices notices;
   private final PartialSyncService partial;
   private final JobRunner.Handle sending;
   private final JobRunner.Handle asking;
@@ -91,6 +92,7 @@ final class OutsideParts implements ReplicaEvents.Listener {
       TransactionGate gate,
       TransactionReleaser releaser,
       PeerLinks links,
+      PeerNotices notices,
       PartialSyncService partial) {
     this.scheduler = scheduler;
     this.ticker = ticker;
@@ -99,16 +101,15 @@ final class OutsideParts implements ReplicaEvents.Listener {
     this.gate = gate;
     this.releaser = releaser;
     this.links = links;
+    this.notices = notices;
     this.partial = partial;
     sending = jobs.register(JobRunner.Policy.CONTINUOUS, this::sendNext);
     asking = jobs.register(JobRunner.Policy.CONTINUOUS, this::askPeers);
-    links
-        .notices()
-        .setHandler(
-            PeerNotices.Kind.MISSING_PARTS,
-            (peer, payload) ->
-                PartStatement.decode(payload).forEach(one -> enqueue(peer, one.missing())));
-    links.notices().setHandler(PeerNotices.Kind.OUTSIDE_PARTS, this::onStatements);
+    notices.setHandler(
+        PeerNotices.Kind.MISSING_PARTS,
+        (peer, payload) ->
+            PartStatement.decode(payload).forEach(one -> enqueue(peer, one.missing())));
+    notices.setHandler(PeerNotices.Kind.OUTSIDE_PARTS, this::onStatements);
   }
 
   @Override
@@ -232,7 +233,7 @@ final class OutsideParts implements ReplicaEvents.Listener {
   private void send(PeerId peer, PeerNotices.Kind kind, List<PartStatement> statements) {
     PartStatement.encode(statements).stream()
         .limit(NOTICES_MAX)
-        .forEach(payload -> links.notices().send(peer, kind, payload));
+        .forEach(payload -> notices.send(peer, kind, payload));
   }
 
   // ---- the subscriber

@@ -4,7 +4,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ChangeCause;
-import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.peers.LinkUpdater;
 import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
@@ -26,15 +26,15 @@ final class ResyncTrigger implements ReplicaEvents.Listener {
   private static final Duration ERASURE_DELAY = Duration.ofMillis(500);
 
   private final Scheduler scheduler;
-  private final PeerLinks links;
+  private final LinkUpdater updater;
   private Optional<Scheduler.Cancellation> erasureTimer = Optional.empty();
   private boolean isScheduled;
   private final Set<ScopeId> scopes = new HashSet<>();
   private final Set<ScopeId> scopesWithErasures = new HashSet<>();
 
-  ResyncTrigger(Scheduler scheduler, PeerLinks links) {
+  ResyncTrigger(Scheduler scheduler, LinkUpdater updater) {
     this.scheduler = scheduler;
-    this.links = links;
+    this.updater = updater;
   }
 
   @Override
@@ -72,6 +72,6 @@ final class ResyncTrigger implements ReplicaEvents.Listener {
     isScheduled = false;
     List<ScopeId> due = List.copyOf(scopes);
     scopes.clear();
-    links.compare(due);
+    updater.compare(due);
   }
 }

@@ -39,7 +39,7 @@ import java.util.concurrent.CompletionStage;
  * computation uses at most half of the engine thread's time. Must be used only on the engine
  * thread.
  */
-final class RootHashCalculator implements ReplicaEvents.Listener {
+public final class RootHashCalculator implements ReplicaEvents.Listener {
   /**
    * The maximum size of the cached content hashes, enough for at most 400,000 documents. Other
    * documents are read every time.
@@ -76,7 +76,7 @@ final class RootHashCalculator implements ReplicaEvents.Listener {
   }
 
   /** Computes the hashes over all documents, in time slices. */
-  CompletionStage<ReplicaRoots> compute() {
+  public CompletionStage<ReplicaRoots> compute() {
     Optional<Computation> reusable = last.filter(this::isCurrent);
     if (reusable.isPresent()) {
       return reusable.get().result;

@@ -10,11 +10,13 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.Direction;
+import dev.pleach.replica.MemberRule;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.access.RuleRecords;
 import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -52,6 +54,7 @@ public final class RuleChangeHandler implements ReplicaEvents.Listener {
 
   private final LocalStore local;
   private final Scopes scopes;
+  private final DocumentCache documents;
   private final ReplicaEvents events;
   private final Consumer<List<DocumentId>> reevaluate;
   private final JobRunner.Handle job;
@@ -75,10 +78,12 @@ public final class RuleChangeHandler implements ReplicaEvents.Listener {
       JobRunner jobs,
       LocalStore local,
       Scopes scopes,
+      DocumentCache documents,
       ReplicaEvents events,
       Consumer<List<DocumentId>> reevaluate) {
     this.local = local;
     this.scopes = scopes;
+    this.documents = documents;
     this.events = events;
     this.reevaluate = reevaluate;
     this.job = jobs.register(JobRunner.Policy.RETRYING, this::step);
@@ -101,6 +106,16 @@ public final class RuleChangeHandler implements ReplicaEvents.Listener {
             ScopeAccess.OTHER_WRITE_RULE,
             Optional.empty(),
             1));
+  }
+
+  /**
+   * Sets the write rule of a scope. Clears the document cache, whose states were merged without the
+   * rule.
+   */
+  public void setWriteRule(ScopeId scope, MemberRule rule) {
+    scopes.require(scope);
+    scopes.access(scope).setWriteRule(rule);
+    documents.evictAll();
   }
 
   @Override

@@ -62,6 +62,7 @@ final class TransactionPeerCheck implements ReplicaEvents.Listener {
   private final TransactionGate gate;
   private final TransactionReleaser releaser;
   private final PeerLinks links;
+  private final PeerNotices notices;
   private final JobRunner.Handle check;
 
   TransactionPeerCheck(
@@ -71,16 +72,18 @@ final class TransactionPeerCheck implements ReplicaEvents.Listener {
       HistoryReader histories,
       TransactionGate gate,
       TransactionReleaser releaser,
-      PeerLinks links) {
+      PeerLinks links,
+      PeerNotices notices) {
     this.ticker = ticker;
     this.local = local;
     this.histories = histories;
     this.gate = gate;
     this.releaser = releaser;
     this.links = links;
+    this.notices = notices;
     this.check = jobs.register(JobRunner.Policy.CONTINUOUS, this::askPeers);
-    links.notices().setHandler(PeerNotices.Kind.WAITING, this::onPeerWaiting);
-    links.notices().setHandler(PeerNotices.Kind.VISIBLE, this::onVisibleOnPeer);
+    notices.setHandler(PeerNotices.Kind.WAITING, this::onPeerWaiting);
+    notices.setHandler(PeerNotices.Kind.VISIBLE, this::onVisibleOnPeer);
   }
 
   @Override
@@ -192,7 +195,7 @@ final class TransactionPeerCheck implements ReplicaEvents.Listener {
       List<DocumentId> part = documents.subList(from, Math.min(count, from + ENTRIES_PER_NOTICE));
       ByteBuffer payload = ByteBuffer.allocate(part.size() * ENTRY_BYTES);
       part.forEach(document -> payload.put(document.bytes()).put(hashOfHeads(document)));
-      links.notices().send(peer, kind, payload.array());
+      notices.send(peer, kind, payload.array());
     }
   }
 

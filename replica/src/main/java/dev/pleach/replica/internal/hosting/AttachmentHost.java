@@ -11,7 +11,6 @@ import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.hosting.HostingMessage.Envelope;
 import dev.pleach.replica.internal.hosting.HostingMessage.MessageType;
-import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
@@ -28,6 +27,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.slf4j.Logger;
@@ -50,7 +50,8 @@ public final class AttachmentHost implements ReplicaEvents.Listener {
   private final LocalStore local;
   private final Scopes scopes;
   private final StoredReplica stored;
-  private final PeerLinks links;
+  private final PeerNotices notices;
+  private final BiFunction<PeerId, Digest, CompletableFuture<byte[]>> fetchChunk;
   private final HostedChunks chunks;
   private final Function<ScopeId, Optional<AttachmentQuota>> quotas;
   private final LongPredicate hasCapacity;
@@ -69,7 +70,8 @@ public final class AttachmentHost implements ReplicaEvents.Listener {
       LocalStore local,
       Scopes scopes,
       StoredReplica stored,
-      PeerLinks links,
+      PeerNotices notices,
+      BiFunction<PeerId, Digest, CompletableFuture<byte[]>> fetchChunk,
       HostedChunks chunks,
       Function<ScopeId, Optional<AttachmentQuota>> quotas,
       LongPredicate hasCapacity) {
@@ -78,16 +80,14 @@ public final class AttachmentHost implements ReplicaEvents.Listener {
     this.local = local;
     this.scopes = scopes;
     this.stored = stored;
-    this.links = links;
+    this.notices = notices;
+    this.fetchChunk = fetchChunk;
     this.chunks = chunks;
     this.quotas = quotas;
     this.hasCapacity = hasCapacity;
-    links
-        .notices()
-        .setHandler(
-            PeerNotices.Kind.HOSTING_REQUEST,
-            (peer, payload) ->
-                Envelope.decode(payload).ifPresent(request -> onRequest(peer, request)));
+    notices.setHandler(
+        PeerNotices.Kind.HOSTING_REQUEST,
+        (peer, payload) -> Envelope.decode(payload).ifPresent(request -> onRequest(peer, request)));
   }
 
   private void onRequest(PeerId peer, Envelope request) {
@@ -100,12 +100,10 @@ public final class AttachmentHost implements ReplicaEvents.Listener {
               .thenAccept(
                   response -> {
                     running.remove(upload);
-                    links
-                        .notices()
-                        .send(
-                            peer,
-                            PeerNotices.Kind.HOSTING_RESPONSE,
-                            new Envelope(request.number(), request.log(), response).encode());
+                    notices.send(
+                        peer,
+                        PeerNotices.Kind.HOSTING_RESPONSE,
+                        new Envelope(request.number(), request.log(), response).encode());
                   });
     }
   }
@@ -174,8 +172,8 @@ public final class AttachmentHost implements ReplicaEvents.Listener {
     for (Digest hash : missing) {
       all =
           all.thenCombine(
-              links
-                  .fetchChunk(peer, hash)
+              fetchChunk
+                  .apply(peer, hash)
                   .thenCompose(chunk -> executor.call(() -> add(peer, log, request, hash, chunk))),
               (first, next) -> first == MessageType.DONE ? next : first);
     }

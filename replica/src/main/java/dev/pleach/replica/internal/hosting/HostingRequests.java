@@ -26,18 +26,18 @@ public final class HostingRequests implements ReplicaEvents.Listener {
 
   private final Scheduler scheduler;
   private final PeerLinks links;
+  private final PeerNotices notices;
   private final Map<Long, Pending> pending = new LinkedHashMap<>();
   private long lastNumber;
 
-  public HostingRequests(Scheduler scheduler, PeerLinks links) {
+  public HostingRequests(Scheduler scheduler, PeerLinks links, PeerNotices notices) {
     this.scheduler = scheduler;
     this.links = links;
-    links
-        .notices()
-        .setHandler(
-            PeerNotices.Kind.HOSTING_RESPONSE,
-            (peer, payload) ->
-                Envelope.decode(payload).ifPresent(response -> onResponse(peer, response)));
+    this.notices = notices;
+    notices.setHandler(
+        PeerNotices.Kind.HOSTING_RESPONSE,
+        (peer, payload) ->
+            Envelope.decode(payload).ifPresent(response -> onResponse(peer, response)));
   }
 
   /** Completes with the response, or with {@code RETRY} if the host is not connected. */
@@ -53,7 +53,7 @@ public final class HostingRequests implements ReplicaEvents.Listener {
     if (!links.isLinked(one.host)) {
       complete(one, HostingMessage.of(HostingMessage.MessageType.RETRY));
     } else if (!one.result.isDone()) {
-      links.notices().send(one.host, PeerNotices.Kind.HOSTING_REQUEST, one.request.encode());
+      notices.send(one.host, PeerNotices.Kind.HOSTING_REQUEST, one.request.encode());
       var unused =
           scheduler.runAfter(
               delay,

@@ -20,7 +20,7 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.WriteBatch;
-import dev.pleach.replica.internal.peers.PeerLink;
+import dev.pleach.replica.internal.peers.BlockSink;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.DocumentRows;
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * Ingests the blocks that a peer delivers: decodes them, authenticates them, validates each block,
  * and commits the valid ones. Must be used only on the engine thread.
  */
-public final class BlockReceiver implements PeerLink.BlockSink {
+public final class BlockReceiver implements BlockSink {
   private static final Logger LOG = LoggerFactory.getLogger(BlockReceiver.class);
   private static final String UNSUPPORTED = "unsupported version";
 

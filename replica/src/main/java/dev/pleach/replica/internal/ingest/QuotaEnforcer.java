@@ -14,7 +14,7 @@ import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Quota;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.TransactionGate;
-import dev.pleach.replica.internal.peers.PeerLink;
+import dev.pleach.replica.internal.peers.BlockSink;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Refuses deliveries that exceed a {@link Quota} before they reach the block receiver, and reports
  * added and removed blocks to the quotas. Must be used only on the engine thread.
  */
-public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Listener {
+public final class QuotaEnforcer implements BlockSink, ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(QuotaEnforcer.class);
 
   private final LocalStore local;
@@ -44,7 +44,7 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
   private final TransactionGate gate;
   private final ReplicaEvents events;
   private final Set<ScopeId> refused = new HashSet<>();
-  private final PeerLink.BlockSink receiver;
+  private final BlockSink receiver;
   private Optional<Function<ScopeMembership, Optional<Quota>>> quotas = Optional.empty();
 
   /**
@@ -60,7 +60,7 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
       Scopes scopes,
       TransactionGate gate,
       ReplicaEvents events,
-      PeerLink.BlockSink receiver) {
+      BlockSink receiver) {
     this.events = events;
     this.local = local;
     this.scopes = scopes;

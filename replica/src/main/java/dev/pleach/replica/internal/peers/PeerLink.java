@@ -17,14 +17,10 @@ import dev.pleach.port.Connection;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
-import dev.pleach.replica.PeerStatus;
-import dev.pleach.replica.PoolPeer;
 import dev.pleach.replica.ReplicaPorts;
-import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.chunk.ChunkExchange;
 import dev.pleach.replica.internal.chunk.ChunkFetcher;
 import dev.pleach.replica.internal.partial.LinkSubscriptions;
-import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.partial.SessionChannel;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.TimeSliceResult;
@@ -35,7 +31,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,24 +40,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the sync session over one connection to a peer. Must be used only on the engine thread. */
-public final class PeerLink {
+final class PeerLink {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
   private static final int GRAVE_FAULTS_MAX = 3;
-
-  /**
-   * The maximum wait for the handshake. After this time, a pool treats the peer as one that shares
-   * nothing.
-   */
-  private static final long HANDSHAKE_TIMEOUT_NANOS = 30_000_000_000L;
-
-  /**
-   * The maximum wait for progress. After this time, a pool no longer waits for this peer to be in
-   * sync.
-   */
-  private static final long PROGRESS_TIMEOUT_NANOS = 60_000_000_000L;
-
-  /** Replaces {@link #PROGRESS_TIMEOUT_NANOS} while a slow link delivers queued blocks. */
-  private static final long TRANSFER_TIMEOUT_NANOS = 600_000_000_000L;
 
   /**
    * The number of bytes sent in one step that indicates that the peer is fetching blocks.
@@ -75,19 +55,6 @@ public final class PeerLink {
    * unavailable, and a peer that is disconnected immediately would reconnect immediately.
    */
   private static final Duration STORE_FAILURE_CLOSE_DELAY = Duration.ofSeconds(10);
-
-  /** Validates and stores the blocks that a peer has sent. */
-  public interface BlockSink {
-    /** Ingests deliveries, with one disk sync if possible, and returns the result of each. */
-    List<DeliveryResult> receive(List<Delivery> deliveries, PeerId from);
-
-    /**
-     * Returns and clears the faults that were detected in a peer's deliveries since the last call.
-     */
-    default List<SessionOutput.PeerFault> drainFaults(PeerId from) {
-      return List.of();
-    }
-  }
 
   /** Receives the events of one link. */
   interface Listener {
@@ -103,8 +70,8 @@ public final class PeerLink {
     /** Called before the link is closed for a protocol violation. */
     void expelled();
 
-    /** Returns true if a document in one of the scopes waits for the rest of a transaction. */
-    boolean hidesChanges(Set<ScopeId> scopes);
+    /** Called whenever the peer has reported its scopes. */
+    void scopesReported(PeerLink link, boolean sharesNothing);
 
     /** Called once, after the link has closed. */
     void closed(PeerLink link);
@@ -122,8 +89,9 @@ public final class PeerLink {
   private final LinkProblemReporter problems;
   private final PeerSession session;
   private final LinkMonitor monitor;
+  private final LinkState state;
+  private final LinkStatistics statistics;
   private final BlockSink sink;
-  private final Replicators replicators;
   private final PeerFaultLog faultLog;
   private final SyncStateCache syncStates;
   private final ChunkFetcher fetcher;
@@ -137,25 +105,7 @@ public final class PeerLink {
   /** True while sending is suspended so that other work gets a time slice. */
   private boolean isYielding;
 
-  private final Set<ScopeId> inSync = new HashSet<>();
-
-  /**
-   * The scopes that were last found equal to a claim from before the local join. The next claim of
-   * the peer may differ, so only a new comparison confirms that such a scope is in sync.
-   */
-  private final Set<ScopeId> equalToStaleClaim = new HashSet<>();
-
-  /** The scopes that were shared and then left. The peer does not answer a second join of them. */
-  private final Set<ScopeId> leftScopes = new HashSet<>();
-
   private boolean open = true;
-  private boolean isHandshakeDone;
-  private final Instant connectedAt;
-  private final long connectedNanos;
-  private long progressNanos;
-
-  /** True if the peer has violated the protocol, and no scope has been found in sync since then. */
-  private boolean isSuspect;
 
   /** The received deliveries that are not stored yet. */
   private final List<Delivery> arrived = new ArrayList<>();
@@ -174,12 +124,7 @@ public final class PeerLink {
   private final Listener listener;
   private final Consumer<Runnable> runAfterQueuedFrames;
   private final EngineExecutor executor;
-  private long bytesIn;
-  private long bytesOut;
-  private long blocksIn;
-  private long faults;
   private int graveFaults;
-  private Optional<String> lastFault = Optional.empty();
 
   /**
    * Creates a link that sends nothing until {@link #start} is called.
@@ -188,39 +133,26 @@ public final class PeerLink {
    *     response that a timer is waiting for may be among them
    */
   PeerLink(
-      ReplicaPorts ports,
-      EngineExecutor executor,
-      Consumer<Runnable> runAfterQueuedFrames,
+      LinkContext context,
       Connection connection,
-      StoredReplica replica,
       Selection selection,
-      PartialSyncService partial,
-      BlockSink sink,
-      Replicators replicators,
-      PeerFaultLog faultLog,
-      SyncStateCache syncStates,
-      ChunkFetcher fetcher,
+      Consumer<Runnable> runAfterQueuedFrames,
       Listener listener) {
     this.listener = listener;
-    this.ports = ports;
-    this.executor = executor;
+    this.ports = context.ports();
+    this.executor = context.executor();
     this.runAfterQueuedFrames = runAfterQueuedFrames;
-    this.fetcher = fetcher;
-    this.syncStates = syncStates;
+    this.fetcher = context.fetcher();
+    this.syncStates = context.syncStates();
     this.connection = connection;
-    this.replica = replica;
-    this.subscriptions = partial.newLink(new Channel());
+    this.replica = context.replica();
+    this.subscriptions = context.partial().newLink(new Channel());
     this.visibleReplica =
         new SelectedReplica(
             replica, selection, subscriptions, connection.remote().key(), ports.wallClock());
     this.problems = new LinkProblemReporter(connection.remote(), replica);
-    this.connectedAt = Instant.ofEpochMilli(ports.wallClock().millis());
-    this.sink = sink;
-    this.replicators = replicators;
-    this.faultLog = faultLog;
-    this.connectedNanos = now();
-    this.progressNanos = connectedNanos;
-    this.isSuspect = faultLog.contains(peer());
+    this.sink = context.sink();
+    this.faultLog = context.faultLog();
     this.session =
         new PeerSession(
             SessionOptions.DEFAULT.withFrameBytesMax(connection.frameBytesMax()),
@@ -234,6 +166,9 @@ public final class PeerLink {
               return ByteBuffer.wrap(bytes).getLong();
             },
             new SubsetAwareMemory(connection.remote(), syncStates, subscriptions, replica));
+    this.state = new LinkState(context, connection, session, visibleReplica, subscriptions);
+    this.statistics =
+        new LinkStatistics(connection, state, Instant.ofEpochMilli(ports.wallClock().millis()));
     this.monitor = session.linkMonitor();
     monitor.probeWhile(() -> session.isPeerServingChunks() && !connection.isLossy());
     this.chunks =
@@ -267,6 +202,14 @@ public final class PeerLink {
     return subscriptions;
   }
 
+  LinkState state() {
+    return state;
+  }
+
+  LinkStatistics statistics() {
+    return statistics;
+  }
+
   void start() {
     subscriptions.start();
     step(() -> session.start(now()));
@@ -276,7 +219,7 @@ public final class PeerLink {
   void onFrame(byte[] frame) {
     arrivedBytes += frame.length;
     if (open) {
-      bytesIn += frame.length;
+      statistics.recordReceived(frame.length);
       runGuarded(() -> receive(frame));
       subscribed.ifPresent(message -> runGuarded(() -> onSubscribed(message)));
     }
@@ -284,7 +227,7 @@ public final class PeerLink {
 
   private void onSubscribed(SessionOutput.Subscribed message) {
     subscribed = Optional.empty();
-    inSync.remove(message.scope());
+    state.markOutOfSync(message.scope());
     if (open && !subscriptions.receive(message.scope(), message.body())) {
       recordFault(SessionOutput.Cause.GARBAGE, "a malformed subscription");
     }
@@ -371,14 +314,15 @@ public final class PeerLink {
       drain();
       boolean isFetching = sliceResult.bytesSent() >= FETCHED_BYTES_MIN;
       if (isFetching || sliceResult.madeProgress() || sliceResult.isDelivery()) {
-        progressNanos = now();
+        state.onProgress();
       }
       listener.stepped(this);
     } catch (StoreException e) {
       LOG.error("peer {} cannot be served: {}", peer(), e.getMessage());
       isFailing = true;
+      state.onStopped();
       problems.reportStoreFailure(e);
-      inSync.clear();
+      state.markAllOutOfSync();
       ports.scheduler().runAfter(STORE_FAILURE_CLOSE_DELAY, () -> close("the store fails here"));
     } catch (RuntimeException e) {
       close("failure here");
@@ -387,41 +331,15 @@ public final class PeerLink {
   }
 
   void appended(ScopeId scope, DocumentId document, List<SignedBlock> blocks) {
-    if (flow(scope).sends()) {
-      inSync.remove(scope);
+    if (session.flow(scope).sends()) {
+      state.markOutOfSync(scope);
     }
     step(() -> session.appended(document, blocks, now()));
   }
 
-  /**
-   * Records that documents of a scope were removed from the store, so the scope must be compared
-   * again.
-   */
-  void removed(ScopeId scope) {
-    inSync.remove(scope);
-  }
-
-  /** Returns true if the peer does not support erasures and shares a scope that has some. */
-  boolean retainsErasedData() {
-    return !session.isPeerErasing()
-        && session.sharedScopes().stream()
-            .map(ScopeMembership::erasureListName)
-            .anyMatch(list -> replica.rows().entry(list.documentId()).isPresent());
-  }
-
-  /** Returns true if the peer shares a scope and does not accept stubs. */
-  boolean retainsPurgedValues() {
-    return isSharing() && !session.isPeerAcceptingStubs();
-  }
-
-  /** Returns the documents in which the peer lacks a stub that it does not accept. */
-  List<DocumentId> withheldDocuments() {
-    return session.withheldDocuments();
-  }
-
   /** Requests the originals of stubs if the peer supports the request and may send in the scope. */
   void requestOriginals(ScopeId scope, DocumentId document, List<Cid> blocks) {
-    if (open && session.isPeerAcceptingStubs() && flow(scope).takes()) {
+    if (open && session.isPeerAcceptingStubs() && session.flow(scope).takes()) {
       requestedOriginals.addAll(blocks);
       step(() -> session.requestOriginals(document, blocks, now()));
     }
@@ -431,120 +349,17 @@ public final class PeerLink {
     subscriptions.updateAll();
     Set<ScopeId> sharedBefore = session.sharedScopes();
     step(() -> session.scopesChanged(now()));
-    sharedBefore.stream().filter(scope -> !shares(scope)).forEach(leftScopes::add);
-
-    inSync.retainAll(session.sharedScopesView());
-    equalToStaleClaim.retainAll(session.sharedScopesView());
+    state.afterScopesChanged(sharedBefore);
   }
 
   void scopeChanged(ScopeId scope) {
-    inSync.remove(scope);
-    equalToStaleClaim.remove(scope);
-    if (shares(scope)) {
-      leftScopes.add(scope);
-    }
+    state.beforeScopeChanged(scope);
     step(() -> session.scopeChanged(scope, now()));
-  }
-
-  Flow flow(ScopeId scope) {
-    return session.flow(scope);
   }
 
   /** Makes the peer report its state of a document soon. */
   void requestDocumentState(DocumentId document) {
     step(() -> session.wish(document, now()));
-  }
-
-  boolean shares(ScopeId scope) {
-    return session.sharedScopesView().contains(scope);
-  }
-
-  /**
-   * Returns true if both sides have the same data in a scope, according to what the peer has
-   * reported since both joined the scope.
-   */
-  boolean isInSync(ScopeId scope) {
-    return inSync.contains(scope)
-        && session.isConfirmed(scope)
-        && !equalToStaleClaim.contains(scope);
-  }
-
-  /** Returns true if the peer stores the whole scope, and has sent all of its documents. */
-  boolean hasDelivered(ScopeId scope) {
-    return isInSync(scope)
-        && flow(scope).takes()
-        && !subscriptions.isSubscriber(scope)
-        && !subscriptions.isPeerPartial(scope);
-  }
-
-  /** Returns the state of a scope, or empty unless both sides sync the scope. */
-  Optional<SharedScopeState> stateOf(ScopeId scope) {
-    return visibleReplica
-        .scope(scope)
-        .filter(any -> open && !isFailing && shares(scope))
-        .map(
-            view ->
-                new SharedScopeState(
-                    view.digest(),
-                    flow(scope),
-                    isInSync(scope),
-                    !subscriptions.hasSubset(scope),
-                    !subscriptions.isSubscriber(scope),
-                    !subscriptions.isPeerPartial(scope)));
-  }
-
-  boolean sendsReports() {
-    return session.isPeerSendingReports() && readsNotices() && session.isPeerServingChunks();
-  }
-
-  boolean answersAboutDocuments() {
-    return sendsReports() && session.isPeerReportingDocuments();
-  }
-
-  /**
-   * Returns true while a scope is suspended until the peer has applied the subscriptions of this
-   * device.
-   */
-  boolean isNegotiating(ScopeId scope) {
-    return session.isPeerServingSubscriptions() && subscriptions.flowLimit(scope) == Flow.NONE;
-  }
-
-  boolean usesCurrentRules() {
-    return session.isPeerUsingCurrentRules();
-  }
-
-  /**
-   * Returns true if all shared scopes belong to private databases in which one of the two sides is
-   * no member.
-   */
-  boolean isExcluded() {
-    return isSharing()
-        && session.sharedScopesView().stream()
-            .noneMatch(scope -> replica.areBothMembers(scope, peer().key()));
-  }
-
-  boolean isInHandshake() {
-    return !isHandshakeDone && now() - connectedNanos < HANDSHAKE_TIMEOUT_NANOS;
-  }
-
-  /** Returns true if the peer reads {@link PeerNotices}, which came with the support for stubs. */
-  boolean readsNotices() {
-    return session.isPeerAcceptingStubs();
-  }
-
-  private boolean isInSync() {
-    return hasNothingToTransfer()
-        && leftScopes.containsAll(equalToStaleClaim)
-        && !listener.hidesChanges(session.sharedScopesView());
-  }
-
-  boolean isIdleWithSubscriptions() {
-    return session.isIdle() && !subscriptions.isEmpty();
-  }
-
-  boolean hasNothingToTransfer() {
-    Set<ScopeId> shared = session.sharedScopesView();
-    return session.isIdle() && inSync.size() >= shared.size() && inSync.containsAll(shared);
   }
 
   void compare() {
@@ -565,6 +380,7 @@ public final class PeerLink {
     }
     boolean wasOpen = open;
     open = false;
+    state.onStopped();
     if (wakeTimer != null) {
       wakeTimer.cancel();
     }
@@ -639,11 +455,11 @@ public final class PeerLink {
         sliceResult.recordAgreement();
       }
     } else if (output instanceof SessionOutput.PeerScopes scopes) {
-      isHandshakeDone = true;
+      state.onHandshake();
       if (session.isPeerServingChunks()) {
         fetcher.connected(chunks);
       }
-      replicators.onHandshake(peer(), scopes.shared().isEmpty());
+      listener.scopesReported(this, scopes.shared().isEmpty());
       queueLinkedEvent();
     } else if (output instanceof SessionOutput.PeerFault fault) {
       onFault(fault);
@@ -662,7 +478,7 @@ public final class PeerLink {
    * Notifies the listeners in a separate task, because a listener may pass input to the session.
    */
   private void queueLinkedEvent() {
-    if (!isLinkedEventQueued && isSharing() && session.isPeerAcceptingStubs()) {
+    if (!isLinkedEventQueued && state.isSharing() && session.isPeerAcceptingStubs()) {
       isLinkedEventQueued = true;
       executor.run(this::publishLinkedEvent);
     }
@@ -670,19 +486,14 @@ public final class PeerLink {
 
   private void onScopeEqual(ScopeId scope) {
     if (!subscriptions.onEqual(scope)) {
-      inSync.remove(scope);
+      state.markOutOfSync(scope);
       return;
     }
-    isSuspect = false;
-    if (session.isConfirmed(scope)) {
-      equalToStaleClaim.remove(scope);
-    } else {
-      equalToStaleClaim.add(scope);
-    }
-    if (inSync.add(scope)) {
+    if (state.markInSync(scope)) {
       sliceResult.recordAgreement();
     }
-    replica.recordAgreement(peer(), scope, flow(scope).sends() && !subscriptions.hasSubset(scope));
+    replica.recordAgreement(
+        peer(), scope, session.flow(scope).sends() && !subscriptions.hasSubset(scope));
   }
 
   private void publishLinkedEvent() {
@@ -693,7 +504,7 @@ public final class PeerLink {
   }
 
   private void send(byte[] frame) {
-    bytesOut += frame.length;
+    statistics.recordSent(frame.length);
     monitor.recordSent(frame, now());
     sliceResult.recordSent(frame.length);
     if (!connection.send(frame)) {
@@ -703,11 +514,11 @@ public final class PeerLink {
   }
 
   private void onStored(Delivery delivery, DeliveryResult result) {
-    blocksIn += result.added();
+    statistics.recordStored(result.added());
     int useful = Math.max(result.added(), requestedOriginals.removeDelivered(delivery));
     sliceResult.recordDelivery(delivery.records().size(), useful);
     if (result.added() > 0) {
-      inSync.remove(delivery.scope());
+      state.markOutOfSync(delivery.scope());
       fetcher.recordProvider(chunks);
     }
     result.rejections().stream()
@@ -758,10 +569,9 @@ public final class PeerLink {
   }
 
   private void recordFault(SessionOutput.Cause cause, String reason) {
-    faults++;
-    isSuspect = true;
+    statistics.recordFault(reason);
+    state.onFault();
     sliceResult.recordViolation();
-    lastFault = Optional.of(reason);
     faultLog.recordFault(peer(), cause, reason);
   }
 
@@ -774,65 +584,6 @@ public final class PeerLink {
     return sliceResult;
   }
 
-  boolean isDialler() {
-    return connection.isDialler();
-  }
-
-  /**
-   * Returns the state of this link as pools report it. The link can be in sync only after the
-   * handshake.
-   */
-  PoolPeer.State poolState() {
-    if (isInHandshake()) {
-      return PoolPeer.State.CONNECTED;
-    }
-    if (!isSharing()) {
-      return PoolPeer.State.NOTHING_SHARED;
-    }
-    return isInSync() ? PoolPeer.State.IN_SYNC : PoolPeer.State.CONNECTED;
-  }
-
-  /**
-   * Returns false if the peer has violated the protocol and has not been in sync since, or if it
-   * has made no progress during one minute of waiting, or ten minutes if blocks are in transit. A
-   * dishonest peer could claim forever to have more data.
-   */
-  boolean isWorthAwaiting(long sinceNanos) {
-    boolean isInTransit = monitor.isAwaitingProbe(now()) && monitor.isTransferring(now());
-    long timeout = isInTransit ? TRANSFER_TIMEOUT_NANOS : PROGRESS_TIMEOUT_NANOS;
-    return !isSuspect && now() - Math.max(sinceNanos, progressNanos) < timeout;
-  }
-
-  /**
-   * Returns true if the peer has reported that it has joined at least one of the offered scopes.
-   */
-  boolean isSharing() {
-    return !session.sharedScopesView().isEmpty();
-  }
-
-  /** Returns the number of documents that are being synchronized. */
-  long unsyncedDocuments() {
-    return session.unsettledDocuments();
-  }
-
-  PeerStatus status() {
-    Set<ScopeId> shared = session.sharedScopes();
-    return new PeerStatus(
-        peer(),
-        connection.isDialler(),
-        shared,
-        session.openExchanges(),
-        isInSync() && !isExcluded(),
-        bytesIn,
-        bytesOut,
-        blocksIn,
-        faults,
-        lastFault,
-        connection.route(),
-        connectedAt,
-        unsyncedDocuments());
-  }
-
   private final class Channel implements SessionChannel {
     @Override
     public PeerId peer() {
@@ -841,7 +592,7 @@ public final class PeerLink {
 
     @Override
     public boolean shares(ScopeId scope) {
-      return open && PeerLink.this.shares(scope) && replica.scope(scope).isPresent();
+      return open && state.shares(scope) && replica.scope(scope).isPresent();
     }
 
     @Override
@@ -871,7 +622,7 @@ public final class PeerLink {
 
     @Override
     public void pushDocument(ScopeId scope, DocumentId document) {
-      if (flow(scope).sends()) {
+      if (session.flow(scope).sends()) {
         input(scope, () -> session.listed(document, now()));
       }
     }
@@ -879,7 +630,7 @@ public final class PeerLink {
     /** Stores no received blocks, so that no commit changes the subsets during the call. */
     private void input(ScopeId scope, Runnable input) {
       if (shares(scope)) {
-        inSync.remove(scope);
+        state.markOutOfSync(scope);
         runGuarded(input);
       }
     }

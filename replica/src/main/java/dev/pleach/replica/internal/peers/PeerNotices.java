@@ -87,14 +87,14 @@ public final class PeerNotices {
             Optional.of(payload)
                 .filter(bytes -> bytes.length == SCOPE_ID_BYTES)
                 .map(ScopeId::of)
-                .filter(Objects.requireNonNull(links.get(peer))::shares)
+                .filter(Objects.requireNonNull(links.get(peer)).state()::shares)
                 .ifPresent(scope -> handler.accept(peer, scope)));
   }
 
   /** Returns true if a peer is connected, and runs a release that ignores notices. */
   public boolean ignoresNotices(PeerId peer) {
     PeerLink link = links.get(peer);
-    return link != null && !link.readsNotices();
+    return link != null && !link.state().readsNotices();
   }
 
   /** Sends a notice if the peer is connected and reads notices. */
@@ -106,7 +106,7 @@ public final class PeerNotices {
             .put(payload)
             .array();
     Optional.ofNullable(links.get(peer))
-        .filter(PeerLink::readsNotices)
+        .filter(link -> link.state().readsNotices())
         .flatMap(PeerLink::sideChannel)
         .ifPresent(channel -> channel.sendOther(frame));
   }

@@ -301,7 +301,7 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
     Set<DocumentId> documents = new LinkedHashSet<>();
     byScope.forEach(
         (scope, requirements) -> {
-          if (link.shares(scope) && link.flow(scope).sends()) {
+          if (link.state().shares(scope) && link.state().flow(scope).sends()) {
             for (Iterator<Requirement> all = requirements.iterator();
                 all.hasNext() && documents.size() < MAX_QUERIED_DOCUMENTS; ) {
               Requirement requirement = all.next();

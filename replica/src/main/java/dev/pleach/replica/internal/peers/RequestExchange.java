@@ -4,6 +4,7 @@ import dev.pleach.dag.sync.FrameCodec;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
+import dev.pleach.replica.internal.dial.Replicators;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;

@@ -111,7 +111,7 @@ final class ScopeAdvertiser {
   void keepWithinBudget() {
     while (isOverBudget()) {
       PeerLink link = switchable.last();
-      List<ScopeId> shared = List.copyOf(link.status().shared());
+      List<ScopeId> shared = List.copyOf(link.statistics().status().shared());
       shared.forEach(switchToOnRequest(link)::add);
       link.scopesChanged();
     }

@@ -48,7 +48,7 @@ public final class SyncStateCache {
   }
 
   /** Creates a cache that also publishes an event when a peer is found to have a document. */
-  SyncStateCache(Store store, PeerClocks clocks, ReplicaEvents events) {
+  public SyncStateCache(Store store, PeerClocks clocks, ReplicaEvents events) {
     this.events = events;
     this.store = store;
     this.clocks = clocks;

@@ -1,6 +1,7 @@
 /**
- * Connections to peers. {@code PeerLinks} accepts connections, and a {@code PeerLink} runs the
- * session of one connection. {@code Replicators} dials and redials the peers that are given by an
- * address, and {@code PeerPool} the peers that are discovered under a topic.
+ * Syncs with connected peers. {@code ConnectionManager} creates a {@code PeerLink} for each
+ * connection, and the link runs the session. {@code LinkUpdater} passes local changes to the links,
+ * and {@code PeerLinks} answers queries about the links. {@code PeerNetwork} connects these
+ * components.
  */
 package dev.pleach.replica.internal.peers;

@@ -5,7 +5,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
-import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.peers.LinkUpdater;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.ArrivalOrderReader;
@@ -38,7 +38,7 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
   private final Scheduler scheduler;
   private final LocalStore local;
   private final HistoryReader histories;
-  private final PeerLinks links;
+  private final LinkUpdater updater;
   private final Predicate<Target> isBeingApplied;
   private final Map<Target, Fetch> fetches = new LinkedHashMap<>();
 
@@ -59,13 +59,13 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
       Scheduler scheduler,
       LocalStore local,
       HistoryReader histories,
-      PeerLinks links,
+      LinkUpdater updater,
       Predicate<Target> isBeingApplied) {
     this.isBeingApplied = isBeingApplied;
     this.scheduler = scheduler;
     this.local = local;
     this.histories = histories;
-    this.links = links;
+    this.updater = updater;
   }
 
   /** Starts to request the originals of a document, or resets the delay of the requests. */
@@ -149,7 +149,7 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
             .map(Block::cid)
             .toList();
     if (!stubs.isEmpty()) {
-      links.requestOriginals(target.scope(), target.document(), stubs);
+      updater.requestOriginals(target.scope(), target.document(), stubs);
       fetch.hasRequested = true;
     }
     page.forEach(one -> fetch.nextOrdinal = Math.max(fetch.nextOrdinal, one.ordinal() + 1));

@@ -21,12 +21,14 @@ import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.pack.HistoryCompactor;
+import dev.pleach.replica.internal.peers.LinkUpdater;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.ListenerOrder;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex.Target;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -81,7 +83,8 @@ public final class PurgeService implements ReplicaEvents.Listener {
       LocalAuthor author,
       Committer committer,
       LocalCommitQueue commits,
-      PeerLinks links) {
+      PeerLinks links,
+      LinkUpdater updater) {
     this.executor = executor;
     this.jobs = jobs;
     this.entropy = ports.entropy();
@@ -95,15 +98,20 @@ public final class PurgeService implements ReplicaEvents.Listener {
     applier =
         new PurgeApplier(
             executor, jobs, local, scopes, committer, gate, compactor, this::onExamined);
-    fetcher = new OriginalFetcher(executor, local, histories, links, applier::isQueued);
+    fetcher = new OriginalFetcher(executor, local, histories, updater, applier::isQueued);
     missingValues = new MissingValueTracker(executor, jobs, local, scopes, histories, documents);
     retentions = new RetentionScheduler(ports, executor, local, scopes, gate, this::writeAndApply);
     catalog = new RecordCatalog(jobs, local, applier);
   }
 
-  /** Returns the components that must receive the engine's events. */
-  public List<ReplicaEvents.Listener> listeners() {
-    return List.of(this, applier, fetcher, missingValues, retentions, catalog);
+  /** Registers the components of this service for events. */
+  public void addListeners(ReplicaEvents events) {
+    events.addListener(ListenerOrder.PURGE_SERVICE, this);
+    events.addListener(ListenerOrder.PURGE_APPLIER, applier);
+    events.addListener(ListenerOrder.ORIGINAL_FETCHER, fetcher);
+    events.addListener(ListenerOrder.MISSING_VALUES, missingValues);
+    events.addListener(ListenerOrder.RETENTION, retentions);
+    events.addListener(ListenerOrder.PURGE_RECORD_CATALOG, catalog);
   }
 
   public PurgeApplier applier() {

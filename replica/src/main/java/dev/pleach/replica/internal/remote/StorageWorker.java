@@ -195,7 +195,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
 
   /** Starts the worker. Must be called on the engine thread. */
   public void start() {
-    events.addListener(this);
+    events.addObserver(this);
     thread.run(this::syncAll);
   }
 
@@ -284,7 +284,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     uploadTimer.ifPresent(Scheduler.Cancellation::cancel);
     fullSyncTimer.ifPresent(Scheduler.Cancellation::cancel);
     try {
-      engineThread.run(() -> events.removeListener(this));
+      engineThread.run(() -> events.removeObserver(this));
     } catch (ReplicaClosedException e) {
       LOG.debug("the replica is closed and sends no more events");
     }

@@ -94,7 +94,7 @@ public final class HistoryReader {
   }
 
   /** Returns the blocks of a document that a function selects, together with its revoked stubs. */
-  public Set<Cid> withRevokedStubs(
+  private Set<Cid> withRevokedStubs(
       DocumentId document, BiFunction<ScopeAccess, List<Block>, Set<Cid>> selection) {
     List<Block> history = local.blocks().history(document);
     Set<Cid> found = new HashSet<>(selection.apply(access(document), history));
@@ -223,5 +223,14 @@ public final class HistoryReader {
         .filter(block -> !access.isFullyAuthorized(block.author()))
         .map(Block::toStub)
         .toList();
+  }
+
+  public Set<Cid> revokedBlocks(DocumentId document) {
+    return withRevokedStubs(document, ScopeAccess::revokedBlocks);
+  }
+
+  /** Returns the blocks that are excluded from a document on this device. */
+  public Set<Cid> hiddenBlocks(DocumentId document) {
+    return withRevokedStubs(document, ScopeAccess::excludedBlocks);
   }
 }

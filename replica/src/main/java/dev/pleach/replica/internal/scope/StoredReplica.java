@@ -25,6 +25,7 @@ import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.CorruptionTracker;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.ListenerOrder;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
@@ -88,7 +89,7 @@ public final class StoredReplica implements ReplicaView {
     this.memberships = memberships;
     this.events = events;
     this.isInDoubt = isInDoubt;
-    events.addListener(new CorruptDocumentFilter());
+    events.addListener(ListenerOrder.CORRUPT_DOCUMENT_FILTER, new CorruptDocumentFilter());
   }
 
   /** Excludes corrupt documents from their scopes until they are repaired. */

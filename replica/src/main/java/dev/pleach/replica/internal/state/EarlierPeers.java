@@ -7,6 +7,7 @@ import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.peers.LinkUpdater;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
 import dev.pleach.replica.internal.peers.SharedScopeState;
@@ -38,26 +39,36 @@ final class EarlierPeers implements ReplicaEvents.Listener {
 
   private final Scheduler scheduler;
   private final PeerLinks links;
+  private final PeerNotices notices;
+  private final LinkUpdater updater;
   private final DocumentRows rows;
   private final ScopeReporter reporter;
   private final Map<Key, List<CompletableFuture<Answer>>> awaitingStaying = new LinkedHashMap<>();
 
-  EarlierPeers(Scheduler scheduler, PeerLinks links, DocumentRows rows, ScopeReporter reporter) {
+  EarlierPeers(
+      Scheduler scheduler,
+      PeerLinks links,
+      PeerNotices notices,
+      LinkUpdater updater,
+      DocumentRows rows,
+      ScopeReporter reporter) {
     this.scheduler = scheduler;
     this.links = links;
+    this.notices = notices;
+    this.updater = updater;
     this.rows = rows;
     this.reporter = reporter;
-    links.notices().setScopeHandler(PeerNotices.Kind.STAYING, this::onStaying);
+    notices.setScopeHandler(PeerNotices.Kind.STAYING, this::onStaying);
   }
 
   CompletableFuture<Answer> ask(PeerId peer, ScopeId scope, Set<Flag> flags) {
     CompletableFuture<Answer> result = new CompletableFuture<>();
-    if (flags.contains(Flag.KEEP) && !links.notices().ignoresNotices(peer)) {
+    if (flags.contains(Flag.KEEP) && !notices.ignoresNotices(peer)) {
       List<CompletableFuture<Answer>> waiting =
           awaitingStaying.computeIfAbsent(new Key(peer, scope), any -> new ArrayList<>());
       waiting.removeIf(CompletableFuture::isDone);
       waiting.add(result);
-      links.notices().send(peer, PeerNotices.Kind.LEAVING, scope.bytes());
+      notices.send(peer, PeerNotices.Kind.LEAVING, scope.bytes());
       scheduler.runAfter(DELAY.multipliedBy(10), () -> result.complete(Answer.none(peer)));
     } else if (flags.contains(Flag.WAIT)) {
       scheduler.run(() -> probe(peer, scope, result));
@@ -74,7 +85,7 @@ final class EarlierPeers implements ReplicaEvents.Listener {
   private void probe(PeerId peer, ScopeId scope, CompletableFuture<Answer> result) {
     long bytes = links.bytesFrom(peer);
     List<DocumentId> documents = rows.pageOfScope(scope, new byte[0], 1);
-    documents.forEach(document -> links.pools().requestDocumentState(peer, document));
+    documents.forEach(document -> updater.requestDocumentState(peer, document));
     scheduler.runAfter(
         DELAY,
         () -> {

@@ -7,7 +7,7 @@ import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.UnknownScopeException;
 import dev.pleach.replica.internal.peers.PeerLinks;
-import dev.pleach.replica.internal.peers.SyncWaits;
+import dev.pleach.replica.internal.scheduling.SyncWaits;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import dev.pleach.replica.internal.store.ReplicaEvents;

@@ -8,8 +8,10 @@ import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.StorageStatus;
 import dev.pleach.replica.SyncResult;
+import dev.pleach.replica.internal.dial.Replicators;
+import dev.pleach.replica.internal.peers.LinkUpdater;
 import dev.pleach.replica.internal.peers.PeerLinks;
-import dev.pleach.replica.internal.peers.Replicators;
+import dev.pleach.replica.internal.pool.PoolManager;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scope.StoredReplica;
@@ -38,6 +40,8 @@ final class OneTimeSync implements ReplicaEvents.Listener {
   private final EngineExecutor executor;
   private final StoredReplica stored;
   private final PeerLinks links;
+  private final LinkUpdater updater;
+  private final PoolManager pools;
   private final Replicators replicators;
   private final PendingWork work;
   private final SyncDiagnosis diagnosis;
@@ -57,6 +61,8 @@ final class OneTimeSync implements ReplicaEvents.Listener {
       EngineExecutor executor,
       StoredReplica stored,
       PeerLinks links,
+      LinkUpdater updater,
+      PoolManager pools,
       Replicators replicators,
       PendingWork work,
       SyncDiagnosis diagnosis,
@@ -67,6 +73,8 @@ final class OneTimeSync implements ReplicaEvents.Listener {
     this.executor = executor;
     this.stored = stored;
     this.links = links;
+    this.updater = updater;
+    this.pools = pools;
     this.replicators = replicators;
     this.work = work;
     this.diagnosis = diagnosis;
@@ -77,7 +85,7 @@ final class OneTimeSync implements ReplicaEvents.Listener {
   }
 
   void start(Duration timeout) {
-    stored.events().addListener(this);
+    stored.events().addObserver(this);
     Scheduler.Cancellation timer = executor.runAfter(timeout, () -> end(isFinished()));
     var unused =
         result.whenComplete(
@@ -85,11 +93,11 @@ final class OneTimeSync implements ReplicaEvents.Listener {
                 executor.run(
                     () -> {
                       timer.cancel();
-                      stored.events().removeListener(this);
+                      stored.events().removeObserver(this);
                       peers.values().forEach(PeerSync::close);
                     }));
-    links.pools().redialAll();
-    links.compareAll();
+    pools.redialAll();
+    updater.compareAll();
     stored.events().notifyListeners(ReplicaEvents.Listener::syncRequested);
     check();
   }

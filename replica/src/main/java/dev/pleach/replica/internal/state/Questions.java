@@ -56,6 +56,7 @@ final class Questions implements ReplicaEvents.Listener {
 
   private final Scheduler scheduler;
   private final PeerLinks links;
+  private final PeerNotices notices;
   private final ScopeReporter reporter;
   private final EarlierPeers earlierPeers;
   private final Map<PeerId, PeerQueue> queues = new HashMap<>();
@@ -67,17 +68,19 @@ final class Questions implements ReplicaEvents.Listener {
   private long lastNumber;
 
   Questions(
-      Scheduler scheduler, PeerLinks links, ScopeReporter reporter, EarlierPeers earlierPeers) {
+      Scheduler scheduler,
+      PeerLinks links,
+      PeerNotices notices,
+      ScopeReporter reporter,
+      EarlierPeers earlierPeers) {
     this.scheduler = scheduler;
     this.links = links;
+    this.notices = notices;
     this.reporter = reporter;
     this.earlierPeers = earlierPeers;
-    links
-        .notices()
-        .setHandler(
-            PeerNotices.Kind.ANSWER,
-            (peer, payload) ->
-                ScopeReport.decode(payload).ifPresent(report -> onAnswer(peer, report)));
+    notices.setHandler(
+        PeerNotices.Kind.ANSWER,
+        (peer, payload) -> ScopeReport.decode(payload).ifPresent(report -> onAnswer(peer, report)));
   }
 
   CompletableFuture<Answer> ask(PeerId peer, ScopeId scope, Set<Flag> flags) {
@@ -150,7 +153,7 @@ final class Questions implements ReplicaEvents.Listener {
 
   private void send(
       PeerId peer, ScopeReport report, CompletableFuture<Answer> result, Duration delay) {
-    links.notices().send(peer, PeerNotices.Kind.QUESTION, report.encode());
+    notices.send(peer, PeerNotices.Kind.QUESTION, report.encode());
     Scheduler.Cancellation timer =
         scheduler.runAfter(
             delay,

@@ -24,6 +24,7 @@ final class Responder implements ReplicaEvents.Listener {
   private final StoredReplica stored;
   private final PartialSyncService partial;
   private final PeerLinks links;
+  private final PeerNotices notices;
   private final ScopeReporter reporter;
   private final PendingWork work;
   private final DeletionPolicy policy;
@@ -37,6 +38,7 @@ final class Responder implements ReplicaEvents.Listener {
       StoredReplica stored,
       PartialSyncService partial,
       PeerLinks links,
+      PeerNotices notices,
       ScopeReporter reporter,
       PendingWork work,
       DeletionPolicy policy,
@@ -45,17 +47,16 @@ final class Responder implements ReplicaEvents.Listener {
     this.stored = stored;
     this.partial = partial;
     this.links = links;
+    this.notices = notices;
     this.reporter = reporter;
     this.work = work;
     this.policy = policy;
     this.attachments = attachments;
-    links
-        .notices()
-        .setHandler(
-            PeerNotices.Kind.QUESTION,
-            (peer, payload) ->
-                ScopeReport.decode(payload).ifPresent(question -> onQuestion(peer, question)));
-    links.notices().setScopeHandler(PeerNotices.Kind.LEAVING, this::onLeaving);
+    notices.setHandler(
+        PeerNotices.Kind.QUESTION,
+        (peer, payload) ->
+            ScopeReport.decode(payload).ifPresent(question -> onQuestion(peer, question)));
+    notices.setScopeHandler(PeerNotices.Kind.LEAVING, this::onLeaving);
   }
 
   private void onQuestion(PeerId peer, ScopeReport question) {
@@ -107,22 +108,20 @@ final class Responder implements ReplicaEvents.Listener {
         flags.add(Flag.HAS_ATTACHMENT);
       }
     }
-    links
-        .notices()
-        .send(
-            peer,
-            PeerNotices.Kind.ANSWER,
-            reporter
-                .create(question.number(), peer, scope, flags, Optional.empty())
-                .withDocuments(documents)
-                .encode());
+    notices.send(
+        peer,
+        PeerNotices.Kind.ANSWER,
+        reporter
+            .create(question.number(), peer, scope, flags, Optional.empty())
+            .withDocuments(documents)
+            .encode());
   }
 
   /** Answers a peer of an earlier release. */
   private void onLeaving(PeerId peer, ScopeId scope) {
     if (policy.accept(scope)) {
       reporter.onReleased(peer, scope);
-      links.notices().send(peer, PeerNotices.Kind.STAYING, scope.bytes());
+      notices.send(peer, PeerNotices.Kind.STAYING, scope.bytes());
     }
   }
 

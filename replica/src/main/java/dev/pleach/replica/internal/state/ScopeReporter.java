@@ -30,15 +30,22 @@ final class ScopeReporter implements ReplicaEvents.Listener {
   private final LocalStore local;
   private final StoredReplica stored;
   private final PeerLinks links;
+  private final PeerNotices notices;
   private final QuotaEnforcer quotas;
 
   /** For each connected peer, why the peer will not keep the changes in a scope. */
   private final Map<PeerId, Map<ScopeId, SyncReason>> refusals = new HashMap<>();
 
-  ScopeReporter(LocalStore local, StoredReplica stored, PeerLinks links, QuotaEnforcer quotas) {
+  ScopeReporter(
+      LocalStore local,
+      StoredReplica stored,
+      PeerLinks links,
+      PeerNotices notices,
+      QuotaEnforcer quotas) {
     this.local = local;
     this.stored = stored;
     this.links = links;
+    this.notices = notices;
     this.quotas = quotas;
   }
 
@@ -146,12 +153,10 @@ final class ScopeReporter implements ReplicaEvents.Listener {
   @Override
   public void quotaExceeded(PeerId peer, ScopeId scope) {
     if (links.sendsReports(peer)) {
-      links
-          .notices()
-          .send(
-              peer,
-              PeerNotices.Kind.QUESTION,
-              create(0, peer, scope, Set.of(), Optional.empty()).encode());
+      notices.send(
+          peer,
+          PeerNotices.Kind.QUESTION,
+          create(0, peer, scope, Set.of(), Optional.empty()).encode());
     }
   }
 

@@ -10,9 +10,10 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.SyncStates;
 import dev.pleach.replica.UploadOutcome;
+import dev.pleach.replica.internal.dial.Replicators;
 import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.peers.PeerLinks;
-import dev.pleach.replica.internal.peers.Replicators;
+import dev.pleach.replica.internal.pool.PoolManager;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.scope.StoredReplica;
@@ -35,6 +36,7 @@ public final class SyncDiagnosis {
   private final Scopes scopes;
   private final StoredReplica stored;
   private final PeerLinks links;
+  private final PoolManager pools;
   private final Replicators replicators;
   private final PartialSyncService partial;
   private final ScopeReporter reporter;
@@ -49,6 +51,7 @@ public final class SyncDiagnosis {
       Scopes scopes,
       StoredReplica stored,
       PeerLinks links,
+      PoolManager pools,
       Replicators replicators,
       PartialSyncService partial,
       ScopeReporter reporter,
@@ -58,6 +61,7 @@ public final class SyncDiagnosis {
     this.scopes = scopes;
     this.stored = stored;
     this.links = links;
+    this.pools = pools;
     this.replicators = replicators;
     this.partial = partial;
     this.reporter = reporter;
@@ -155,7 +159,7 @@ public final class SyncDiagnosis {
     if (!hasStorage
         && all.stream()
             .allMatch(scope -> links.peersSharing(scope).stream().allMatch(links::isExcluded))) {
-      if (!links.pools().isOnline()) {
+      if (!pools.isOnline()) {
         return Optional.of(SyncReason.OFFLINE);
       }
       return Optional.of(

@@ -7,11 +7,15 @@ import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.SyncResult;
 import dev.pleach.replica.internal.attachment.AttachmentGc;
 import dev.pleach.replica.internal.commit.LocalAuthor;
+import dev.pleach.replica.internal.dial.Replicators;
 import dev.pleach.replica.internal.hosting.HostingRequests;
 import dev.pleach.replica.internal.ingest.QuotaEnforcer;
 import dev.pleach.replica.internal.partial.PartialSyncService;
+import dev.pleach.replica.internal.peers.LinkUpdater;
 import dev.pleach.replica.internal.peers.PeerLinks;
-import dev.pleach.replica.internal.peers.Replicators;
+import dev.pleach.replica.internal.peers.PeerNetwork;
+import dev.pleach.replica.internal.peers.PeerNotices;
+import dev.pleach.replica.internal.pool.PoolManager;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
@@ -20,7 +24,9 @@ import dev.pleach.replica.internal.scope.PeerCopy;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.ListenerOrder;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +45,8 @@ public final class SyncStateService {
   private final EngineExecutor executor;
   private final StoredReplica stored;
   private final PeerLinks links;
+  private final LinkUpdater updater;
+  private final PoolManager pools;
   private final Replicators replicators;
   private final PendingWork work;
   private final DeletionPolicy policy;
@@ -63,7 +71,7 @@ public final class SyncStateService {
       Scopes scopes,
       StoredReplica stored,
       LocalAuthor author,
-      PeerLinks links,
+      PeerNetwork network,
       Replicators replicators,
       PartialSyncService partial,
       QuotaEnforcer quotas,
@@ -71,17 +79,20 @@ public final class SyncStateService {
       Supplier<Set<ScopeId>> waitingScopes) {
     this.executor = executor;
     this.stored = stored;
-    this.links = links;
+    links = network.links();
+    updater = network.updater();
+    pools = network.pools();
+    PeerNotices notices = network.notices();
     this.replicators = replicators;
     work = new PendingWork(executor);
     policy = new DeletionPolicy(local, scopes, author);
-    var reporter = new ScopeReporter(local, stored, links, quotas);
-    var earlierPeers = new EarlierPeers(executor, links, local.rows(), reporter);
-    questions = new Questions(executor, links, reporter, earlierPeers);
+    var reporter = new ScopeReporter(local, stored, links, notices, quotas);
+    var earlierPeers = new EarlierPeers(executor, links, notices, updater, local.rows(), reporter);
+    questions = new Questions(executor, links, notices, reporter, earlierPeers);
     inquiries = new Inquiries(executor, links, questions);
     documents = new DocumentQuestions(executor, local, links, questions, policy);
     this.partial = partial;
-    var requests = new HostingRequests(executor, links);
+    var requests = new HostingRequests(executor, links, notices);
     var uploader =
         new AttachmentUploader(
             executor, jobs, scopes, stored, links, questions, requests, collector);
@@ -92,22 +103,31 @@ public final class SyncStateService {
     var unsent = new UnsentDocuments(jobs, local, stored, policy, inquiries);
     diagnosis =
         new SyncDiagnosis(
-            scopes, stored, links, replicators, partial, reporter, policy, unsent, attachments);
-    var responder =
-        new Responder(local, stored, partial, links, reporter, work, policy, attachments);
-    var completeness = new CompletenessChecker(executor, stored, links, questions, inquiries);
-    List.of(uploader, requests).forEach(stored.events()::addListener);
-    List.of(
+            scopes,
+            stored,
+            links,
+            pools,
+            replicators,
+            partial,
             reporter,
-            earlierPeers,
-            questions,
-            inquiries,
-            attachments,
-            waits,
+            policy,
             unsent,
-            responder,
-            completeness)
-        .forEach(stored.events()::addListener);
+            attachments);
+    var responder =
+        new Responder(local, stored, partial, links, notices, reporter, work, policy, attachments);
+    var completeness = new CompletenessChecker(executor, stored, links, questions, inquiries);
+    ReplicaEvents events = stored.events();
+    events.addListener(ListenerOrder.ATTACHMENT_UPLOADER, uploader);
+    events.addListener(ListenerOrder.HOSTING_REQUESTS, requests);
+    events.addListener(ListenerOrder.SCOPE_REPORTER, reporter);
+    events.addListener(ListenerOrder.EARLIER_PEERS, earlierPeers);
+    events.addListener(ListenerOrder.QUESTIONS, questions);
+    events.addListener(ListenerOrder.INQUIRIES, inquiries);
+    events.addListener(ListenerOrder.ATTACHMENT_DELIVERY, attachments);
+    events.addListener(ListenerOrder.IN_SYNC_WAITS, waits);
+    events.addListener(ListenerOrder.UNSENT_DOCUMENTS, unsent);
+    events.addListener(ListenerOrder.RESPONDER, responder);
+    events.addListener(ListenerOrder.COMPLETENESS_CHECKER, completeness);
   }
 
   public ScopeCompleteness completeness() {
@@ -163,6 +183,8 @@ public final class SyncStateService {
             executor,
             stored,
             links,
+            updater,
+            pools,
             replicators,
             work,
             diagnosis,

@@ -7,13 +7,16 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Problem;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Dispatches internal events to the components of a replica, in the order in which the listeners
- * were registered. Must be used only on the engine thread.
+ * Dispatches internal events, first to the components of a replica in their {@link ListenerOrder},
+ * and then to the observers. Must be used only on the engine thread, except to add or remove an
+ * observer.
  */
 public final class ReplicaEvents {
   /** Receives internal events. Each method does nothing by default. */
@@ -116,14 +119,36 @@ public final class ReplicaEvents {
     default void problem(Problem problem) {}
   }
 
+  /** The components, followed by the observers. */
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
-  public void addListener(Listener listener) {
-    listeners.add(listener);
+  private final Set<ListenerOrder> positions = new HashSet<>();
+
+  /**
+   * Adds a component that listens for the lifetime of the replica.
+   *
+   * @throws IllegalStateException if the position already has a listener
+   */
+  public void addListener(ListenerOrder position, Listener listener) {
+    if (!positions.add(position)) {
+      throw new IllegalStateException(
+          position + " already has a listener; add a constant to ListenerOrder");
+    }
+    int index = (int) positions.stream().filter(other -> other.compareTo(position) < 0).count();
+    listeners.add(index, listener);
   }
 
-  public void removeListener(Listener listener) {
-    listeners.remove(listener);
+  /**
+   * Adds a listener to a running replica. Observers are notified after all components, in the order
+   * of their registration. The application determines that order, so an observer must not depend on
+   * another observer.
+   */
+  public void addObserver(Listener observer) {
+    listeners.add(observer);
+  }
+
+  public void removeObserver(Listener observer) {
+    listeners.remove(observer);
   }
 
   public void publish(CommitEvent change) {

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.peers;
+package dev.pleach.replica.internal.dial;
 
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.peers;
+package dev.pleach.replica.internal.dial;
 
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -15,7 +15,7 @@ import java.util.function.BiConsumer;
  * about to end: an existing connection that the peer has just closed, or one for which the peer has
  * no capacity yet. Nothing else would dial that peer again. Must be used only on the engine thread.
  */
-final class OneOffDialRetrier {
+public final class OneOffDialRetrier {
   /**
    * The retry period. A connection that ends later than this after the dial counts as a success.
    */
@@ -34,7 +34,7 @@ final class OneOffDialRetrier {
    * @param connected a live view of the connected peers
    * @param onAnswered receives each peer that answers a retry, with its address
    */
-  OneOffDialRetrier(
+  public OneOffDialRetrier(
       ReplicaPorts ports, Set<PeerId> connected, BiConsumer<PeerId, PeerAddress> onAnswered) {
     this.ports = ports;
     this.connected = connected;
@@ -42,14 +42,14 @@ final class OneOffDialRetrier {
   }
 
   /** Records that a peer has answered a one-off dial. */
-  void track(PeerId peer, PeerAddress address) {
+  public void track(PeerId peer, PeerAddress address) {
     cancel(peer);
     retries.put(peer, new Retry(peer, address));
     check(peer);
   }
 
   /** Updates the retry for a peer after a connection to the peer was opened or has ended. */
-  void check(PeerId peer) {
+  public void check(PeerId peer) {
     Retry retry = retries.get(peer);
     if (retry != null) {
       retry.check();
@@ -57,14 +57,14 @@ final class OneOffDialRetrier {
   }
 
   /** Stops dialling a peer. */
-  void cancel(PeerId peer) {
+  public void cancel(PeerId peer) {
     Retry retry = retries.remove(peer);
     if (retry != null) {
       retry.redial.stop();
     }
   }
 
-  void close() {
+  public void close() {
     List.copyOf(retries.keySet()).forEach(this::cancel);
   }
 

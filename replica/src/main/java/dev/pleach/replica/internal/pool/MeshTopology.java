@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.peers;
+package dev.pleach.replica.internal.pool;
 
 import dev.pleach.port.PeerId;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.peers;
+package dev.pleach.replica.internal.dial;
 
 import dev.pleach.port.Entropy;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.peers;
+package dev.pleach.replica.internal.pool;
 
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerDiscovery;
@@ -9,7 +9,7 @@ import java.util.Optional;
 /** Gives a pool access to the connections that all pools share. */
 interface PoolLinks {
   /** Returns the link to a peer, if there is one. */
-  Optional<PeerLink> link(PeerId peer);
+  Optional<ConnectionState> link(PeerId peer);
 
   /** Returns true if there are so many links that background pools need not seek further peers. */
   boolean hasManyLinks();

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.peers;
+package dev.pleach.replica.internal.dial;
 
 import dev.pleach.port.PeerId;
 import java.util.function.Predicate;
@@ -8,10 +8,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies the application's predicate for valid peers. A peer is rejected if the predicate throws.
  */
-record PeerFilter(Predicate<PeerId> predicate) {
+public record PeerFilter(Predicate<PeerId> predicate) {
   private static final Logger LOG = LoggerFactory.getLogger(PeerFilter.class);
 
-  boolean accepts(PeerId peer) {
+  public boolean accepts(PeerId peer) {
     try {
       return predicate.test(peer);
     } catch (RuntimeException e) {

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.peers;
+package dev.pleach.replica.internal.scheduling;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class SyncWaits {
     return result;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return waits.isEmpty();
   }
 

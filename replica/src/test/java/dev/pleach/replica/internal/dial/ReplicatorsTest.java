@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.peers;
+package dev.pleach.replica.internal.dial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

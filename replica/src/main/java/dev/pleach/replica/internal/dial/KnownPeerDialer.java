@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.peers;
+package dev.pleach.replica.internal.dial;
 
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * start at short intervals without waiting for earlier dials, so that a dead address does not delay
  * a live one. Must be used only on the engine thread.
  */
-final class KnownPeerDialer {
+public final class KnownPeerDialer {
   /** The number of connections at which no further peers are dialled. */
   private static final int ENOUGH_CONNECTIONS = 8;
 
@@ -48,7 +48,7 @@ final class KnownPeerDialer {
    * @param connected a live view of the connected peers
    * @param isReplicatorAddress tests whether a replicator dials an address anyway
    */
-  KnownPeerDialer(
+  public KnownPeerDialer(
       ReplicaPorts ports, Set<PeerId> connected, Predicate<PeerAddress> isReplicatorAddress) {
     this.ports = ports;
     this.book = new AddressBook(ports.store(), ports.wallClock());
@@ -59,7 +59,7 @@ final class KnownPeerDialer {
   }
 
   /** Records that a peer has answered at an address. */
-  void recordAddress(PeerId peer, PeerAddress address) {
+  public void recordAddress(PeerId peer, PeerAddress address) {
     String text = address.text();
     PeerAddress withPeerId =
         new PeerAddress(text.endsWith("/" + peer) ? text : text + "/p2p/" + peer);
@@ -68,14 +68,14 @@ final class KnownPeerDialer {
   }
 
   /** Records that a connection was opened. */
-  void onConnected() {
+  public void onConnected() {
     if (connected.size() == 1) {
       connectedSinceNanos = ports.ticker().nanos();
     }
   }
 
   /** Records that a connection has ended. */
-  void onDisconnected(PeerId peer) {
+  public void onDisconnected(PeerId peer) {
     book.recordSeen(peer);
     if (connected.isEmpty()) {
       stop();
@@ -83,13 +83,13 @@ final class KnownPeerDialer {
     }
   }
 
-  void remove(PeerId peer) {
+  public void remove(PeerId peer) {
     book.remove(peer);
     round.removeIf(entry -> entry.peer().equals(peer));
   }
 
   /** Pauses or resumes dialling. */
-  void setPaused(boolean paused) {
+  public void setPaused(boolean paused) {
     boolean isResumed = isPaused && !paused;
     isPaused = paused;
     if (paused) {
@@ -103,7 +103,7 @@ final class KnownPeerDialer {
    * Starts a new round immediately, because peers that did not answer on the previous network may
    * answer on the new one.
    */
-  void networkChanged() {
+  public void networkChanged() {
     step.cancel();
     nextRound.reset();
     startRound();
@@ -113,13 +113,13 @@ final class KnownPeerDialer {
    * Shortens the wait for the next round after a local write, unless a connected peer can forward
    * the write.
    */
-  void expedite() {
+  public void expedite() {
     if (connected.isEmpty()) {
       nextRound.expedite();
     }
   }
 
-  void stop() {
+  public void stop() {
     nextRound.stop();
     step.cancel();
   }

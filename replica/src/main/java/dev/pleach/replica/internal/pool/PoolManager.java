@@ -1,6 +1,5 @@
-package dev.pleach.replica.internal.peers;
+package dev.pleach.replica.internal.pool;
 
-import dev.pleach.dag.DocumentId;
 import dev.pleach.port.Broadcaster;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerDiscovery;
@@ -10,6 +9,9 @@ import dev.pleach.port.Transport;
 import dev.pleach.replica.PoolOptions;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Replicator;
+import dev.pleach.replica.internal.dial.KnownPeerDialer;
+import dev.pleach.replica.internal.dial.OneOffDialRetrier;
+import dev.pleach.replica.internal.dial.Replicators;
 import dev.pleach.replica.internal.discovery.BroadcastDiscovery;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Manages the pools of a replica and the connections that they share. Must be used only on the
@@ -37,7 +40,8 @@ public final class PoolManager implements PoolLinks {
   private static final int MANY_LINKS_THRESHOLD = 64;
 
   private final ReplicaPorts ports;
-  private final Map<PeerId, PeerLink> links;
+  private final Set<PeerId> connected;
+  private final Function<PeerId, Optional<ConnectionState>> states;
   private final Consumer<PeerId> disconnect;
   private final Replicators replicators;
   private final Runnable onSelectionChanged;
@@ -72,19 +76,21 @@ public final class PoolManager implements PoolLinks {
   /** The number of running dials of stopped pools, by peer. */
   private final Map<PeerId, Integer> abandoned = new HashMap<>();
 
-  /** Creates the manager over a live view of the links. */
-  PoolManager(
+  /** Creates the manager over a live view of the connected peers. */
+  public PoolManager(
       ReplicaPorts ports,
-      Map<PeerId, PeerLink> links,
+      Set<PeerId> connected,
+      Function<PeerId, Optional<ConnectionState>> states,
       Consumer<PeerId> disconnect,
       Replicators replicators,
       Runnable onSelectionChanged) {
     this.onSelectionChanged = onSelectionChanged;
     this.ports = ports;
-    this.links = links;
+    this.connected = connected;
+    this.states = states;
     this.disconnect = disconnect;
     this.replicators = replicators;
-    this.oneOffDials = new OneOffDialRetrier(ports, links.keySet(), this::recordAddress);
+    this.oneOffDials = new OneOffDialRetrier(ports, connected, this::recordAddress);
   }
 
   public PeerPool create(Topic topic, PoolOptions options) {
@@ -105,7 +111,7 @@ public final class PoolManager implements PoolLinks {
     hasHadExplicitPool |= !isBackground;
     if (isBackground && knownPeerDialer.isEmpty()) {
       knownPeerDialer =
-          Optional.of(new KnownPeerDialer(ports, links.keySet(), this::isReplicatorAddress));
+          Optional.of(new KnownPeerDialer(ports, connected, this::isReplicatorAddress));
       Map.copyOf(addresses).forEach(this::recordAddress);
     }
     if (replicators.poolDirections().add(pool.options())) {
@@ -116,7 +122,7 @@ public final class PoolManager implements PoolLinks {
     return true;
   }
 
-  void close() {
+  public void close() {
     all().forEach(PeerPool::cancel);
     knownPeerDialer.ifPresent(KnownPeerDialer::stop); // after the pools have released their links
     oneOffDials.close();
@@ -158,23 +164,18 @@ public final class PoolManager implements PoolLinks {
     networkChanged();
   }
 
-  /** Makes a connected peer report its state of a document. */
-  public void requestDocumentState(PeerId peer, DocumentId document) {
-    link(peer).ifPresent(link -> link.requestDocumentState(document));
-  }
-
   /** Announces the listen addresses soon, instead of at the next interval. */
-  void announceAddresses() {
+  public void announceAddresses() {
     broadcastDiscoveries.values().forEach(BroadcastDiscovery::onConnected);
   }
 
-  void networkChanged() {
+  public void networkChanged() {
     all().forEach(PeerPool::networkChanged);
     knownPeerDialer.ifPresent(KnownPeerDialer::networkChanged);
   }
 
   /** Dials absent peers sooner after a local write, because they may be back and lack the write. */
-  void onLocalWrite() {
+  public void onLocalWrite() {
     if (isOnline && !isExpediteScheduled) {
       isExpediteScheduled = true;
       ports.scheduler().runAfter(WRITE_DEBOUNCE, this::expedite);
@@ -188,11 +189,11 @@ public final class PoolManager implements PoolLinks {
     knownPeerDialer.ifPresent(KnownPeerDialer::expedite);
   }
 
-  void connected(PeerId peer) {
+  public void connected(PeerId peer) {
     knownPeerDialer.ifPresent(KnownPeerDialer::onConnected);
     oneOffDials.check(peer);
     all().forEach(pool -> pool.connected(peer));
-    if (!hasManyLinks() || link(peer).filter(PeerLink::isDialler).isPresent()) {
+    if (!hasManyLinks() || link(peer).filter(ConnectionState::isDialler).isPresent()) {
       broadcastDiscoveries
           .values()
           .forEach(BroadcastDiscovery::onConnected); // otherwise the peer announces itself
@@ -200,20 +201,20 @@ public final class PoolManager implements PoolLinks {
   }
 
   /** Stops dialling a peer automatically until the peer connects again. */
-  void stopDialling(PeerId peer) {
+  public void stopDialling(PeerId peer) {
     oneOffDials.cancel(peer);
     knownPeerDialer.ifPresent(known -> known.remove(peer));
     background.forEach(pool -> pool.stopDialling(peer));
   }
 
-  void disconnected(PeerId peer, String reason) {
+  public void disconnected(PeerId peer, String reason) {
     addresses.remove(peer);
     knownPeerDialer.ifPresent(known -> known.onDisconnected(peer));
     all().forEach(pool -> pool.disconnected(peer, reason));
     oneOffDials.check(peer);
   }
 
-  void onLinkStateChanged(PeerId peer) {
+  public void onLinkStateChanged(PeerId peer) {
     if (!watched.isEmpty()) {
       watched.removeIf(pool -> !pool.isWatched());
       List.copyOf(watched).forEach(pool -> pool.onLinkStateChanged(peer));
@@ -241,7 +242,7 @@ public final class PoolManager implements PoolLinks {
   }
 
   /** Records the addresses of the connected replicator peers, like those of any other peer. */
-  void onReplicatorDialled() {
+  public void onReplicatorDialled() {
     listReplicators().stream()
         .filter(Replicator::isConnected)
         .forEach(
@@ -257,7 +258,7 @@ public final class PoolManager implements PoolLinks {
 
   @Override
   public void recordAddress(PeerId peer, PeerAddress address) {
-    if (links.containsKey(peer)) {
+    if (connected.contains(peer)) {
       addresses.put(peer, address);
     }
     knownPeerDialer.ifPresent(known -> known.recordAddress(peer, address));
@@ -295,7 +296,7 @@ public final class PoolManager implements PoolLinks {
    * is incoming while all pools are paused. Every connection is unwanted while the replica is
    * offline.
    */
-  boolean isUnwanted(PeerId peer, boolean isDialler) {
+  public boolean isUnwanted(PeerId peer, boolean isDialler) {
     boolean isLate =
         isDialler
             ? abandoned.containsKey(peer)
@@ -308,13 +309,13 @@ public final class PoolManager implements PoolLinks {
   }
 
   @Override
-  public Optional<PeerLink> link(PeerId peer) {
-    return Optional.ofNullable(links.get(peer));
+  public Optional<ConnectionState> link(PeerId peer) {
+    return states.apply(peer);
   }
 
   @Override
   public boolean hasManyLinks() {
-    return links.size() > MANY_LINKS_THRESHOLD;
+    return connected.size() > MANY_LINKS_THRESHOLD;
   }
 
   @Override
@@ -324,7 +325,7 @@ public final class PoolManager implements PoolLinks {
 
   @Override
   public List<PeerId> connectedPeers() {
-    return List.copyOf(links.keySet());
+    return List.copyOf(connected);
   }
 
   @Override

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.peers;
+package dev.pleach.replica.internal.dial;
 
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Direction;
@@ -8,16 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Applies the directions of the one-way pools to peers. Must be used only on the engine thread. */
-final class PoolDirections {
+public final class PoolDirections {
   private final List<PoolOptions> oneWayPools = new ArrayList<>();
 
   /** Registers a pool. Returns false if the pool limits nothing. */
-  boolean add(PoolOptions pool) {
+  public boolean add(PoolOptions pool) {
     return pool.direction() != Direction.BOTH && oneWayPools.add(pool);
   }
 
   /** Unregisters a pool. Returns false if the pool limited nothing. */
-  boolean remove(PoolOptions pool) {
+  public boolean remove(PoolOptions pool) {
     return oneWayPools.remove(pool);
   }
 

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.peers;
+package dev.pleach.replica.internal.pool;
 
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerDiscovery;
@@ -12,6 +12,11 @@ import dev.pleach.replica.PoolPeer;
 import dev.pleach.replica.PoolStatus;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ReplicationPool;
+import dev.pleach.replica.internal.dial.DialAttempt;
+import dev.pleach.replica.internal.dial.PeerFilter;
+import dev.pleach.replica.internal.dial.RedialTimer;
+import dev.pleach.replica.internal.dial.Replicators;
+import dev.pleach.replica.internal.scheduling.SyncWaits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -488,7 +493,7 @@ public final class PeerPool {
     /** Returns true if this pool dialled the current connection, and may therefore close it. */
     boolean isDialledByThisPool() {
       return (isDialledHere || !isBackground)
-          && links.link(peer).map(PeerLink::isDialler).orElse(false);
+          && links.link(peer).map(ConnectionState::isDialler).orElse(false);
     }
 
     boolean isFixed() {
@@ -600,7 +605,7 @@ public final class PeerPool {
 
     PoolPeer.State state() {
       if (connected) {
-        return links.link(peer).map(PeerLink::poolState).orElse(PoolPeer.State.CONNECTED);
+        return links.link(peer).map(ConnectionState::poolState).orElse(PoolPeer.State.CONNECTED);
       }
       if (dialling) {
         return PoolPeer.State.DIALLING;

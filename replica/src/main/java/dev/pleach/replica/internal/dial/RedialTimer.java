@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.peers;
+package dev.pleach.replica.internal.dial;
 
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ReplicaPorts;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * minutes, so that an absent peer does not drain the battery. The delay is shorter for a peer that
  * has answered, because that peer is online. Must be used only on the engine thread.
  */
-final class RedialTimer {
+public final class RedialTimer {
   /** The maximum delay for a peer whose last connection worked but was lost soon afterwards. */
   private static final Duration WORKED_WAIT_MAX = Duration.ofSeconds(2);
 
@@ -53,19 +53,19 @@ final class RedialTimer {
    * @param first the delay after the first failure
    * @param maxDelay the maximum delay
    */
-  RedialTimer(ReplicaPorts ports, Duration first, Duration maxDelay, Runnable dial) {
+  public RedialTimer(ReplicaPorts ports, Duration first, Duration maxDelay, Runnable dial) {
     this.ports = ports;
     this.maxDelay = maxDelay;
     this.backoff = new Backoff(first, maxDelay, ports.entropy());
     this.dial = dial;
   }
 
-  boolean isWaiting() {
+  public boolean isWaiting() {
     return timer != null;
   }
 
   /** Schedules the next dial after a dial was not answered. */
-  void failed() {
+  public void failed() {
     schedule(maxDelay);
   }
 
@@ -75,7 +75,7 @@ final class RedialTimer {
    * @param hasWorked true if the peer sent something over the connection
    * @param lastedNanos the time for which the connection was usable
    */
-  void ended(boolean hasWorked, long lastedNanos) {
+  public void ended(boolean hasWorked, long lastedNanos) {
     if (lastedNanos >= STABLE_CONNECTION.toNanos()) {
       backoff.reset();
     }
@@ -107,7 +107,7 @@ final class RedialTimer {
    * Shortens the delay because there is a reason to dial: there is new data for the peer, or the
    * peer was discovered.
    */
-  void expedite() {
+  public void expedite() {
     if (!isExpedited) {
       isExpedited = true;
       if (timer != null) {
@@ -118,7 +118,7 @@ final class RedialTimer {
   }
 
   /** Resets the failure count, and dials immediately if a dial was scheduled. */
-  void resetAndDial() {
+  public void resetAndDial() {
     boolean hasWaited = timer != null;
     reset();
     if (hasWaited) {
@@ -127,14 +127,14 @@ final class RedialTimer {
   }
 
   /** Resets the failure count and cancels the timer. */
-  void reset() {
+  public void reset() {
     backoff.reset();
     isExpedited = false;
     stop();
   }
 
   /** Cancels the timer without dialling. */
-  void stop() {
+  public void stop() {
     if (timer != null) {
       timer.cancel();
       timer = null;

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.peers;
+package dev.pleach.replica.internal.dial;
 
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * answered for one second, so that a dead address does not delay a live one. Must be used only on
  * the engine thread.
  */
-final class DialAttempt {
+public final class DialAttempt {
   private static final Duration NEXT_ADDRESS_DELAY = Duration.ofSeconds(1);
 
   private final ReplicaPorts ports;
@@ -46,14 +46,14 @@ final class DialAttempt {
    * @param addresses at least one address
    * @param onAnswered receives each peer that answers, with its address
    */
-  static CompletionStage<PeerId> start(
+  public static CompletionStage<PeerId> start(
       ReplicaPorts ports, List<PeerAddress> addresses, BiConsumer<PeerId, PeerAddress> onAnswered) {
     DialAttempt dial = new DialAttempt(ports, addresses, onAnswered);
     dial.dialNext();
     return dial.result;
   }
 
-  static Optional<Transport> transportFor(ReplicaPorts ports, PeerAddress address) {
+  public static Optional<Transport> transportFor(ReplicaPorts ports, PeerAddress address) {
     return ports.transports().stream().filter(one -> one.canDial(address)).findFirst();
   }
 

@@ -1,4 +1,4 @@
-package dev.pleach.replica.internal.peers;
+package dev.pleach.replica.internal.dial;
 
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Batch;
@@ -74,7 +74,7 @@ public final class Replicators {
   }
 
   /** Returns true if a peer is being dialled for which no dial has failed yet. */
-  boolean isFirstDial() {
+  public boolean isFirstDial() {
     return tasks.values().stream().anyMatch(ReplicatorTask::isFirstDialPending);
   }
 
@@ -303,7 +303,7 @@ public final class Replicators {
     return poolDirections.limit(peer, selection);
   }
 
-  PoolDirections poolDirections() {
+  public PoolDirections poolDirections() {
     return poolDirections;
   }
 
@@ -312,7 +312,7 @@ public final class Replicators {
    * dial is identified only a moment later. If such a dial is limited to some scopes, nothing is
    * offered on a dialled connection until then.
    */
-  Selection initialSelectionFor(PeerId peer, boolean isDialler) {
+  public Selection initialSelectionFor(PeerId peer, boolean isDialler) {
     boolean mayBeLimited =
         isDialler
             && tasks.values().stream().noneMatch(task -> task.appliesTo(peer))
@@ -325,17 +325,17 @@ public final class Replicators {
   }
 
   /** Reconnects to a peer immediately, without treating the last connection as a failure. */
-  void redialNow(PeerId peer) {
+  public void redialNow(PeerId peer) {
     tasksFor(peer).toList().forEach(ReplicatorTask::redialNow);
   }
 
   /** Returns true if the peer has a replicator that is not paused. */
-  boolean targets(PeerId peer) {
+  public boolean targets(PeerId peer) {
     return tasksFor(peer).anyMatch(task -> !task.settings.isPaused());
   }
 
   /** Immediately redials the peers that did not answer on the previous network. */
-  void networkChanged() {
+  public void networkChanged() {
     tasks.values().stream()
         .filter(task -> !task.connected)
         .toList()
@@ -343,26 +343,26 @@ public final class Replicators {
   }
 
   /** Stops all dialling, or allows dialling again. */
-  void setOnline(boolean online) {
+  public void setOnline(boolean online) {
     isOnline = online;
     tasks.values().forEach(task -> task.redial.reset());
   }
 
   /** Dials absent peers sooner because there is new data for them. */
-  void expedite() {
+  public void expedite() {
     tasks.values().forEach(task -> task.redial.expedite());
   }
 
   /** Dials a peer sooner because it was discovered. */
-  void onDiscovered(PeerId peer) {
+  public void onDiscovered(PeerId peer) {
     tasksFor(peer).forEach(task -> task.redial.expedite());
   }
 
-  void connected(PeerId peer) {
+  public void connected(PeerId peer) {
     tasksFor(peer).forEach(task -> task.markConnected(peer));
   }
 
-  void disconnected(PeerId peer, String reason) {
+  public void disconnected(PeerId peer, String reason) {
     handshakes.remove(peer);
     tasksFor(peer).forEach(task -> task.markDisconnected(reason, true));
   }
@@ -371,7 +371,7 @@ public final class Replicators {
    * Records a completed handshake. If the peer shares no scope with this replica, its replicators
    * report an error.
    */
-  void onHandshake(PeerId peer, boolean sharesNothing) {
+  public void onHandshake(PeerId peer, boolean sharesNothing) {
     handshakes.put(peer, sharesNothing);
     tasksFor(peer).forEach(task -> task.onHandshake(sharesNothing));
   }
@@ -582,7 +582,7 @@ public final class Replicators {
     }
   }
 
-  static String messageOf(@Nullable Throwable failure) {
+  public static String messageOf(@Nullable Throwable failure) {
     if (failure == null) {
       return "no answer";
     }

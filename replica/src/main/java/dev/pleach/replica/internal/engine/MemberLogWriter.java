@@ -1,0 +1,87 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.member.Extension;
+import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.commit.DocumentRemoval;
+import dev.pleach.replica.internal.commit.LocalCommitQueue;
+import dev.pleach.replica.internal.commit.LocalEdit;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.scope.Scopes;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Writes the entries of this device to member logs. Must be used only on the engine thread, unless
+ * a method states otherwise.
+ */
+public final class MemberLogWriter {
+  private final EngineExecutor executor;
+  private final Scopes scopes;
+  private final Committer committer;
+  private final LocalCommitQueue commits;
+  private final MembershipChangeHandler members;
+
+  MemberLogWriter(
+      EngineExecutor executor,
+      Scopes scopes,
+      Committer committer,
+      LocalCommitQueue commits,
+      MembershipChangeHandler members) {
+    this.executor = executor;
+    this.scopes = scopes;
+    this.committer = committer;
+    this.commits = commits;
+    this.members = members;
+  }
+
+  /**
+   * Accepts an invite to a private database. If no other member has received an earlier join of
+   * this device, the earlier join is discarded, because no other entry depends on it.
+   */
+  public void acceptInvite(DatabaseId database, byte[] invite, String name) {
+    LocalMemberLog log = scopes.logs().log(database);
+    if (log.role().isPresent() && !log.isJoined()) {
+      DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
+      removal.remove(log.name());
+      removal.commit(true);
+      log.resetJoin();
+    }
+    log.acceptInvite(invite, name);
+    members.onLogChanged(database);
+  }
+
+  /** Appends entries to a member log. May be called from any thread. */
+  public CompletionStage<List<Boolean>> writeMembers(
+      DatabaseId database, Function<LocalMemberLog, List<byte[]>> entries) {
+    return executor
+        .call(() -> MemberLogEdits.appendEntries(scopes.logs().log(database), entries))
+        .thenCompose(this::commitMemberEntries);
+  }
+
+  /** Appends extensions to a member log. May be called from any thread. */
+  public CompletionStage<List<Boolean>> writeExtensions(
+      DatabaseId database, Extension.Type type, Function<LocalMemberLog, List<byte[]>> payloads) {
+    return executor
+        .call(() -> MemberLogEdits.appendExtensions(scopes.logs().log(database), type, payloads))
+        .thenCompose(this::commitMemberEntries);
+  }
+
+  /**
+   * The log is read from the store after a failure, so the documents must follow an in-doubt entry
+   * at once.
+   */
+  private CompletionStage<List<Boolean>> commitMemberEntries(LocalEdit<Boolean> edit) {
+    return commits
+        .submit(List.of(edit))
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                executor.run(commits::tryRecoverInDoubtCommits);
+              }
+            });
+  }
+}

@@ -1,0 +1,40 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.Direction;
+import dev.pleach.replica.internal.dial.Replicators;
+import dev.pleach.replica.internal.peers.ConnectionManager;
+import dev.pleach.replica.internal.scope.Selection;
+import java.util.Optional;
+
+/**
+ * Changes replicators, and applies each change to the open connections. Must be used only on the
+ * engine thread.
+ */
+public final class ReplicatorEditor {
+  private final Replicators replicators;
+  private final ConnectionManager connections;
+
+  ReplicatorEditor(Replicators replicators, ConnectionManager connections) {
+    this.replicators = replicators;
+    this.connections = connections;
+  }
+
+  public void add(PeerAddress address, Selection selection, Optional<Direction> direction) {
+    replicators.addPersistent(address, selection, direction);
+    connections.reconnectIfSelectionChanged();
+  }
+
+  public boolean remove(PeerAddress address) {
+    Optional<Optional<PeerId>> removed = replicators.remove(address);
+    removed.flatMap(peer -> peer).ifPresent(connections::disconnect);
+    return removed.isPresent();
+  }
+
+  public boolean pause(PeerAddress address, boolean isPaused) {
+    boolean exists = replicators.pause(address, isPaused);
+    connections.reconnectIfSelectionChanged();
+    return exists;
+  }
+}

@@ -1,0 +1,115 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.Batch;
+import dev.pleach.port.StateRecord;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.commit.DocumentCache;
+import dev.pleach.replica.internal.commit.TransactionReleaser;
+import dev.pleach.replica.internal.partial.PartialSyncService;
+import dev.pleach.replica.internal.peers.LinkUpdater;
+import dev.pleach.replica.internal.scope.ScopeCompleteness;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.LocalStore;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Joins and leaves scopes, and updates the components that have state for each scope. Must be used
+ * only on the engine thread.
+ */
+public final class ScopeLifecycle {
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final StoredReplica stored;
+  private final DocumentCache documents;
+  private final TransactionReleaser releaser;
+  private final PartialSyncService partial;
+  private final LinkUpdater updater;
+  private final MembershipChangeHandler members;
+  private final AuthorizationReevaluator authorization;
+  private final DeferredLeaves leaves;
+
+  ScopeLifecycle(
+      LocalStore local,
+      Scopes scopes,
+      StoredReplica stored,
+      DocumentCache documents,
+      TransactionReleaser releaser,
+      PartialSyncService partial,
+      LinkUpdater updater,
+      MembershipChangeHandler members,
+      AuthorizationReevaluator authorization,
+      DeferredLeaves leaves) {
+    this.local = local;
+    this.scopes = scopes;
+    this.stored = stored;
+    this.documents = documents;
+    this.releaser = releaser;
+    this.partial = partial;
+    this.updater = updater;
+    this.members = members;
+    this.authorization = authorization;
+    this.leaves = leaves;
+  }
+
+  public ScopeId join(ScopeMembership membership) {
+    ScopeId id = membership.scopeId();
+    leaves.cancel(id);
+    if (scopes.find(id).isEmpty() && !local.tombstones().isScopeErased(id)) {
+      List<StateRecord> records = new ArrayList<>(List.of(Scopes.record(membership)));
+      if (!stored.completeness().isComplete(id)) {
+        records.add(stored.completeness().initialize(id, ScopeCompleteness.State.INCOMPLETE));
+      }
+      local.store().commit(Batch.ofStates(records));
+      scopes.add(membership);
+      if (membership.closedDatabase().isPresent()
+          && !local.rows().pageOfScope(id, new byte[0], 1).isEmpty()) {
+        // A document that was read while its scope was left could not be decrypted.
+        documents.evictAll();
+      }
+      stored.join(membership);
+      partial.update(id);
+      membership.closedDatabase().ifPresent(members::onLogChanged);
+      authorization.catchUp(id);
+      updater.scopeChanged(id);
+      stored.events().notifyListeners(listener -> listener.scopeJoined(id));
+    }
+    return id;
+  }
+
+  /** Joins a scope that a member log lists, unless this device is leaving the scope or the log. */
+  void joinForMemberLog(ScopeMembership membership) {
+    ScopeId log = ScopeMembership.memberLog(membership.closedDatabase().orElseThrow()).scopeId();
+    if (!leaves.isLeaving(membership.scopeId())
+        && !leaves.isLeaving(log)
+        && scopes.find(log).isPresent()) {
+      if (scopes.find(membership.scopeId()).isEmpty()) {
+        StateRecord unused =
+            stored
+                .completeness()
+                .initialize(membership.scopeId(), ScopeCompleteness.State.INCOMPLETE);
+      }
+      join(membership);
+    }
+  }
+
+  public void leave(ScopeId scope) {
+    if (scopes.find(scope).isPresent()) {
+      List<StateRecord> records = new ArrayList<>(DeferredLeaves.deletions(scope));
+      records.add(Scopes.removal(scope));
+      records.add(stored.completeness().initialize(scope, ScopeCompleteness.State.COMPLETE));
+      records.addAll(partial.deletions(scope));
+      authorization.recordAtLeave(scope).ifPresent(records::add);
+      local.store().commit(Batch.ofStates(records));
+      scopes.remove(scope);
+      stored.leave(scope);
+      partial.onLeft(scope);
+      releaser.releaseExpired();
+      stored.events().notifyListeners(listener -> listener.scopeLeft(scope));
+      updater.scopeChanged(scope);
+      leaves.onLeft(scope);
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.replica.internal.erasure.ErasureApplier;
+import dev.pleach.replica.internal.scope.ScopeCompleteness;
+import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.view.ViewManager;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Removes an erased or discarded scope from this device, together with its views. Must be used only
+ * on the engine thread.
+ */
+public final class ScopeRemover {
+  private final StoredReplica stored;
+  private final ScopeLifecycle lifecycle;
+  private final MembershipChangeHandler members;
+  private final ErasureApplier erasures;
+  private final ViewManager views;
+
+  ScopeRemover(
+      StoredReplica stored,
+      ScopeLifecycle lifecycle,
+      MembershipChangeHandler members,
+      ErasureApplier erasures,
+      ViewManager views) {
+    this.stored = stored;
+    this.lifecycle = lifecycle;
+    this.members = members;
+    this.erasures = erasures;
+    this.views = views;
+  }
+
+  /** Leaves a scope, and completes when its documents and views are deleted from the store. */
+  public CompletionStage<Void> discard(ScopeId scope) {
+    erasures.discard(scope);
+    return views.dropAll(scope).thenCompose(dropped -> erasures.whenIdle());
+  }
+
+  void leaveAndDrop(ScopeId scope) {
+    members.onScopeErased();
+    if (!stored.isMemberLog(scope)) {
+      stored.completeness().set(scope, ScopeCompleteness.State.INCOMPLETE);
+    }
+    lifecycle.leave(scope);
+    var unused = views.dropAll(scope); // If interrupted, resumes at the next start.
+  }
+}

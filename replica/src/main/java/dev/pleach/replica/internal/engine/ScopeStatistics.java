@@ -1,0 +1,44 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.sync.ScopeView;
+import dev.pleach.dag.sync.Sum128;
+import dev.pleach.replica.internal.purge.PurgeService;
+import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.LocalStore;
+
+/**
+ * Reports the document counts and digests of the joined scopes. Must be used only on the engine
+ * thread.
+ */
+public final class ScopeStatistics {
+  private final LocalStore local;
+  private final StoredReplica stored;
+  private final PurgeService purges;
+
+  ScopeStatistics(LocalStore local, StoredReplica stored, PurgeService purges) {
+    this.local = local;
+    this.stored = stored;
+    this.purges = purges;
+  }
+
+  public Sum128 digest(ScopeId scope) {
+    return stored.scope(scope).map(ScopeView::digest).orElse(Sum128.ZERO);
+  }
+
+  public long documentCount(ScopeId scope) {
+    return stored.scope(scope).map(this::documentCount).orElse(0L);
+  }
+
+  private long documentCount(ScopeView scope) {
+    return Math.max(
+        0,
+        scope.documentCount()
+            - purges.recordCount(scope.id())
+            - local.hidden().in(scope.id()).size());
+  }
+
+  long totalDocumentCount() {
+    return stored.scopes().stream().mapToLong(this::documentCount).sum();
+  }
+}

@@ -1,0 +1,85 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.ReplicaPorts;
+import dev.pleach.replica.ReplicaStatus;
+import dev.pleach.replica.internal.commit.DocumentCache;
+import dev.pleach.replica.internal.commit.ForkTracker;
+import dev.pleach.replica.internal.commit.LocalAuthor;
+import dev.pleach.replica.internal.commit.LocalCommitQueue;
+import dev.pleach.replica.internal.commit.PinnedDocuments;
+import dev.pleach.replica.internal.dial.Replicators;
+import dev.pleach.replica.internal.ingest.OrphanBuffer;
+import dev.pleach.replica.internal.peers.PeerFaultLog;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
+import java.util.List;
+
+/**
+ * Collects the {@link ReplicaStatus} from the components. Must be used only on the engine thread.
+ */
+public final class StatusReporter {
+  private final ReplicaPorts ports;
+  private final LocalStore local;
+  private final LocalAuthor author;
+  private final Scopes scopes;
+  private final ScopeStatistics statistics;
+  private final OrphanBuffer orphans;
+  private final LocalCommitQueue commits;
+  private final DocumentCache documents;
+  private final PinnedDocuments pins;
+  private final ForkTracker forks;
+  private final PeerLinks links;
+  private final Replicators replicators;
+  private final PeerFaultLog faultLog;
+
+  StatusReporter(
+      ReplicaPorts ports,
+      LocalStore local,
+      LocalAuthor author,
+      Scopes scopes,
+      ScopeStatistics statistics,
+      OrphanBuffer orphans,
+      LocalCommitQueue commits,
+      DocumentCache documents,
+      PinnedDocuments pins,
+      ForkTracker forks,
+      PeerLinks links,
+      Replicators replicators,
+      PeerFaultLog faultLog) {
+    this.ports = ports;
+    this.local = local;
+    this.author = author;
+    this.scopes = scopes;
+    this.statistics = statistics;
+    this.orphans = orphans;
+    this.commits = commits;
+    this.documents = documents;
+    this.pins = pins;
+    this.forks = forks;
+    this.links = links;
+    this.replicators = replicators;
+    this.faultLog = faultLog;
+  }
+
+  public ReplicaStatus status() {
+    long count = statistics.totalDocumentCount();
+    return new ReplicaStatus(
+        new PeerId(ports.keys().peerKey().publicKey()),
+        author.id(),
+        scopes.all().size(),
+        count,
+        orphans.blocks(),
+        orphans.bytes(),
+        commits.queued(),
+        documents.size(),
+        forks.count(),
+        links.status(),
+        replicators.list(links::unsyncedDocuments),
+        faultLog.list(),
+        local.corruption().list(),
+        List.copyOf(pins.ids()),
+        author.copiedAuthors());
+  }
+}
