@@ -4,6 +4,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides whether the {@link Amount amounts} in one CSV column can be imported as numbers. A unit
@@ -16,10 +18,11 @@ final class AmountColumnDetector {
   private final Set<NumberStyle> styles = EnumSet.allOf(NumberStyle.class);
 
   private Optional<Example> example = Optional.empty();
-  private Optional<String> conflict = Optional.empty();
+  private final CellList conflicts = new CellList();
+  private final CellList styleConflicts = new CellList();
   private Optional<String> plainNumber = Optional.empty();
   private Optional<String> firstText = Optional.empty();
-  private Optional<String> withoutUnit = Optional.empty();
+  private final CellList withoutUnit = new CellList();
   private Optional<String> doubtful = Optional.empty();
   private Optional<String> phoneNumber = Optional.empty();
 
@@ -46,8 +49,8 @@ final class AmountColumnDetector {
       } else if (!CellCodec.isPlaceholder(cell)) {
         texts++;
       }
-      if (conflict.isEmpty() && CellCodec.hasUnescapedDigits(cell)) {
-        conflict = Optional.of(location(cell, line));
+      if (CellCodec.hasUnescapedDigits(cell)) {
+        conflicts.add(cell, line);
       }
     } else {
       inspectAmount(cell, parsed.get(), line);
@@ -59,12 +62,14 @@ final class AmountColumnDetector {
     hasNegative |= amount.number().startsWith("-");
     if (!amount.unit().isEmpty()) {
       units++;
-    } else if (withoutUnit.isEmpty() && !amount.isZero()) {
-      withoutUnit = Optional.of(location(cell, line));
+    } else if (!amount.isZero()) {
+      withoutUnit.add(cell, line);
     }
     if (NumberStyle.dependsOnStyle(amount.number())) {
       dependsOnStyle = true;
-      styles.removeIf(style -> !style.hasNumber(amount.number()));
+      if (styles.removeIf(style -> !style.hasNumber(amount.number())) && styles.isEmpty()) {
+        styleConflicts.add(cell, line);
+      }
       fractionStyles.add(amount.number().contains(".") ? NumberStyle.POINT : NumberStyle.COMMA);
     }
     String unit = example.map(first -> first.amount().unit()).orElse("");
@@ -83,8 +88,8 @@ final class AmountColumnDetector {
     }
     if (example.isEmpty() || (unit.isEmpty() && !amount.unit().isEmpty())) {
       example = Optional.of(new Example(amount, location(cell, line)));
-    } else if (conflict.isEmpty() && !amount.unit().isEmpty() && !amount.unit().equals(unit)) {
-      conflict = Optional.of(location(cell, line));
+    } else if (!amount.unit().isEmpty() && !amount.unit().equals(unit)) {
+      conflicts.add(cell, line);
     }
   }
 
@@ -105,8 +110,10 @@ final class AmountColumnDetector {
    *
    * @param specified the style that the user specified
    * @param fileStyle the style that the other numbers of the file show
+   * @throws InvalidFileException if the user requested decimals, and the amounts would stay text
    */
   CsvColumn apply(
+      String fileName,
       CsvColumn column,
       Optional<NumberStyle> specified,
       Optional<NumberStyle> fileStyle,
@@ -115,11 +122,14 @@ final class AmountColumnDetector {
       return column;
     }
     if (example.isEmpty()) {
-      if (conflict.isPresent() && plainNumber.isEmpty()) {
+      if (!conflicts.isEmpty() && plainNumber.isEmpty()) {
         notes.add(
             ("'%s' stays text, which sums ignore, because the notation of %s is not supported;"
                     + " write plain numbers, or confirm the text with %s")
-                .formatted(column.name(), conflict.get(), OptionNames.text(column.name())));
+                .formatted(
+                    column.name(),
+                    conflicts.first().orElseThrow(),
+                    OptionNames.text(column.name())));
       }
       return column;
     }
@@ -131,6 +141,9 @@ final class AmountColumnDetector {
     String subject =
         "the amounts in '%s', such as %s,".formatted(column.name(), example.get().location());
     Optional<String> reason = findTextReason(column);
+    if (reason.isPresent() && column.isDecimal()) {
+      throw NonDecimalValues.refusal(fileName, column.name(), describeConflicts(example.get()));
+    }
     if (reason.isPresent()) {
       notes.add(
           "%s stay text, which sums ignore, because %s, or confirm the text with %s"
@@ -144,29 +157,49 @@ final class AmountColumnDetector {
         styles.size() == 1 || !dependsOnStyle
             ? styles.stream().findFirst()
             : specified.or(() -> plausible);
+    if (style.isEmpty() && column.isDecimal()) {
+      throw new InvalidFileException(
+          "%s: %s could have either thousands or decimals; use %s"
+              .formatted(fileName, subject, OptionNames.DECIMAL));
+    }
     if (style.isEmpty()) {
       notes.add(
           "%s stay text, because the amounts could have either thousands or decimals; use %s"
               .formatted(subject, OptionNames.DECIMAL));
       return column;
     }
+    addConversionNotes(column, subject, style.get().toPlain(amount.number()).orElseThrow(), notes);
+    return column.withAmounts(style.get());
+  }
+
+  private void addConversionNotes(
+      CsvColumn column, String subject, String number, List<String> notes) {
     notes.add(
         "%s are imported as numbers, such as %s; %s keeps the column as written"
-            .formatted(
-                subject,
-                style.get().toPlain(amount.number()).orElseThrow(),
-                OptionNames.text(column.name())));
-    firstText.ifPresent(
-        text ->
-            notes.add(
-                "other cells of '%s', such as %s, are not numbers, so sums ignore those cells"
-                    .formatted(column.name(), text)));
-    return column.withAmounts(style.get());
+            .formatted(subject, number, OptionNames.text(column.name())));
+    if (firstText.isPresent() && !column.isDecimal()) { // NonDecimalValues lists such cells
+      notes.add(
+          "other cells of '%s', such as %s, are not numbers, so sums ignore those cells"
+              .formatted(column.name(), firstText.get()));
+    }
+  }
+
+  private String describeConflicts(Example reference) {
+    String cellsThatDiffer =
+        (units > 0 ? Stream.of(conflicts, withoutUnit) : Stream.of(conflicts))
+            .filter(list -> !list.isEmpty())
+            .map(CellList::describe)
+            .collect(Collectors.joining(", "));
+    return cellsThatDiffer.isEmpty()
+        ? styleConflicts.describe() + " has another decimal separator than the cells above"
+        : "these cells differ from %s in their unit or notation: %s"
+            .formatted(reference.location(), cellsThatDiffer);
   }
 
   /** Returns the reason and the remedy if a conversion to numbers could lose information. */
   private Optional<String> findTextReason(CsvColumn column) {
-    Optional<String> other = conflict.or(() -> withoutUnit.filter(any -> units > 0));
+    Optional<String> other =
+        conflicts.first().or(() -> withoutUnit.first().filter(any -> units > 0));
     if (other.isPresent() || styles.isEmpty()) {
       return Optional.of(
           other.orElse("a cell")

@@ -118,7 +118,7 @@ final class ColumnTypeDetector {
   CsvColumn column(String fileName, int index, boolean isId, List<String> notes) {
     CsvColumn column = columns.get(index);
     ColumnStats stats = columnStats.get(index);
-    if (stats.textReason.isPresent()) {
+    if (stats.textReason.isPresent() && !column.isDecimal()) {
       notes.add(stats.textReason.get());
       return column.withKind(CsvColumn.Kind.TEXT);
     }

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads documents from a CSV file, one document for each row after the header. */
 final class CsvDocumentSource implements DocumentSource {
@@ -72,7 +73,10 @@ final class CsvDocumentSource implements DocumentSource {
     for (int i = 0; i < columns.size(); i++) {
       boolean isId = id.equals(Optional.of(columns.get(i)));
       CsvColumn column = kinds.column(file.name(), i, isId, notes);
-      typed.add(isId ? column : amounts.get(i).apply(column, options.style(), knownStyle, notes));
+      typed.add(
+          isId
+              ? column
+              : amounts.get(i).apply(file.name(), column, options.style(), knownStyle, notes));
     }
     notes.addAll(mixed.notes(typed));
     if (options.decimal().isEmpty()) {
@@ -83,8 +87,12 @@ final class CsvDocumentSource implements DocumentSource {
     return notes;
   }
 
-  /** Converts all cells once, to report the numbers that a float cannot reproduce. */
+  /**
+   * Converts all cells once, to report the numbers that a float cannot reproduce, and the cells
+   * that do not become the requested decimals.
+   */
   private List<String> numberNotes(DetectedFormat format) throws IOException {
+    NonDecimalValues nonDecimals = new NonDecimalValues();
     NumberConverter numbers = new NumberConverter();
     forEachDataRow(
         format.layout(),
@@ -92,12 +100,17 @@ final class CsvDocumentSource implements DocumentSource {
           for (int i = 0; i < format.columns().size(); i++) {
             CsvColumn column = format.columns().get(i);
             if (column.kind() != CsvColumn.Kind.TEXT && !format.filter().isSkipped(row)) {
-              Optional<Value> unused =
+              Optional<Value> value =
                   CellCodec.read(row.cell(i), column, format.style(), numbers, row.line());
+              if (column.isDecimal() && value.isPresent()) {
+                nonDecimals.inspectCell(
+                    column.name(), row.cell(i), value.get(), format.style(), row.line());
+              }
             }
           }
         });
-    return numbers.notes();
+    nonDecimals.requireReadable(file.name());
+    return Stream.concat(numbers.notes().stream(), nonDecimals.notes().stream()).toList();
   }
 
   /** Returns the number style on which the columns of amounts agree. */

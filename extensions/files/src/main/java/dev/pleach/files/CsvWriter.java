@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.dataformat.csv.CsvFactory;
 import com.fasterxml.jackson.dataformat.csv.CsvGenerator;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import dev.pleach.crdt.Decimals;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Json;
@@ -36,6 +37,7 @@ final class CsvWriter implements DocumentWriter {
   private final Writer out;
   private final char separator;
   private final NumberStyle style;
+  private final boolean hasPlainDecimals;
   private final Path bufferFile = Files.createTempFile("pleach-export-", ".tmp"); // owner-only
   private final Writer bufferWriter = Files.newBufferedWriter(bufferFile);
   private final Set<String> columns = new LinkedHashSet<>(List.of(Document.ID));
@@ -44,10 +46,13 @@ final class CsvWriter implements DocumentWriter {
    * Creates a CSV writer.
    *
    * @param decimal the decimal separator
+   * @param hasPlainDecimals whether decimals are written as numbers instead of JSON
    */
-  public CsvWriter(Writer out, char separator, char decimal) throws IOException {
+  public CsvWriter(Writer out, char separator, char decimal, boolean hasPlainDecimals)
+      throws IOException {
     bufferFile.toFile().deleteOnExit(); // also if the user interrupts the program
     this.out = out;
+    this.hasPlainDecimals = hasPlainDecimals;
     this.separator = separator;
     this.style = decimal == ',' ? NumberStyle.COMMA : NumberStyle.POINT;
   }
@@ -103,7 +108,12 @@ final class CsvWriter implements DocumentWriter {
       } else if (value instanceof Value.Text text) {
         table.writeString(CellCodec.write(text.value()));
       } else if (value instanceof Value.Float64) {
-        writeNumber(table, Json.write(value));
+        boolean isPlain = separator == ',' && style == NumberStyle.POINT;
+        writeNumber(table, isPlain ? Json.write(value) : style.format(Json.write(value)));
+      } else if (hasPlainDecimals && Decimals.isDecimal(value)) {
+        // NumberStyle.format may append a zero, which would change the digits of a decimal.
+        String number = Decimals.toOperand(value).orElseThrow().toString();
+        writeNumber(table, number.replace('.', style.decimal()));
       } else {
         write(table, Json.write(value));
       }
@@ -111,9 +121,7 @@ final class CsvWriter implements DocumentWriter {
     table.writeEndArray();
   }
 
-  private void writeNumber(CsvGenerator table, String number) throws IOException {
-    boolean isPlain = separator == ',' && style == NumberStyle.POINT;
-    String written = isPlain ? number : style.format(number);
+  private void writeNumber(CsvGenerator table, String written) throws IOException {
     if (written.indexOf(separator) >= 0) {
       table.writeString(written);
     } else {

@@ -53,11 +53,21 @@ final class DateParser {
       return Document.of(column, instant).fields().values().iterator().next();
     } catch (DateTimeException e) {
       throw new InvalidFileException(
-          "'"
-              + cell
-              + "' in '"
-              + column
-              + "' is not a date in the format that --date specifies; M and d also accept one digit, unlike MM and dd");
+          "'%s' in '%s' %s".formatted(cell, column, describeFailure(cell.strip(), formatter)));
+    }
+  }
+
+  private static String describeFailure(String text, DateTimeFormatter formatter) {
+    try {
+      TemporalAccessor unused = formatter.parse(text);
+      return "is not a complete date; the format of --date needs a year (y), a month (M) and a day (d)";
+    } catch (DateTimeException e) {
+      // The exception has a cause only if the text matches the pattern.
+      Throwable cause = e.getCause();
+      return cause == null
+          ? "is not a date in the format that --date specifies; M and d also accept one digit, unlike MM and dd"
+          : "is a date or time that does not exist (%s); correct the cell, or the format of --date"
+              .formatted(cause.getMessage());
     }
   }
 }

@@ -15,6 +15,7 @@ final class DecimalFields implements DocumentSource.Receiver {
   private final Set<String> entries;
   private final Set<String> paths = new HashSet<>();
   private final Set<String> found = new HashSet<>();
+  private final NonDecimalValues nonDecimals = new NonDecimalValues();
   private boolean hasDocuments;
 
   /** Creates the fields. An entry is either one path, which may contain commas, or a list. */
@@ -39,17 +40,24 @@ final class DecimalFields implements DocumentSource.Receiver {
   @Override
   public void onDocument(long line, Document document) {
     hasDocuments = true;
-    document.fields().forEach(this::findDecimals);
+    document.fields().forEach((name, value) -> findDecimals(name, value, line));
   }
 
-  private void findDecimals(String path, Value value) {
+  private void findDecimals(String path, Value value, long line) {
     if (value instanceof Value.ListValue list) {
-      list.values().forEach(element -> findDecimals(path, element));
+      list.values().forEach(element -> findDecimals(path, element, line));
     } else if (contains(path) && Decimals.isDecimal(value)) {
       found.add(path);
     } else if (value instanceof Value.MapValue map) {
-      map.entries().forEach((name, child) -> findDecimals(path + "." + name, child));
+      map.entries().forEach((name, child) -> findDecimals(path + "." + name, child, line));
+    } else if (contains(path)) {
+      nonDecimals.inspect(path, value, line);
     }
+  }
+
+  /** Returns the notes about the received values that are not decimals. */
+  List<String> notes() {
+    return nonDecimals.notes();
   }
 
   @Override

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * Imports and exports documents as CSV, JSON lines and JSON arrays; docs/how-to/import-export.md
- * has the rules. Importing an exported file restores the documents unchanged. Thread-safe. All
- * methods block, so they must not be called on the engine thread.
+ * has the rules. Importing a file that was exported with the default options restores the documents
+ * unchanged. Thread-safe. All methods block, so they must not be called on the engine thread.
  */
 public final class DocumentFiles {
   private final Pleach pleach;
@@ -140,6 +140,10 @@ public final class DocumentFiles {
       return new JsonWriter(out, options.form() == DocumentForm.JSON, options.inlinesAttachments());
     }
     char defaultSeparator = options.decimal() == ',' ? ';' : ',';
-    return new CsvWriter(out, options.separator().orElse(defaultSeparator), options.decimal());
+    return new CsvWriter(
+        out,
+        options.separator().orElse(defaultSeparator),
+        options.decimal(),
+        options.hasPlainDecimals());
   }
 }

@@ -13,13 +13,16 @@ import java.util.Optional;
  *     UTF-8
  * @param inlinesAttachments whether the contents of attachments up to 16 MiB are written too, in
  *     the form that MongoDB's tools read
+ * @param hasPlainDecimals CSV: whether decimals are written as numbers for spreadsheets, instead of
+ *     as JSON that preserves their type
  */
 public record ExportOptions(
     DocumentForm form,
     Optional<Character> separator,
     char decimal,
     boolean hasBom,
-    boolean inlinesAttachments) {
+    boolean inlinesAttachments,
+    boolean hasPlainDecimals) {
   /**
    * Validates the separators, and throws {@link InvalidFileException} if one of them is not
    * allowed.
@@ -27,6 +30,16 @@ public record ExportOptions(
   public ExportOptions {
     separator = separator.map(CsvOptions::requireSeparator);
     decimal = CsvOptions.requireDecimal(decimal);
+  }
+
+  /** Creates options that write decimals as JSON. */
+  public ExportOptions(
+      DocumentForm form,
+      Optional<Character> separator,
+      char decimal,
+      boolean hasBom,
+      boolean inlinesAttachments) {
+    this(form, separator, decimal, hasBom, inlinesAttachments, false);
   }
 
   /**
@@ -42,26 +55,32 @@ public record ExportOptions(
 
   /** Returns a copy with the given file format. */
   public ExportOptions withFormat(DocumentForm other) {
-    return new ExportOptions(other, separator, decimal, hasBom, inlinesAttachments);
+    return new ExportOptions(
+        other, separator, decimal, hasBom, inlinesAttachments, hasPlainDecimals);
   }
 
   /** Returns a copy with the given cell separator. */
   public ExportOptions withSeparator(char character) {
-    return new ExportOptions(form, Optional.of(character), decimal, hasBom, inlinesAttachments);
+    return new ExportOptions(
+        form, Optional.of(character), decimal, hasBom, inlinesAttachments, hasPlainDecimals);
   }
 
-  /** Returns a copy with the given decimal separator. */
+  /**
+   * Returns a copy with the given decimal separator, which also writes decimals as plain numbers.
+   * An import of such a file needs {@link ImportOptions.Builder#asDecimal} to restore their type.
+   */
   public ExportOptions withDecimal(char character) {
-    return new ExportOptions(form, separator, character, hasBom, inlinesAttachments);
+    return new ExportOptions(form, separator, character, hasBom, inlinesAttachments, true);
   }
 
   /** Returns a copy that writes or omits a byte-order mark. */
   public ExportOptions withBom(boolean isEnabled) {
-    return new ExportOptions(form, separator, decimal, isEnabled, inlinesAttachments);
+    return new ExportOptions(
+        form, separator, decimal, isEnabled, inlinesAttachments, hasPlainDecimals);
   }
 
   /** Returns a copy that writes or omits the contents of attachments. */
   public ExportOptions withInlineAttachments(boolean isEnabled) {
-    return new ExportOptions(form, separator, decimal, hasBom, isEnabled);
+    return new ExportOptions(form, separator, decimal, hasBom, isEnabled, hasPlainDecimals);
   }
 }

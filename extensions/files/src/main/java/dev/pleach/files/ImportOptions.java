@@ -131,6 +131,8 @@ public final class ImportOptions {
      * Imports the numbers of a CSV column or a JSON field as decimals, with their written digits. A
      * nested field has a dotted path without array indexes, such as {@code items.price}. The import
      * fails if a CSV file has no such column, or if no document of a JSON file has a number there.
+     * The import also fails if the units of a CSV column differ, or if a cell has digits but is no
+     * number. Other text is imported unchanged, and listed in a note.
      */
     public Builder asDecimal(String field) {
       decimalFields.add(field);

@@ -73,6 +73,7 @@ final class JsonDocumentSource implements DocumentSource {
     if (!decimalFields.isEmpty()) {
       read(decimalFields);
       decimalFields.requireFound(file.name());
+      notes.addAll(decimalFields.notes());
     }
     return notes;
   }

@@ -168,12 +168,41 @@ class LosslessImportTest {
   }
 
   @Test
-  void asDecimal_csv_keepsWrittenDigitsAndForeignUnits() throws IOException {
+  void asDecimal_csv_keepsWrittenDigits() throws IOException {
     assertThat(read(column("3.9/3.10/7/(2.50)/-"), "n").values())
         .isEqualTo("3.9d/3.10d/7d/-2.50d/\"-\"");
     assertThat(read(column("1.234,50 €/2 €"), "n").values()).isEqualTo("1234.50d/2d");
     assertThat(read(column("1 TL/2 TL"), "n").values()).isEqualTo("1d/2d");
-    assertThat(read(column("8.00/JPY 45"), "n").values()).isEqualTo("8.00d/\"JPY 45\"");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          $1.10/12.00 CR/4.50  | '12.00 CR' in line 3, '4.50' in line 4
+          1.10/12.00 CR/3 DR   | '12.00 CR' in line 3, '3 DR' in line 4
+          8.00/JPY 45          | 'JPY 45' in line 3
+          $1.10/2.20 €         | '2.20 €' in line 3
+          $1.10/$2,20          | '$2,20' in line 3
+          1.10/007             | '007' in line 3
+          1.200 €/950 €        | --decimal
+          """)
+  void asDecimal_amountWouldStayText_refusesFileAndNamesCells(String cells, String message) {
+    assertThatThrownBy(() -> read(column(cells), "n"))
+        .isInstanceOf(InvalidFileException.class)
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void asDecimal_textWithoutDigits_isKeptAndNamed() throws IOException {
+    for (String file :
+        List.of(column("1.50/NA"), column("$1.50/NA"), "/{\"n\": 1.50}/{\"n\": \"NA\"}")) {
+      assertThat(read(file, "n").values()).isEqualTo("1.50d/\"NA\"");
+      assertThat(read(file, "n").notes()).containsOnlyOnce("'NA' in line 3");
+    }
+    assertThat(read(column("1.50" + "/NA".repeat(15)), "n").notes()).endsWith("line 12 and 5 more");
   }
 
   @Test

@@ -6,8 +6,10 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -153,10 +155,13 @@ class RoundTripTest {
   }
 
   private static List<Document> read(Path file, DocumentForm form) throws IOException {
+    return read(file, ImportOptions.builder().format(form).build());
+  }
+
+  private static List<Document> read(Path file, ImportOptions options) throws IOException {
     List<Document> documents = new ArrayList<>();
     try (InputFile opened = InputFile.of(file, StandardCharsets.UTF_8)) {
-      DocumentSource source =
-          DocumentSource.of(opened, ImportOptions.builder().format(form).build());
+      DocumentSource source = DocumentSource.of(opened, options);
       assertThat(source.check())
           .allMatch(
               note -> note.contains("decimal comma") || note.contains("has numbers, such as"));
@@ -190,15 +195,44 @@ class RoundTripTest {
             .filter(id -> !id.isEmpty())
             .map(id -> Document.of("_id", id))
             .toList();
-    assertRoundTrips(documents, DocumentForm.CSV, out -> new CsvWriter(out, ',', '.'));
+    assertRoundTrips(documents, DocumentForm.CSV, out -> new CsvWriter(out, ',', '.', false));
     assertRoundTrips(documents, DocumentForm.JSONL, out -> new JsonWriter(out, false, false));
   }
 
   @Property(tries = 1000)
   void csv_anyDocuments_roundTrip(@ForAll("documents") List<Document> documents)
       throws IOException {
-    assertRoundTrips(documents, DocumentForm.CSV, out -> new CsvWriter(out, ',', '.'));
-    assertRoundTrips(documents, DocumentForm.CSV, out -> new CsvWriter(out, ';', ','));
-    assertRoundTrips(documents, DocumentForm.CSV, out -> new CsvWriter(out, '\t', '.'));
+    assertRoundTrips(documents, DocumentForm.CSV, out -> new CsvWriter(out, ',', '.', false));
+    assertRoundTrips(documents, DocumentForm.CSV, out -> new CsvWriter(out, ';', ',', false));
+    assertRoundTrips(documents, DocumentForm.CSV, out -> new CsvWriter(out, '\t', '.', false));
+  }
+
+  @Property(tries = 200)
+  void csv_decimal_isPlainNumberOnlyWithChosenSeparator(@ForAll long digits, @ForAll byte scale)
+      throws IOException {
+    BigDecimal number = BigDecimal.valueOf(digits, scale);
+    List<Document> documents = List.of(Document.of("_id", 1).with("n", number));
+    ExportOptions defaults = ExportOptions.of("prices.csv");
+    assertThat(export(documents, defaults)).contains("$numberDecimal");
+    assertThat(read(file, DocumentForm.CSV)).isEqualTo(documents);
+    for (char sign : new char[] {'.', ','}) {
+      assertThat(export(documents, defaults.withDecimal(sign).withBom(true)))
+          .endsWith(number.toString().replace('.', sign) + "\r\n");
+      assertThat(read(file, ImportOptions.builder().decimal(sign).asDecimal("n").build()))
+          .isEqualTo(documents);
+    }
+  }
+
+  private String export(List<Document> documents, ExportOptions options) throws IOException {
+    try (OutputStream out = Files.newOutputStream(file)) {
+      DocumentFiles.exportTo(
+          documents::forEach,
+          attachment -> {
+            throw new AssertionError("the documents have no attachments");
+          },
+          out,
+          options);
+    }
+    return Files.readString(file);
   }
 }

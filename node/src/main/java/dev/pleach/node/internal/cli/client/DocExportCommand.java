@@ -60,8 +60,10 @@ final class DocExportCommand extends NodeCommand implements Callable<Integer> {
   @Option(
       names = "--decimal",
       paramLabel = "SIGN",
-      description = "CSV: the decimal separator, . or ,")
-  private String decimal = ".";
+      description =
+          "CSV: the decimal separator, . or , (also writes exact decimals as plain numbers, which"
+              + " 'doc import' restores with --as-decimal).")
+  private @Nullable String decimal;
 
   @Option(
       names = "--bom",
@@ -136,10 +138,10 @@ final class DocExportCommand extends NodeCommand implements Callable<Integer> {
 
   private ExportOptions options() {
     ExportOptions options =
-        ExportOptions.of(file == null ? "" : file)
-            .withDecimal(DocImportCommand.decimal(decimal))
-            .withBom(hasBom)
-            .withInlineAttachments(isInline);
+        ExportOptions.of(file == null ? "" : file).withBom(hasBom).withInlineAttachments(isInline);
+    if (decimal != null) {
+      options = options.withDecimal(DocImportCommand.decimal(decimal));
+    }
     if (separator != null) {
       options = options.withSeparator(DocImportCommand.separator(separator));
     }

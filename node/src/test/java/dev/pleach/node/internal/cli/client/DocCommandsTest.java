@@ -450,6 +450,10 @@ class DocCommandsTest {
     String table = file("prices.csv", "_id,price\na,$4.50\nb,$3\n");
     assertThat(counts(doc("import", table, "--as-decimal", "price"))).isEqualTo("2 0 0 0 0");
     assertThat(values("find", "a").get(0).at("/price/$numberDecimal").asText()).isEqualTo("4.50");
+    doc("export", table);
+    assertThat(Path.of(table)).content().contains("$numberDecimal");
+    doc("export", table, "--decimal", ".");
+    assertThat(Path.of(table)).content().contains("\"a\",4.50");
   }
 
   @Test
