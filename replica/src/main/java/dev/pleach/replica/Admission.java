@@ -1,12 +1,10 @@
 package dev.pleach.replica;
 
-import dev.pleach.port.Broadcaster;
 import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
+import dev.pleach.port.ForwardingTransport;
 import dev.pleach.port.PeerAddress;
-import dev.pleach.port.PeerDiscovery;
 import dev.pleach.port.PeerId;
-import dev.pleach.port.RelayAddress;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportException;
@@ -32,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>The check does not delay the traffic of the transport itself, such as libp2p's addresses and
  * short messages; see docs/how-to/monitor-sync.md. Thread-safe.
  */
-public final class Admission implements Transport {
+public final class Admission implements ForwardingTransport {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
   /** The default time limit for the check of one peer. */
@@ -140,48 +138,8 @@ public final class Admission implements Transport {
   }
 
   @Override
-  public PeerId self() {
-    return inner.self();
-  }
-
-  @Override
-  public List<PeerAddress> listenAddresses() {
-    return inner.listenAddresses();
-  }
-
-  @Override
-  public void setOnline(boolean isOnline) {
-    inner.setOnline(isOnline);
-  }
-
-  @Override
-  public void setRelays(List<RelayAddress> relays) {
-    inner.setRelays(relays);
-  }
-
-  @Override
-  public boolean canDial(PeerAddress address) {
-    return inner.canDial(address);
-  }
-
-  @Override
-  public boolean canFollow(PeerAddress hint) {
-    return inner.canFollow(hint);
-  }
-
-  @Override
-  public Optional<PeerDiscovery> discovery() {
-    return inner.discovery();
-  }
-
-  @Override
-  public Optional<Broadcaster> broadcaster() {
-    return inner.broadcaster();
-  }
-
-  @Override
-  public void close() {
-    inner.close();
+  public Transport inner() {
+    return inner;
   }
 
   /**

@@ -8,8 +8,8 @@ import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.crdt.Path;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.port.Connection;
+import dev.pleach.port.ForwardingTransport;
 import dev.pleach.port.KeyStore;
-import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.port.Transport;
@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a replica lets a peer send more frames only after the received blocks are durable. */
@@ -66,36 +65,12 @@ class BackPressureTest {
     }
   }
 
-  private record ObservedTransport(Transport delegate, Runnable onConsumed) implements Transport {
-    @Override
-    public PeerId self() {
-      return delegate.self();
-    }
+  private record ObservedTransport(Transport inner, Runnable onConsumed)
+      implements ForwardingTransport {
 
     @Override
     public void start(TransportListener listener) {
-      delegate.start(
-          connection -> listener.connected(new ObservedConnection(connection, onConsumed)));
-    }
-
-    @Override
-    public List<PeerAddress> listenAddresses() {
-      return delegate.listenAddresses();
-    }
-
-    @Override
-    public boolean canDial(PeerAddress address) {
-      return delegate.canDial(address);
-    }
-
-    @Override
-    public CompletionStage<PeerId> dial(PeerAddress address) {
-      return delegate.dial(address);
-    }
-
-    @Override
-    public void close() {
-      delegate.close();
+      inner.start(connection -> listener.connected(new ObservedConnection(connection, onConsumed)));
     }
   }
 

@@ -1,16 +1,17 @@
 package dev.pleach.replica;
 
+import dev.pleach.port.Broadcaster;
+import dev.pleach.port.ForwardingTransport;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerDiscovery;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportListener;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Wraps a transport to count its dials and to simulate a change of network. */
-public final class DialCountingTransport implements Transport {
+public final class DialCountingTransport implements ForwardingTransport {
   public int dials;
   private TransportListener listener = connection -> new NoOpConnectionListener();
   private final Transport transport;
@@ -23,8 +24,13 @@ public final class DialCountingTransport implements Transport {
   }
 
   @Override
-  public PeerId self() {
-    return transport.self();
+  public Transport inner() {
+    return transport;
+  }
+
+  @Override
+  public Optional<Broadcaster> broadcaster() {
+    return Optional.empty();
   }
 
   @Override
@@ -38,16 +44,6 @@ public final class DialCountingTransport implements Transport {
   }
 
   @Override
-  public List<PeerAddress> listenAddresses() {
-    return transport.listenAddresses();
-  }
-
-  @Override
-  public boolean canDial(PeerAddress address) {
-    return transport.canDial(address);
-  }
-
-  @Override
   public CompletionStage<PeerId> dial(PeerAddress address) {
     dials++;
     return transport.dial(address);
@@ -56,10 +52,5 @@ public final class DialCountingTransport implements Transport {
   @Override
   public Optional<PeerDiscovery> discovery() {
     return hidesDiscovery ? Optional.empty() : transport.discovery();
-  }
-
-  @Override
-  public void close() {
-    transport.close();
   }
 }

@@ -11,12 +11,11 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.Value;
 import dev.pleach.port.Broadcaster;
+import dev.pleach.port.ForwardingTransport;
 import dev.pleach.port.KeyStore;
-import dev.pleach.port.PeerAddress;
-import dev.pleach.port.PeerId;
+import dev.pleach.port.PeerDiscovery;
 import dev.pleach.port.Topic;
 import dev.pleach.port.Transport;
-import dev.pleach.port.TransportListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +39,7 @@ class LossyDiscoveryTest {
   private final Random lossRandom = new Random(1);
 
   /** A transport that delivers every frame but drops some broadcast messages. */
-  private final class LossyTransport implements Transport, Broadcaster {
+  private final class LossyTransport implements ForwardingTransport, Broadcaster {
     private final Transport inner;
     private final Broadcaster delegateBroadcaster;
     private final Set<Topic> topics = new HashSet<>();
@@ -74,33 +72,13 @@ class LossyDiscoveryTest {
     }
 
     @Override
-    public PeerId self() {
-      return inner.self();
+    public Transport inner() {
+      return inner;
     }
 
     @Override
-    public void start(TransportListener listener) {
-      inner.start(listener);
-    }
-
-    @Override
-    public List<PeerAddress> listenAddresses() {
-      return inner.listenAddresses();
-    }
-
-    @Override
-    public boolean canDial(PeerAddress address) {
-      return inner.canDial(address);
-    }
-
-    @Override
-    public CompletionStage<PeerId> dial(PeerAddress address) {
-      return inner.dial(address);
-    }
-
-    @Override
-    public void close() {
-      inner.close();
+    public Optional<PeerDiscovery> discovery() {
+      return Optional.empty();
     }
   }
 

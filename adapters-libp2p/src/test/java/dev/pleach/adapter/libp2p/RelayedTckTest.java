@@ -3,13 +3,11 @@ package dev.pleach.adapter.libp2p;
 import static org.awaitility.Awaitility.await;
 
 import dev.pleach.dag.SigningKey;
+import dev.pleach.port.ForwardingTransport;
 import dev.pleach.port.PeerAddress;
-import dev.pleach.port.PeerId;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportListener;
 import dev.pleach.testkit.tck.TransportTck;
-import java.util.List;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -37,36 +35,16 @@ class RelayedTckTest extends TransportTck {
   }
 
   /** Wraps a transport so that {@code start} returns only after the relay reservation is made. */
-  private record ReservationAwaitingTransport(TestNode node) implements Transport {
+  private record ReservationAwaitingTransport(TestNode node) implements ForwardingTransport {
     @Override
-    public PeerId self() {
-      return node.transport.self();
+    public Transport inner() {
+      return node.transport;
     }
 
     @Override
     public void start(TransportListener listener) {
       node.transport.start(listener);
       await().until(node.host::isReserved);
-    }
-
-    @Override
-    public List<PeerAddress> listenAddresses() {
-      return node.transport.listenAddresses();
-    }
-
-    @Override
-    public boolean canDial(PeerAddress address) {
-      return node.transport.canDial(address);
-    }
-
-    @Override
-    public CompletionStage<PeerId> dial(PeerAddress address) {
-      return node.transport.dial(address);
-    }
-
-    @Override
-    public void close() {
-      node.transport.close();
     }
   }
 }

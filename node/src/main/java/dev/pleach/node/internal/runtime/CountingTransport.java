@@ -1,78 +1,22 @@
 package dev.pleach.node.internal.runtime;
 
 import dev.pleach.node.internal.runtime.Counters.Count;
-import dev.pleach.port.Broadcaster;
 import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
-import dev.pleach.port.PeerAddress;
-import dev.pleach.port.PeerDiscovery;
+import dev.pleach.port.ForwardingTransport;
 import dev.pleach.port.PeerId;
-import dev.pleach.port.RelayAddress;
 import dev.pleach.port.Route;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportListener;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 
 /**
  * Wraps a transport to count connections and transferred bytes. The engine's own counts are per
  * peer and are lost when the peer disconnects.
  */
-record CountingTransport(Transport inner, Counters counters) implements Transport {
+record CountingTransport(Transport inner, Counters counters) implements ForwardingTransport {
   @Override
   public void start(TransportListener listener) {
     inner.start(new CountingTransportListener(listener, counters));
-  }
-
-  @Override
-  public PeerId self() {
-    return inner.self();
-  }
-
-  @Override
-  public List<PeerAddress> listenAddresses() {
-    return inner.listenAddresses();
-  }
-
-  @Override
-  public void setOnline(boolean isOnline) {
-    inner.setOnline(isOnline);
-  }
-
-  @Override
-  public void setRelays(List<RelayAddress> relays) {
-    inner.setRelays(relays);
-  }
-
-  @Override
-  public boolean canDial(PeerAddress address) {
-    return inner.canDial(address);
-  }
-
-  @Override
-  public boolean canFollow(PeerAddress hint) {
-    return inner.canFollow(hint);
-  }
-
-  @Override
-  public CompletionStage<PeerId> dial(PeerAddress address) {
-    return inner.dial(address);
-  }
-
-  @Override
-  public Optional<PeerDiscovery> discovery() {
-    return inner.discovery();
-  }
-
-  @Override
-  public Optional<Broadcaster> broadcaster() {
-    return inner.broadcaster();
-  }
-
-  @Override
-  public void close() {
-    inner.close();
   }
 
   record CountingTransportListener(TransportListener inner, Counters counters)

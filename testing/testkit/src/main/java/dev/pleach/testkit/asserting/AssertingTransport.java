@@ -1,17 +1,14 @@
 package dev.pleach.testkit.asserting;
 
-import dev.pleach.port.Broadcaster;
 import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
+import dev.pleach.port.ForwardingTransport;
 import dev.pleach.port.PeerAddress;
-import dev.pleach.port.PeerDiscovery;
 import dev.pleach.port.PeerId;
-import dev.pleach.port.RelayAddress;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportListener;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -28,7 +25,7 @@ import java.util.concurrent.CompletionStage;
  * <p>A violation throws {@link AssertionError} to the caller. The violation is also recorded in
  * {@link #breaches}, because a caller on another thread may swallow the error. Thread-safe.
  */
-public final class AssertingTransport implements Transport {
+public final class AssertingTransport implements ForwardingTransport {
   /**
    * The maximum number of frames that may be sent on a blocked connection. The contract of the port
    * calls this "a few".
@@ -64,8 +61,8 @@ public final class AssertingTransport implements Transport {
   }
 
   @Override
-  public PeerId self() {
-    return transport.self();
+  public Transport inner() {
+    return transport;
   }
 
   @Override
@@ -98,31 +95,6 @@ public final class AssertingTransport implements Transport {
   }
 
   @Override
-  public List<PeerAddress> listenAddresses() {
-    return transport.listenAddresses();
-  }
-
-  @Override
-  public void setOnline(boolean isOnline) {
-    transport.setOnline(isOnline);
-  }
-
-  @Override
-  public void setRelays(List<RelayAddress> relays) {
-    transport.setRelays(relays);
-  }
-
-  @Override
-  public boolean canDial(PeerAddress address) {
-    return transport.canDial(address);
-  }
-
-  @Override
-  public boolean canFollow(PeerAddress hint) {
-    return transport.canFollow(hint);
-  }
-
-  @Override
   public CompletionStage<PeerId> dial(PeerAddress address) {
     synchronized (this) {
       if (!started) {
@@ -130,16 +102,6 @@ public final class AssertingTransport implements Transport {
       }
     }
     return transport.dial(address);
-  }
-
-  @Override
-  public Optional<PeerDiscovery> discovery() {
-    return transport.discovery();
-  }
-
-  @Override
-  public Optional<Broadcaster> broadcaster() {
-    return transport.broadcaster();
   }
 
   @Override

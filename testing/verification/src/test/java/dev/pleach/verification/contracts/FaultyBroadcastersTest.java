@@ -35,7 +35,7 @@ class FaultyBroadcastersTest {
     protected Transport create(SigningKey key) {
       Transport correct = network.transport(key);
       Broadcaster broadcaster = factory.apply(correct.broadcaster().orElseThrow(), correct.self());
-      return new ForwardingTransport(correct) {
+      return new InterceptingTransport(correct) {
         @Override
         public Optional<Broadcaster> broadcaster() {
           return Optional.of(broadcaster);

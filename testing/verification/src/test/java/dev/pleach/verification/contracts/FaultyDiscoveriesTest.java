@@ -43,7 +43,7 @@ class FaultyDiscoveriesTest {
     protected Transport create(SigningKey key) {
       Transport correct = network.transport(new PeerId(key.publicKey()));
       PeerDiscovery inner = correct.discovery().orElseThrow();
-      return new ForwardingTransport(correct) {
+      return new InterceptingTransport(correct) {
         @Override
         public Optional<PeerDiscovery> discovery() {
           return Optional.of(

@@ -132,7 +132,7 @@ class FaultyTransportsTest {
     ForwardingConnection wrap(Connection inner);
   }
 
-  static final class WrapsConnections extends ForwardingTransport {
+  static final class WrapsConnections extends InterceptingTransport {
     private final ConnectionWrapper wrapper;
 
     WrapsConnections(Transport inner, ConnectionWrapper wrapper) {
@@ -148,7 +148,7 @@ class FaultyTransportsTest {
     }
   }
 
-  private static final class AlwaysClaimsToBeDialler extends ForwardingTransport {
+  private static final class AlwaysClaimsToBeDialler extends InterceptingTransport {
     AlwaysClaimsToBeDialler(Transport inner) {
       super(inner);
     }
@@ -167,7 +167,7 @@ class FaultyTransportsTest {
     }
   }
 
-  private static final class ReportsConnectionsAgain extends ForwardingTransport {
+  private static final class ReportsConnectionsAgain extends InterceptingTransport {
     private final List<Connection> reported = new ArrayList<>();
 
     ReportsConnectionsAgain(Transport inner) {
@@ -187,7 +187,7 @@ class FaultyTransportsTest {
     }
   }
 
-  private static final class IgnoresPeerId extends ForwardingTransport {
+  private static final class IgnoresPeerId extends InterceptingTransport {
     private static final List<PeerAddress> KNOWN = new ArrayList<>();
 
     IgnoresPeerId(Transport inner) {
@@ -211,7 +211,7 @@ class FaultyTransportsTest {
     }
   }
 
-  private static final class NeverFails extends ForwardingTransport {
+  private static final class NeverFails extends InterceptingTransport {
     NeverFails(Transport inner) {
       super(inner);
     }
@@ -224,7 +224,7 @@ class FaultyTransportsTest {
     }
   }
 
-  private static final class ReachesItself extends ForwardingTransport {
+  private static final class ReachesItself extends InterceptingTransport {
     ReachesItself(Transport inner) {
       super(inner);
     }
@@ -237,7 +237,7 @@ class FaultyTransportsTest {
     }
   }
 
-  private static final class DialsEverything extends ForwardingTransport {
+  private static final class DialsEverything extends InterceptingTransport {
     DialsEverything(Transport inner) {
       super(inner);
     }
@@ -248,7 +248,7 @@ class FaultyTransportsTest {
     }
   }
 
-  private static final class HasAddressEarly extends ForwardingTransport {
+  private static final class HasAddressEarly extends InterceptingTransport {
     HasAddressEarly(Transport inner) {
       super(inner);
     }
@@ -259,7 +259,7 @@ class FaultyTransportsTest {
     }
   }
 
-  private static final class ConnectsOnce extends ForwardingTransport {
+  private static final class ConnectsOnce extends InterceptingTransport {
     private boolean connected;
 
     ConnectsOnce(Transport inner) {
@@ -276,7 +276,7 @@ class FaultyTransportsTest {
     }
   }
 
-  private static final class IgnoresClose extends ForwardingTransport {
+  private static final class IgnoresClose extends InterceptingTransport {
     IgnoresClose(Transport inner) {
       super(inner);
     }
@@ -285,7 +285,7 @@ class FaultyTransportsTest {
     public void close() {}
   }
 
-  private static final class CompletesDialEarly extends ForwardingTransport {
+  private static final class CompletesDialEarly extends InterceptingTransport {
     CompletesDialEarly(Transport inner) {
       super(inner);
     }
@@ -298,7 +298,7 @@ class FaultyTransportsTest {
     }
   }
 
-  private static final class OmitsAddressFromError extends ForwardingTransport {
+  private static final class OmitsAddressFromError extends InterceptingTransport {
     OmitsAddressFromError(Transport inner) {
       super(inner);
     }
@@ -309,7 +309,7 @@ class FaultyTransportsTest {
     }
   }
 
-  private static final class ServesOnePeer extends ForwardingTransport {
+  private static final class ServesOnePeer extends InterceptingTransport {
     private final Set<PeerAddress> served = new HashSet<>();
 
     ServesOnePeer(Transport inner) {
@@ -325,7 +325,7 @@ class FaultyTransportsTest {
     }
   }
 
-  private static final class DialsAfterClose extends ForwardingTransport {
+  private static final class DialsAfterClose extends InterceptingTransport {
     private boolean closed;
 
     DialsAfterClose(Transport inner) {
@@ -344,7 +344,7 @@ class FaultyTransportsTest {
     }
   }
 
-  private static final class ThrowsOnSecondClose extends ForwardingTransport {
+  private static final class ThrowsOnSecondClose extends InterceptingTransport {
     private boolean closed;
 
     ThrowsOnSecondClose(Transport inner) {

@@ -51,7 +51,7 @@ class Libp2pSecurityTest extends TransportSecurityTck {
     Transport transport = Libp2pTransports.create(key, OPTIONS);
     ServerSocket proxy = listen();
     var unused = threads.submit(() -> accept(proxy, transport, interceptor));
-    return new ForwardingTransport(transport) {
+    return new InterceptingTransport(transport) {
       @Override
       public List<PeerAddress> listenAddresses() {
         return List.of(new PeerAddress(PREFIX + proxy.getLocalPort() + "/p2p/" + self()));
