@@ -1,5 +1,6 @@
 package dev.pleach.mvds;
 
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.mvds.internal.RandomFractions;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerAddress;
@@ -95,7 +96,7 @@ final class Dialler {
   }
 
   private void scheduleRedial(PeerAddress address, Target target) {
-    long millis = Math.min(WAIT_MILLIS_MAX, FIRST_WAIT_MILLIS << Math.min(target.failures, 10));
+    long millis = ExponentialBackoff.delay(FIRST_WAIT_MILLIS, target.failures, WAIT_MILLIS_MAX);
     Duration delay = Duration.ofMillis((long) (millis * (0.5 + RandomFractions.next(entropy))));
     target.pendingRedial.cancel();
     target.pendingRedial = executor.runAfter(delay, () -> dial(address, target));

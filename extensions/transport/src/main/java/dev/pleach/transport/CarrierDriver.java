@@ -1,5 +1,6 @@
 package dev.pleach.transport;
 
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import java.time.Duration;
@@ -132,7 +133,7 @@ final class CarrierDriver {
     closeIfOpen();
     retry.cancel();
     retry = worker.runAfter(Duration.ofMillis(retryMillis), () -> open(failed.listener));
-    retryMillis = Math.min(RETRY_MILLIS_MAX, 2 * retryMillis);
+    retryMillis = ExponentialBackoff.next(retryMillis, RETRY_MILLIS_MAX);
   }
 
   private void closeIfOpen() {

@@ -1,5 +1,6 @@
 package dev.pleach.transport;
 
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.transport.noise.NoiseException;
@@ -75,7 +76,8 @@ final class Dial {
 
   private void repeat(Packet packet, long delayMillis) {
     carrier.send(remote(), packet);
-    long next = Math.min(2 * delayMillis, Math.max(RETRY_MILLIS_MIN, timeout.toMillis() / 10));
+    long next =
+        ExponentialBackoff.next(delayMillis, Math.max(RETRY_MILLIS_MIN, timeout.toMillis() / 10));
     retry.cancel();
     retry = loop.runAfter(Duration.ofMillis(delayMillis), () -> repeat(packet, next));
   }

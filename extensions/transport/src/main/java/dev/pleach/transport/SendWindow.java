@@ -1,5 +1,6 @@
 package dev.pleach.transport;
 
+import dev.pleach.dag.ExponentialBackoff;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -133,7 +134,7 @@ final class SendWindow {
   /** Returns the time until the oldest segment must be retransmitted. */
   long timeUntilRetransmission(long now) {
     long base = 2 * smoothedRtt + TIMEOUT_MARGIN;
-    return Math.max(base, Math.min(backoffMax, base << Math.min(timeouts, 12)))
+    return Math.max(base, ExponentialBackoff.delay(base, Math.min(timeouts, 12), backoffMax))
         - (now - timerStart);
   }
 

@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.attachment;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
@@ -315,7 +316,7 @@ public final class AttachmentPrefetcher implements AutoCloseable {
       dequeue(attachment);
     } catch (IOException e) {
       LOG.debug("could not fetch an attachment, will retry later: {}", e.getMessage());
-      long next = Math.min(2 * waitMillis, RETRY_DELAY_MILLIS_MAX);
+      long next = ExponentialBackoff.next(waitMillis, RETRY_DELAY_MILLIS_MAX);
       fetchAfter(waitMillis, item, next);
     } catch (RuntimeException e) {
       dequeue(attachment);

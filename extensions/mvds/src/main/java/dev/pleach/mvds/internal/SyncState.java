@@ -1,6 +1,7 @@
 package dev.pleach.mvds.internal;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
@@ -379,7 +380,7 @@ final class SyncState {
   }
 
   private long retryDelayMillis(int sendCount) {
-    long millis = Math.min(WAIT_MILLIS_MAX, FIRST_WAIT_MILLIS << Math.min(sendCount - 1, 16));
+    long millis = ExponentialBackoff.delay(FIRST_WAIT_MILLIS, sendCount - 1, WAIT_MILLIS_MAX);
     return (long) (millis * (0.5 + RandomFractions.next(entropy)));
   }
 

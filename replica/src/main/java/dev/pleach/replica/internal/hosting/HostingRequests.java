@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.hosting;
 
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
@@ -8,7 +9,6 @@ import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,10 +56,7 @@ public final class HostingRequests implements ReplicaEvents.Listener {
       links.notices().send(one.host, PeerNotices.Kind.HOSTING_REQUEST, one.request.encode());
       var unused =
           scheduler.runAfter(
-              delay,
-              () ->
-                  sendWithRetry(
-                      one, Collections.min(List.of(delay.multipliedBy(2), RETRY_DELAY_MAX))));
+              delay, () -> sendWithRetry(one, ExponentialBackoff.next(delay, RETRY_DELAY_MAX)));
     }
   }
 

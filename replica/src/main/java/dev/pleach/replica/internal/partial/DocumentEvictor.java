@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.partial;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Frontier;
@@ -401,7 +402,7 @@ final class DocumentEvictor {
     retry.ifPresent(Scheduler.Cancellation::cancel);
     if (isRetried && !isClosed && !(unaccepted.isEmpty() && candidates.isEmpty())) {
       retry = Optional.of(scheduler.runAfter(Duration.ofSeconds(retrySeconds), this::retry));
-      retrySeconds = Math.min(RETRY_SECONDS_MAX, 2 * retrySeconds);
+      retrySeconds = ExponentialBackoff.next(retrySeconds, RETRY_SECONDS_MAX);
     }
     asking.complete(null);
   }

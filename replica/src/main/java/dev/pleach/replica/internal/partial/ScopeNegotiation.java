@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.partial;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sync.Flow;
 import dev.pleach.dag.sync.ScopeView;
@@ -364,7 +365,7 @@ final class ScopeNegotiation {
   }
 
   private void repeat() {
-    retrySeconds = Math.min(RETRY_SECONDS_MAX, 2 * retrySeconds);
+    retrySeconds = ExponentialBackoff.next(retrySeconds, RETRY_SECONDS_MAX);
     sentVersion =
         0; // If the scope is not shared now, the interest is sent when it is shared again.
     send(true);

@@ -1,12 +1,13 @@
 package dev.pleach.replica.internal.peers;
 
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.port.Entropy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
 /**
- * Computes exponential backoff delays. The delay doubles with each failure up to a maximum, and has
- * a jitter of ±20 %.
+ * Counts the failed dials of one address, and returns the delay before each redial. The delay
+ * doubles with each failure up to a maximum, and has a jitter of ±20 %.
  */
 final class Backoff {
   private final long firstMillis;
@@ -27,14 +28,13 @@ final class Backoff {
    */
   Duration next(Duration cap) {
     long capMillis = Math.min(cap.toMillis(), maxMillis);
-    long millis = firstMillis;
     int doubled = 0;
-    while (doubled < failures && millis < capMillis) {
-      millis *= 2;
+    while (doubled < failures
+        && ExponentialBackoff.delay(firstMillis, doubled, capMillis) < capMillis) {
       doubled++;
     }
     failures = doubled + 1;
-    return jittered(Math.min(millis, capMillis));
+    return jittered(ExponentialBackoff.delay(firstMillis, doubled, capMillis));
   }
 
   /** Resets the delay after a success. */

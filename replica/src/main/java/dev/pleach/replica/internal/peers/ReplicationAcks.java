@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.peers;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
@@ -289,8 +290,7 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
     isQueryImminent = false;
     if (!waits.isEmpty()) {
       scheduleQuery(retryDelay);
-      Duration doubled = retryDelay.multipliedBy(2);
-      retryDelay = doubled.compareTo(MAX_RETRY_DELAY) > 0 ? MAX_RETRY_DELAY : doubled;
+      retryDelay = ExponentialBackoff.next(retryDelay, MAX_RETRY_DELAY);
       links
           .apply(byScope.keySet())
           .forEach(link -> unacknowledged(link).forEach(link::requestDocumentState));

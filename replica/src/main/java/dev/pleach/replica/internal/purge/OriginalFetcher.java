@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.purge;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.block.Block;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
@@ -14,7 +15,6 @@ import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex.Target;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +123,7 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
       schedule(target, fetch, PAGE_DELAY);
     } else if (fetch.hasRequested) {
       schedule(target, fetch, fetch.delay);
-      fetch.delay = Collections.min(List.of(fetch.delay.multipliedBy(2), DELAY_MAX));
+      fetch.delay = ExponentialBackoff.next(fetch.delay, DELAY_MAX);
       fetch.nextOrdinal = 0;
       fetch.hasRequested = false;
     } else {

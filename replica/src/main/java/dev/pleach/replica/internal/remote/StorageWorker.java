@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.remote;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.port.Batch;
@@ -423,11 +424,9 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       fullSyncTimer.ifPresent(Scheduler.Cancellation::cancel);
       fullSyncTimer = Optional.empty();
     }
-    pollInterval = isFull && !hadActivity ? pollInterval.multipliedBy(2) : MIN_POLL_INTERVAL;
     Duration longest = status.trouble().isPresent() ? FAILURE_POLL_INTERVAL : MAX_POLL_INTERVAL;
-    if (pollInterval.compareTo(longest) > 0) {
-      pollInterval = longest;
-    }
+    pollInterval =
+        isFull && !hadActivity ? ExponentialBackoff.next(pollInterval, longest) : MIN_POLL_INTERVAL;
     scheduleFullSync(pollInterval); // also with change notifications, which may miss changes
   }
 

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.PeerId;
@@ -253,8 +254,7 @@ public final class AttachmentUploader implements ReplicaEvents.Listener {
     } else if (outcome != UploadOutcome.STORED
         || target.round.filter(UploadRound::isReleasePending).isPresent()) {
       target.retry = Optional.of(scheduler.runAfter(target.retryDelay, () -> start(target)));
-      target.retryDelay =
-          Collections.min(List.of(target.retryDelay.multipliedBy(2), RETRY_DELAY_MAX));
+      target.retryDelay = ExponentialBackoff.next(target.retryDelay, RETRY_DELAY_MAX);
     }
     stored.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged);
   }

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.state;
 
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.port.PeerId;
@@ -12,7 +13,6 @@ import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -163,7 +163,7 @@ final class Questions implements ReplicaEvents.Listener {
   }
 
   static Duration nextDelay(Duration delay) {
-    return Collections.min(List.of(delay.multipliedBy(2), RETRY_DELAY_MAX));
+    return ExponentialBackoff.next(delay, RETRY_DELAY_MAX);
   }
 
   private void onAnswer(PeerId peer, ScopeReport report) {

@@ -10,6 +10,7 @@ import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
 import dev.pleach.adapter.libp2p.internal.stream.SingleMessageHandler;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.TransportException;
 import dev.pleach.port.support.FutureBackports;
@@ -207,7 +208,7 @@ public final class RelayClient {
       state.isRequestPending = false;
       state.reserved = Optional.empty();
       state.nextRequestMillis = host.nowMillis() + state.backoffMillis;
-      state.backoffMillis = Math.min(2 * state.backoffMillis, BACKOFF_MILLIS_MAX);
+      state.backoffMillis = ExponentialBackoff.next(state.backoffMillis, BACKOFF_MILLIS_MAX);
       if (state.lastFailure.equals(reason)) {
         return; // Log the reason once, not at each attempt.
       }

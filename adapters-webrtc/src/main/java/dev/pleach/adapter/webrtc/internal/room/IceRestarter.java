@@ -1,5 +1,7 @@
 package dev.pleach.adapter.webrtc.internal.room;
 
+import dev.pleach.dag.ExponentialBackoff;
+
 /**
  * Schedules ICE restarts while a connection has no network path. The first restart is offered after
  * a period of silence, during which the path may recover by itself. The offer is repeated with
@@ -87,7 +89,7 @@ final class IceRestarter {
       actions.schedule(firstMillis, () -> isCoolingDown = false);
       actions.offerRestart();
       actions.schedule(waitMillis, () -> offerRestart(outage));
-      waitMillis = Math.min(2 * waitMillis, restartMillis);
+      waitMillis = (int) ExponentialBackoff.next(waitMillis, restartMillis);
     } else {
       actions.schedule(firstMillis, () -> offerRestart(outage));
     }

@@ -4,6 +4,7 @@ import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
 import dev.pleach.adapter.webrtc.WebRtcOptions.Limit;
 import dev.pleach.adapter.webrtc.internal.eventloop.TransportLoop;
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.port.Entropy;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -176,7 +177,7 @@ public final class WebSocketSignallingClient implements SignallingClient {
   private int backOff() {
     long first = options.limit(Limit.SIGNAL_REDIAL_MILLIS_FIRST);
     long max = options.limit(Limit.SIGNAL_REDIAL_MILLIS_MAX);
-    long wait = Math.min(max, first << Math.min(failures, 20));
+    long wait = ExponentialBackoff.delay(first, Math.min(failures, 20), max);
     failures++;
     return (int) (wait - random((int) Math.max(1, wait / 2)));
   }

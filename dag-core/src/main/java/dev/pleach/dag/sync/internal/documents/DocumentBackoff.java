@@ -1,7 +1,8 @@
 package dev.pleach.dag.sync.internal.documents;
 
-import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.sync.internal.session.BoundedFifoMap;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import java.util.Map;
 
@@ -24,7 +25,7 @@ final class DocumentBackoff {
   long recordFailure(DocumentId document, boolean isPeersFault, long now) {
     int count = failures.getOrDefault(document, new Failures(0, now)).count() + 1;
     long delayMax = isPeersFault ? DELAY_MAX : TRANSIENT_DELAY_MAX;
-    long delay = Math.min(delayMax, FIRST_DELAY << Math.min(count - 1, 7));
+    long delay = ExponentialBackoff.delay(FIRST_DELAY, count - 1, delayMax);
     failures.put(document, new Failures(count, now + delay));
     return now + delay;
   }

@@ -1,5 +1,6 @@
 package dev.pleach.dag.sync.internal.session;
 
+import dev.pleach.dag.ExponentialBackoff;
 import java.util.function.LongSupplier;
 
 /** Decides when an exchange is retried and when it is abandoned. Times are in nanoseconds. */
@@ -99,7 +100,7 @@ public final class ExchangeTimers {
   }
 
   private long delay(long minDelay) {
-    long base = Math.min(DELAY_MAX, Math.max(4 * rtt.getAsLong(), minDelay) << tries);
+    long base = ExponentialBackoff.delay(Math.max(4 * rtt.getAsLong(), minDelay), tries, DELAY_MAX);
     return jitter(base, random);
   }
 

@@ -1,5 +1,6 @@
 package dev.pleach.dag.sync.internal.session;
 
+import dev.pleach.dag.ExponentialBackoff;
 import java.util.Map;
 
 /**
@@ -37,7 +38,7 @@ public final class RetryThrottle<K> {
     long delay =
         times < freeAttempts
             ? 0
-            : Math.min(DELAY_MAX, DELAY_FIRST << Math.min(times - freeAttempts, 8));
+            : ExponentialBackoff.delay(DELAY_FIRST, times - freeAttempts, DELAY_MAX);
     attempts.put(key, new Attempts(times, now + delay));
     return true;
   }

@@ -2,6 +2,7 @@ package dev.pleach.dag.sync.internal.session;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.sync.DocumentState;
@@ -442,7 +443,8 @@ public final class SharedScope {
    * the scopes differ and no work is pending, the last claim may have been lost.
    */
   public void scheduleClaimResend(long now, LongUnaryOperator randomize) {
-    resendDelay = Math.min(RESEND_DELAY_MAX, Math.max(RESEND_DELAY_FIRST, 2 * resendDelay));
+    resendDelay =
+        Math.max(RESEND_DELAY_FIRST, ExponentialBackoff.next(resendDelay, RESEND_DELAY_MAX));
     compareBy(now + randomize.applyAsLong(resendDelay));
   }
 
@@ -496,7 +498,7 @@ public final class SharedScope {
   }
 
   public void recordListing(long now) {
-    listDelay = Math.min(LIST_DELAY_MAX, Math.max(LIST_DELAY_FIRST, listDelay * 2));
+    listDelay = Math.max(LIST_DELAY_FIRST, ExponentialBackoff.next(listDelay, LIST_DELAY_MAX));
     noListBefore = now + listDelay;
   }
 
