@@ -15,6 +15,7 @@ import java.util.Arrays;
 @InternalApi
 public final class ProtoReader {
   private final byte[] bytes;
+  private final long tagMask;
   private int position;
   private int tag;
   private long number;
@@ -25,7 +26,17 @@ public final class ProtoReader {
    * read.
    */
   public ProtoReader(byte[] bytes) {
+    this(bytes, -1L);
+  }
+
+  private ProtoReader(byte[] bytes, long tagMask) {
     this.bytes = bytes;
+    this.tagMask = tagMask;
+  }
+
+  /** Creates a reader that ignores the bits of a tag beyond 32, instead of rejecting the tag. */
+  public static ProtoReader truncatingTags(byte[] bytes) {
+    return new ProtoReader(bytes, 0xffff_ffffL);
   }
 
   /**
@@ -37,9 +48,9 @@ public final class ProtoReader {
     if (position == bytes.length) {
       return false;
     }
-    long rawTag = varint();
+    long rawTag = varint() & tagMask;
     if (rawTag >>> 3 == 0 || rawTag >>> 32 != 0) {
-      throw new MalformedException("a field with the tag " + rawTag);
+      throw new MalformedException("protobuf field " + (rawTag >>> 3));
     }
     tag = (int) rawTag;
     valueStart = position;
@@ -51,8 +62,9 @@ public final class ProtoReader {
         valueStart = position;
         skip(length);
       }
+      case 3, 4 -> throw new MalformedException("protobuf group");
       case 5 -> skip(Integer.BYTES);
-      default -> throw new MalformedException("a field of the wire type " + (tag & 7));
+      default -> throw new MalformedException("protobuf wire type " + (tag & 7));
     }
     return true;
   }
@@ -60,6 +72,11 @@ public final class ProtoReader {
   /** Returns the tag of the current field, in the form that {@link ProtoWriter} creates. */
   public int tag() {
     return tag;
+  }
+
+  /** Returns the length of the value of the current length-delimited field. */
+  public int length() {
+    return position - valueStart;
   }
 
   /** Returns a copy of the value of the current length-delimited field. */
@@ -74,14 +91,9 @@ public final class ProtoReader {
 
   private void skip(long length) {
     if (length < 0 || length > bytes.length - position) {
-      throw new MalformedException(
-          "a field of " + length + " bytes, but only " + remaining() + " are left");
+      throw new MalformedException("protobuf field is truncated");
     }
     position += (int) length;
-  }
-
-  private int remaining() {
-    return bytes.length - position;
   }
 
   private long varint() {
@@ -93,6 +105,6 @@ public final class ProtoReader {
         return value;
       }
     }
-    throw new MalformedException("an unterminated varint");
+    throw new MalformedException("protobuf varint is truncated, or has more than 10 bytes");
   }
 }

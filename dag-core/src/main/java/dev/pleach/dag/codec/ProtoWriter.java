@@ -38,7 +38,7 @@ public final class ProtoWriter {
 
   /** Writes a length-delimited field: bytes, a string or a nested message. */
   public ProtoWriter bytes(int tag, byte[] value) {
-    varint(tag);
+    varint(tag & 0xffff_ffffL);
     varint(value.length);
     Backports.writeBytes(out, value);
     return this;
@@ -46,7 +46,7 @@ public final class ProtoWriter {
 
   /** Writes a varint field: an integer or a bool. */
   public ProtoWriter number(int tag, long value) {
-    varint(tag);
+    varint(tag & 0xffff_ffffL);
     varint(value);
     return this;
   }

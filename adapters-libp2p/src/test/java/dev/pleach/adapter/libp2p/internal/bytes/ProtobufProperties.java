@@ -2,11 +2,14 @@ package dev.pleach.adapter.libp2p.internal.bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -51,5 +54,13 @@ class ProtobufProperties {
     } catch (WireFault e) {
       assertThat(e.text()).isNotEmpty();
     }
+  }
+
+  @Example
+  void read_tagBeyond32Bits_isTruncatedAsByGoogleLibrary() throws IOException, WireFault {
+    byte[] message = HexFormat.of().parseHex("888080801007");
+    List<Integer> fields = new ArrayList<>();
+    Protobuf.read(message, (number, value) -> fields.add(number));
+    assertThat(fields).containsExactly(CodedInputStream.newInstance(message).readTag() >>> 3);
   }
 }
