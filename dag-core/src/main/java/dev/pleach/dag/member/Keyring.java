@@ -1,5 +1,7 @@
 package dev.pleach.dag.member;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
@@ -9,7 +11,6 @@ import dev.pleach.dag.block.BlockFields;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,13 +33,8 @@ public final class Keyring {
 
   private final SharedCollectionKeys shared = new SharedCollectionKeys();
 
-  private final Map<DerivedKeyId, ContentKey> derived =
-      new LinkedHashMap<>(64, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<DerivedKeyId, ContentKey> eldest) {
-          return size() > DERIVED_MAX;
-        }
-      };
+  private final Cache<DerivedKeyId, ContentKey> derived =
+      CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(DERIVED_MAX).build();
 
   private boolean hasKeyPerCollection;
   private Optional<Integer> firstKeyId = Optional.empty();
@@ -167,7 +163,7 @@ public final class Keyring {
       return key;
     }
     DerivedKeyId cacheKey = new DerivedKeyId(key.id(), scope);
-    ContentKey found = derived.get(cacheKey);
+    ContentKey found = derived.getIfPresent(cacheKey);
     if (found == null) {
       found = key.deriveForCollection(scope);
       derived.put(cacheKey, found);

@@ -1,5 +1,7 @@
 package dev.pleach.dag.member;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
@@ -10,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,13 +36,8 @@ public final class MemberLog {
   private final List<EntryNode> insertionOrder = new ArrayList<>();
   private final Map<Cid, EntryNode> heads = new TreeMap<>();
 
-  private final Map<List<Cid>, MemberState> mergedStates =
-      new LinkedHashMap<>(64, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<List<Cid>, MemberState> eldest) {
-          return size() > MERGED_MAX;
-        }
-      };
+  private final Cache<List<Cid>, MemberState> mergedStates =
+      CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(MERGED_MAX).build();
 
   /** Creates an empty member log for a database. */
   public MemberLog(DatabaseId database) {
@@ -208,7 +204,8 @@ public final class MemberLog {
     if (cids.isEmpty()) {
       return MemberState.EMPTY;
     }
-    MemberState known = cids.size() == 1 ? stateAfter.get(cids.get(0)) : mergedStates.get(cids);
+    MemberState known =
+        cids.size() == 1 ? stateAfter.get(cids.get(0)) : mergedStates.getIfPresent(cids);
     if (known != null) {
       return known;
     }

@@ -2,6 +2,8 @@ package dev.pleach.dag.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
@@ -22,7 +24,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -121,15 +122,8 @@ class LargeDocumentTest {
   private static final class ChainDocument extends GeneratedDocument {
     private static final AuthorId AUTHOR = AuthorId.of(new byte[32]);
     private final CidList cids;
-    private final Map<Cid, Long> recentlyRead =
-        new LinkedHashMap<>(16, 0.75f, true) {
-          private static final long serialVersionUID = 1;
-
-          @Override
-          protected boolean removeEldestEntry(Map.Entry<Cid, Long> eldest) {
-            return size() > 10_000;
-          }
-        };
+    private final Cache<Cid, Long> recentlyRead =
+        CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(10_000).build();
     private long length;
 
     ChainDocument(CidList cids, long length) {
@@ -185,7 +179,7 @@ class LargeDocumentTest {
 
     @Override
     public boolean known(Cid cid) {
-      return recentlyRead.getOrDefault(cid, Long.MAX_VALUE) <= length
+      return recentlyRead.asMap().getOrDefault(cid, Long.MAX_VALUE) <= length
           || heads().heads().contains(cid)
           || inFirstHalf(cid);
     }
@@ -207,7 +201,8 @@ class LargeDocumentTest {
 
     @Override
     public Optional<SignedBlock> block(Cid cid) {
-      Long seq = heads().heads().contains(cid) ? Long.valueOf(length) : recentlyRead.get(cid);
+      Long seq =
+          heads().heads().contains(cid) ? Long.valueOf(length) : recentlyRead.getIfPresent(cid);
       if (seq == null || seq > length) {
         return Optional.empty();
       }

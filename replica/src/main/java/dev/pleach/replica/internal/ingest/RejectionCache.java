@@ -1,8 +1,8 @@
 package dev.pleach.replica.internal.ingest;
 
+import dev.pleach.dag.BoundedFifoMap;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Rejection;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,15 +14,7 @@ public final class RejectionCache {
   private final Map<Cid, Rejection> rejections;
 
   public RejectionCache(int max) {
-    rejections =
-        new LinkedHashMap<>() {
-          private static final long serialVersionUID = 1;
-
-          @Override
-          protected boolean removeEldestEntry(Map.Entry<Cid, Rejection> eldest) {
-            return size() > max;
-          }
-        };
+    rejections = new BoundedFifoMap<>(max);
   }
 
   void add(Cid cid, Rejection rejection) {

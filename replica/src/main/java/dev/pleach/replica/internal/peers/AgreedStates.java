@@ -1,9 +1,9 @@
 package dev.pleach.replica.internal.peers;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Frontier;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /**
  * Remembers the document states on which a peer and this replica have agreed over one connection,
@@ -14,22 +14,15 @@ public final class AgreedStates {
   /** The number of most recently agreed documents that are remembered. */
   public static final int DOCUMENTS_MAX = 1_024;
 
-  private final Map<DocumentId, Long> states =
-      new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<DocumentId, Long> eldest) {
-          return size() > DOCUMENTS_MAX;
-        }
-      };
+  private final Cache<DocumentId, Long> states =
+      CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(DOCUMENTS_MAX).build();
 
   /**
    * Records an agreement, and returns true if the state differs from the previously agreed state.
    */
   public boolean recordIfChanged(DocumentId document, Frontier heads) {
     long state8 = heads.stateDigest().prefix64();
-    Long before = states.remove(document);
+    Long before = states.getIfPresent(document);
     states.put(document, state8);
     return before == null || before != state8;
   }

@@ -2,11 +2,11 @@ package dev.pleach.adapter.libp2p.internal.host;
 
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import dev.pleach.adapter.libp2p.internal.socket.NameResolver;
+import dev.pleach.dag.BoundedFifoMap;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -37,13 +37,7 @@ final class AddressHintFilter {
 
   private final NameResolver resolver;
   private final Executor lookupExecutor;
-  private final Map<String, Distance> distanceCache =
-      new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Distance> eldest) {
-          return size() > NAMES_MAX;
-        }
-      };
+  private final Map<String, Distance> distanceCache = new BoundedFifoMap<>(NAMES_MAX);
 
   /** The number of connected peers at each distance. */
   private final List<AtomicInteger> peerCounts =

@@ -1,6 +1,6 @@
 package dev.pleach.dag.sync.internal.documents;
 
-import dev.pleach.dag.sync.internal.session.BoundedFifoMap;
+import dev.pleach.dag.BoundedFifoMap;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;

@@ -1,5 +1,6 @@
 package dev.pleach.dag.sync.internal.documents;
 
+import dev.pleach.dag.BoundedFifoMap;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.sync.BlockHeader;
 import dev.pleach.dag.sync.DocumentView;
@@ -10,7 +11,6 @@ import dev.pleach.dag.sync.internal.pack.Chains;
 import dev.pleach.dag.sync.internal.pack.PackBody;
 import dev.pleach.dag.sync.internal.pack.PackBuilder;
 import dev.pleach.dag.sync.internal.pack.SendPlan;
-import dev.pleach.dag.sync.internal.session.BoundedFifoMap;
 import dev.pleach.dag.sync.internal.session.BulkSource;
 import dev.pleach.dag.sync.internal.session.ExchangeCredit;
 import dev.pleach.dag.sync.internal.session.SessionContext;

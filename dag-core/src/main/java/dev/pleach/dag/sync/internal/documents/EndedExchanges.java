@@ -1,10 +1,10 @@
 package dev.pleach.dag.sync.internal.documents;
 
+import dev.pleach.dag.BoundedFifoMap;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.internal.exchange.AnnouncedHeads;
 import dev.pleach.dag.sync.internal.exchange.DocumentExchange;
-import dev.pleach.dag.sync.internal.session.BoundedFifoMap;
 import java.util.Map;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package dev.pleach.dag.sync.internal.documents;
 
+import dev.pleach.dag.BoundedFifoMap;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
@@ -9,7 +10,6 @@ import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.PackedItems;
 import dev.pleach.dag.sync.internal.pack.PackBody;
 import dev.pleach.dag.sync.internal.pack.PackContent;
-import dev.pleach.dag.sync.internal.session.BoundedFifoMap;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;

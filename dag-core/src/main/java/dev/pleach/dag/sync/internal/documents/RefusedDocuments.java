@@ -1,8 +1,8 @@
 package dev.pleach.dag.sync.internal.documents;
 
+import dev.pleach.dag.BoundedFifoMap;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.sync.internal.session.BoundedFifoMap;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.pleach.dag.sync.internal.documents;
 
+import dev.pleach.dag.BoundedFifoMap;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.sync.internal.session.BoundedFifoMap;
 import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import java.util.HashSet;

@@ -1,5 +1,6 @@
 package dev.pleach.dag.sync.internal.session;
 
+import dev.pleach.dag.BoundedFifoMap;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.sync.DocumentView;
 import dev.pleach.dag.sync.Flow;
