@@ -127,10 +127,6 @@ final class ChunkRefCounts {
     }
   }
 
-  static byte[] key(byte[] first, byte[] second) {
-    return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
-  }
-
   /** Returns the second id of a key that consists of two ids. */
   static Digest secondId(byte[] key) {
     return Digest.of(Arrays.copyOfRange(key, key.length / 2, key.length));

@@ -19,6 +19,7 @@ import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.RowKeys;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -351,7 +352,7 @@ final class ChunkReferrers {
     set.everReferencing += count(newReference.isPresent()) - count(oldReference.isPresent());
     set.referencing += count(newReference.orElse(false)) - count(oldReference.orElse(false));
     set.idleSinceMillis = refCounts.currentUptimeMillis();
-    byte[] key = ChunkRefCounts.key(document.bytes(), id.bytes());
+    byte[] key = RowKeys.concat(document.bytes(), id.bytes());
     edit.add(
         new IndexRow(
             REFERENCES_TABLE, key, newReference.map(names -> new byte[] {(byte) count(names)})));

@@ -6,6 +6,7 @@ import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.store.RowKeys;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -79,7 +80,7 @@ final class ChunkSetIndex {
 
   /** Adds a chunk to a set. Returns false if the set already contains the chunk. */
   private boolean add(ChunkRefCounts.Edit edit, Digest id, Digest hash, long number, int length) {
-    byte[] key = ChunkRefCounts.key(id.bytes(), hash.bytes());
+    byte[] key = RowKeys.concat(id.bytes(), hash.bytes());
     if (refCounts.get(TABLE, key).isPresent()) {
       return false;
     }
@@ -181,16 +182,16 @@ final class ChunkSetIndex {
   }
 
   boolean contains(Digest id, Digest hash) {
-    return refCounts.get(TABLE, ChunkRefCounts.key(id.bytes(), hash.bytes())).isPresent();
+    return refCounts.get(TABLE, RowKeys.concat(id.bytes(), hash.bytes())).isPresent();
   }
 
   /** Returns some chunks of a set, in the order of their hashes. */
   List<Digest> page(Digest id, Optional<Digest> after, int max) {
     byte[] from =
         after
-            .map(hash -> ChunkRefCounts.key(hash.bytes(), new byte[1]))
+            .map(hash -> RowKeys.concat(hash.bytes(), new byte[1]))
             .orElse(ChunkRefCounts.EMPTY_KEY);
-    return refCounts.page(TABLE, id.bytes(), ChunkRefCounts.key(id.bytes(), from), max).stream()
+    return refCounts.page(TABLE, id.bytes(), RowKeys.concat(id.bytes(), from), max).stream()
         .map(row -> ChunkRefCounts.secondId(row.key()))
         .toList();
   }

@@ -11,6 +11,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.RowKeys;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -91,7 +92,7 @@ public final class HostedChunks {
     try {
       for (Optional<byte[]> key = firstKey(CHUNKS, hash.bytes(), START);
           key.isPresent();
-          key = firstKey(CHUNKS, hash.bytes(), concat(key.get(), new byte[1]))) {
+          key = firstKey(CHUNKS, hash.bytes(), RowKeys.concat(key.get(), new byte[1]))) {
         if (roleOf(peer, ScopeId.of(idAt(key.get(), 1))).filter(Role::mayRead).isPresent()) {
           return store.indexes().get(CHUNKS, key.get());
         }
@@ -125,7 +126,7 @@ public final class HostedChunks {
   Entry entry(ScopeId log, Digest id) {
     return store
         .indexes()
-        .get(SETS, concat(log.bytes(), id.bytes()))
+        .get(SETS, RowKeys.concat(log.bytes(), id.bytes()))
         .map(Entry::read)
         .orElse(new Entry(0, 0, 0));
   }
@@ -138,7 +139,7 @@ public final class HostedChunks {
         .indexes()
         .scan(
             SETS,
-            concat(log.bytes(), wholeBytes),
+            RowKeys.concat(log.bytes(), wholeBytes),
             START,
             (key, value) -> {
               found.put(Digest.of(idAt(key, 1)).hex(), Entry.read(value).isComplete());
@@ -148,7 +149,10 @@ public final class HostedChunks {
   }
 
   boolean contains(ScopeId log, Digest id, Digest hash) {
-    return store.indexes().get(INDEX, concat(log.bytes(), id.bytes(), hash.bytes())).isPresent();
+    return store
+        .indexes()
+        .get(INDEX, RowKeys.concat(log.bytes(), id.bytes(), hash.bytes()))
+        .isPresent();
   }
 
   /** Durably adds a chunk that the attachment does not contain yet. */
@@ -159,10 +163,10 @@ public final class HostedChunks {
         id,
         new Entry(before.bytes + chunk.length, before.chunks + 1, declaredBytes),
         List.of(
-            IndexRow.put(CHUNKS, concat(hash.bytes(), log.bytes(), id.bytes()), chunk),
+            IndexRow.put(CHUNKS, RowKeys.concat(hash.bytes(), log.bytes(), id.bytes()), chunk),
             IndexRow.put(
                 INDEX,
-                concat(log.bytes(), id.bytes(), hash.bytes()),
+                RowKeys.concat(log.bytes(), id.bytes(), hash.bytes()),
                 ByteBuffer.allocate(Integer.BYTES).putInt(chunk.length).array())));
   }
 
@@ -174,7 +178,7 @@ public final class HostedChunks {
           .indexes()
           .scan(
               INDEX,
-              concat(log.bytes(), id.bytes()),
+              RowKeys.concat(log.bytes(), id.bytes()),
               START,
               (key, value) -> {
                 page.put(Digest.of(idAt(key, 2)), ByteBuffer.wrap(value).getInt());
@@ -182,8 +186,8 @@ public final class HostedChunks {
               });
       List<IndexRow> rows = new ArrayList<>();
       for (Digest hash : page.keySet()) {
-        rows.add(IndexRow.delete(CHUNKS, concat(hash.bytes(), log.bytes(), id.bytes())));
-        rows.add(IndexRow.delete(INDEX, concat(log.bytes(), id.bytes(), hash.bytes())));
+        rows.add(IndexRow.delete(CHUNKS, RowKeys.concat(hash.bytes(), log.bytes(), id.bytes())));
+        rows.add(IndexRow.delete(INDEX, RowKeys.concat(log.bytes(), id.bytes(), hash.bytes())));
       }
       long freed = page.values().stream().mapToLong(Integer::longValue).sum();
       write(
@@ -212,12 +216,12 @@ public final class HostedChunks {
   static byte[] keyAfter(ScopeId log) {
     byte[] greatest = new byte[ID_BYTES + 1];
     Arrays.fill(greatest, (byte) 0xff);
-    return concat(log.bytes(), greatest);
+    return RowKeys.concat(log.bytes(), greatest);
   }
 
   private void write(ScopeId log, Digest id, Entry entry, List<IndexRow> chunkRows) {
     long total = chargedBytes(log) - entry(log, id).chargedBytes() + entry.chargedBytes();
-    byte[] key = concat(log.bytes(), id.bytes());
+    byte[] key = RowKeys.concat(log.bytes(), id.bytes());
     List<IndexRow> rows = new ArrayList<>(chunkRows);
     rows.add(
         entry.chunks == 0 ? IndexRow.delete(SETS, key) : IndexRow.put(SETS, key, entry.value()));
@@ -236,13 +240,5 @@ public final class HostedChunks {
 
   private static byte[] idAt(byte[] key, int index) {
     return Arrays.copyOfRange(key, index * ID_BYTES, (index + 1) * ID_BYTES);
-  }
-
-  private static byte[] concat(byte[]... parts) {
-    ByteBuffer out = ByteBuffer.allocate(Arrays.stream(parts).mapToInt(part -> part.length).sum());
-    for (byte[] part : parts) {
-      out.put(part);
-    }
-    return out.array();
   }
 }

@@ -141,14 +141,14 @@ public final class DocumentRows {
   }
 
   public static IndexRow putScopeDocument(ScopeId scope, DocumentId document) {
-    return IndexRow.put(SCOPE, concat(scope.bytes(), document.bytes()), EMPTY);
+    return IndexRow.put(SCOPE, RowKeys.concat(scope.bytes(), document.bytes()), EMPTY);
   }
 
   /** Returns the deletions of a document's record and scope row. The blocks are not affected. */
   public static List<IndexRow> deleteEntry(DocumentId document, ScopeId scope) {
     return List.of(
         IndexRow.delete(DOC, document.bytes()),
-        IndexRow.delete(SCOPE, concat(scope.bytes(), document.bytes())));
+        IndexRow.delete(SCOPE, RowKeys.concat(scope.bytes(), document.bytes())));
   }
 
   /** Visits the documents of a scope in id order, starting at {@code from}. */
@@ -161,7 +161,7 @@ public final class DocumentRows {
     index.scan(
         SCOPE,
         scope.bytes(),
-        concat(scope.bytes(), from),
+        RowKeys.concat(scope.bytes(), from),
         (key, value) -> visitor.test(DocumentId.of(slice(key, ID_BYTES, ID_BYTES)), value));
   }
 
@@ -179,7 +179,7 @@ public final class DocumentRows {
   }
 
   public boolean isInScope(ScopeId scope, DocumentId document) {
-    return index.get(SCOPE, concat(scope.bytes(), document.bytes())).isPresent();
+    return index.get(SCOPE, RowKeys.concat(scope.bytes(), document.bytes())).isPresent();
   }
 
   public void forEachEntry(BiConsumer<DocumentId, Entry> visitor) {
@@ -248,12 +248,12 @@ public final class DocumentRows {
 
   private static List<IndexRow> signatureRows(Block block, boolean isStub, boolean isPut) {
     byte[] document = block.document().bytes();
-    byte[] key = concat(block.cid().digest().bytes(), isStub ? document : EMPTY);
+    byte[] key = RowKeys.concat(block.cid().digest().bytes(), isStub ? document : EMPTY);
     List<IndexRow> rows = new ArrayList<>();
     rows.add(new IndexRow(SIGNATURE_BLOCKS, key, isPut ? Optional.of(document) : Optional.empty()));
     block
         .back()
-        .map(back -> concat(back.digest().bytes(), key))
+        .map(back -> RowKeys.concat(back.digest().bytes(), key))
         .ifPresent(
             backKey ->
                 rows.add(
@@ -278,7 +278,9 @@ public final class DocumentRows {
 
   private boolean isSignatureStub(DocumentId document, Cid cid) {
     return unpacked.mayHaveStubs()
-        && index.get(SIGNATURE_BLOCKS, concat(cid.digest().bytes(), document.bytes())).isPresent();
+        && index
+            .get(SIGNATURE_BLOCKS, RowKeys.concat(cid.digest().bytes(), document.bytes()))
+            .isPresent();
   }
 
   /** Visits all signature blocks, each with its document. */
@@ -315,11 +317,11 @@ public final class DocumentRows {
    * may have any number of forks.
    */
   public boolean hasTip(DocumentId document, AuthorId author) {
-    return hasRow(TIP, concat(document.bytes(), author.bytes()));
+    return hasRow(TIP, RowKeys.concat(document.bytes(), author.bytes()));
   }
 
   public static IndexRow putForked(Conviction fork) {
-    byte[] key = concat(fork.document().bytes(), fork.author().bytes());
+    byte[] key = RowKeys.concat(fork.document().bytes(), fork.author().bytes());
     return IndexRow.put(FORKS, key, EMPTY);
   }
 
@@ -336,7 +338,7 @@ public final class DocumentRows {
   }
 
   public boolean isForked(DocumentId document, AuthorId author) {
-    return index.get(FORKS, concat(document.bytes(), author.bytes())).isPresent();
+    return index.get(FORKS, RowKeys.concat(document.bytes(), author.bytes())).isPresent();
   }
 
   /** Returns the deletions of a document's fork rows. */
@@ -411,7 +413,8 @@ public final class DocumentRows {
 
   /** Returns all blocks of an author with their ordinals. */
   public List<BlockPosition> positionsOf(DocumentId document, AuthorId author) {
-    List<BlockPosition> found = scanPositions(SEQ, concat(document.bytes(), author.bytes()));
+    List<BlockPosition> found =
+        scanPositions(SEQ, RowKeys.concat(document.bytes(), author.bytes()));
     found.addAll(packs.indexOf(document).positionsOf(author, 0, Block.SEQ_MAX + 1));
     return found;
   }
@@ -504,13 +507,6 @@ public final class DocumentRows {
     return part;
   }
 
-  private static byte[] concat(byte[] first, byte[] second) {
-    byte[] joined = new byte[first.length + second.length];
-    System.arraycopy(first, 0, joined, 0, first.length);
-    System.arraycopy(second, 0, joined, first.length, second.length);
-    return joined;
-  }
-
   /**
    * Returns the length of an author's longest chain in a document, or 0 if the author has no block.
    */
@@ -531,7 +527,7 @@ public final class DocumentRows {
       return Long.MAX_VALUE; // A stub can claim any CID.
     }
     List<Tip> tips = new ArrayList<>(2);
-    byte[] prefix = concat(document.bytes(), author.bytes());
+    byte[] prefix = RowKeys.concat(document.bytes(), author.bytes());
     index.scan(TIP, prefix, prefix, (key, value) -> tips.add(readBlockKey(key)) && tips.size() < 2);
     return switch (tips.size()) {
       case 0 -> 0;

@@ -7,6 +7,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.replica.View;
 import dev.pleach.replica.ViewRow;
+import dev.pleach.replica.internal.store.RowKeys;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +59,7 @@ public final class ViewTable {
 
   /** Visits the rows with a key. Always returns true. */
   public boolean get(byte[] key, Predicate<ViewRow> visitor) {
-    byte[] prefix = concat(name, terminated(key));
+    byte[] prefix = RowKeys.concat(name, terminated(key));
     index.scan(ROWS_TABLE, prefix, prefix, (row, value) -> visitor.test(read(row, value)));
     return true;
   }
@@ -67,8 +68,8 @@ public final class ViewTable {
   public boolean scan(byte[] prefix, byte[] from, Predicate<ViewRow> visitor) {
     index.scan(
         ROWS_TABLE,
-        concat(name, escaped(prefix)),
-        concat(name, escaped(from)),
+        RowKeys.concat(name, escaped(prefix)),
+        RowKeys.concat(name, escaped(from)),
         (row, value) -> visitor.test(read(row, value)));
     return true;
   }
@@ -76,8 +77,8 @@ public final class ViewTable {
   /** Visits rows like {@link View#scanRange}. Always returns true. */
   public boolean scanRange(
       byte[] from, byte[] below, boolean isDescending, Predicate<ViewRow> visitor) {
-    byte[] first = concat(name, escaped(from));
-    byte[] end = concat(name, escaped(below));
+    byte[] first = RowKeys.concat(name, escaped(from));
+    byte[] end = RowKeys.concat(name, escaped(below));
     if (Backports.compareUnsigned(first, end) >= 0) {
       return true;
     }
@@ -103,13 +104,14 @@ public final class ViewTable {
   public long count(byte[] from, byte[] below) {
     return Backports.compareUnsigned(from, below) >= 0
         ? 0
-        : index.count(ROWS_TABLE, concat(name, escaped(from)), concat(name, escaped(below)));
+        : index.count(
+            ROWS_TABLE, RowKeys.concat(name, escaped(from)), RowKeys.concat(name, escaped(below)));
   }
 
   /** Returns up to {@code max} rows after the given row, or from the first row if none is given. */
   List<ViewRow> rowsAfter(Optional<ViewRow> last, int max) {
     byte[] from =
-        last.map(row -> concat(rowKey(terminated(row.key()), row.document()), new byte[1]))
+        last.map(row -> RowKeys.concat(rowKey(terminated(row.key()), row.document()), new byte[1]))
             .orElse(name);
     List<ViewRow> found = new ArrayList<>();
     index.scan(
@@ -128,7 +130,7 @@ public final class ViewTable {
     index.scanDown(
         ROWS_TABLE,
         name,
-        concat(name, escaped(before)),
+        RowKeys.concat(name, escaped(before)),
         (row, value) -> {
           found.add(read(row, value));
           return false;
@@ -197,12 +199,13 @@ public final class ViewTable {
 
   /** Returns the changes that add the rows of a document that has no rows yet. */
   List<IndexRow> put(DocumentId document, Rows rows) {
-    byte[] documentPrefix = concat(name, document.bytes());
+    byte[] documentPrefix = RowKeys.concat(name, document.bytes());
     List<IndexRow> changes = new ArrayList<>();
     rows.values.forEach(
         (key, value) -> {
           changes.add(IndexRow.put(ROWS_TABLE, rowKey(key, document), value));
-          changes.add(IndexRow.put(BY_DOCUMENT_TABLE, concat(documentPrefix, key), NOTHING));
+          changes.add(
+              IndexRow.put(BY_DOCUMENT_TABLE, RowKeys.concat(documentPrefix, key), NOTHING));
         });
     return changes;
   }
@@ -210,7 +213,7 @@ public final class ViewTable {
   /** Returns the changes that replace the rows of a document. */
   List<IndexRow> replace(DocumentId document, Rows rows) {
     SortedSet<byte[]> obsolete = new TreeSet<>(Backports::compareUnsigned);
-    byte[] documentPrefix = concat(name, document.bytes());
+    byte[] documentPrefix = RowKeys.concat(name, document.bytes());
     index.scan(
         BY_DOCUMENT_TABLE,
         documentPrefix,
@@ -221,12 +224,13 @@ public final class ViewTable {
         (key, value) -> {
           changes.add(IndexRow.put(ROWS_TABLE, rowKey(key, document), value));
           if (!obsolete.remove(key)) {
-            changes.add(IndexRow.put(BY_DOCUMENT_TABLE, concat(documentPrefix, key), NOTHING));
+            changes.add(
+                IndexRow.put(BY_DOCUMENT_TABLE, RowKeys.concat(documentPrefix, key), NOTHING));
           }
         });
     for (byte[] key : obsolete) {
       changes.add(IndexRow.delete(ROWS_TABLE, rowKey(key, document)));
-      changes.add(IndexRow.delete(BY_DOCUMENT_TABLE, concat(documentPrefix, key)));
+      changes.add(IndexRow.delete(BY_DOCUMENT_TABLE, RowKeys.concat(documentPrefix, key)));
     }
     return changes;
   }
@@ -279,11 +283,5 @@ public final class ViewTable {
         .put(key)
         .put(document.bytes())
         .array();
-  }
-
-  private static byte[] concat(byte[] first, byte[] second) {
-    byte[] joined = Arrays.copyOf(first, first.length + second.length);
-    System.arraycopy(second, 0, joined, first.length, second.length);
-    return joined;
   }
 }

@@ -7,6 +7,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
+import dev.pleach.replica.internal.store.RowKeys;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -20,7 +21,7 @@ class ReferrerFilterTest {
   private static IndexRow reference(DocumentId document) {
     return IndexRow.put(
         ChunkReferrers.REFERENCES_TABLE,
-        ChunkRefCounts.key(document.bytes(), new byte[32]),
+        RowKeys.concat(document.bytes(), new byte[32]),
         new byte[] {1});
   }
 
