@@ -38,5 +38,10 @@
       <artifactId>pleach-adapters-inmem</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

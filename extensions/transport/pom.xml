@@ -42,10 +42,5 @@
       <artifactId>pleach-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>dev.pleach</groupId>
-      <artifactId>pleach-simulator</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 </project>

@@ -18,6 +18,7 @@ module dev.pleach.testkit {
   exports dev.pleach.testkit.asserting;
   exports dev.pleach.testkit.laws;
   exports dev.pleach.testkit.tck;
+  exports dev.pleach.testkit.time;
 
   // JUnit needs reflective access, because the test methods of the suites are package-private.
   opens dev.pleach.testkit.laws;

@@ -11,13 +11,10 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.Batch;
 import dev.pleach.port.HeadMove;
 import dev.pleach.port.IndexRow;
-import dev.pleach.port.Scheduler;
+import dev.pleach.testkit.time.VirtualScheduler;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -131,31 +128,7 @@ class PageStoreCompactionTest {
     rows.assertMatches(rows.store);
   }
 
-  /** A scheduler that runs its tasks only on request. */
-  private static final class ManualScheduler implements Scheduler {
-    final Queue<Runnable> tasks = new ArrayDeque<>();
-    final List<Duration> delays = new ArrayList<>();
-
-    @Override
-    public void run(Runnable task) {
-      tasks.add(task);
-    }
-
-    @Override
-    public Cancellation runAfter(Duration delay, Runnable task) {
-      delays.add(delay);
-      tasks.add(task);
-      return () -> tasks.remove(task);
-    }
-
-    void runAll() {
-      while (!tasks.isEmpty()) {
-        tasks.remove().run();
-      }
-    }
-  }
-
-  private static Compactor watch(PageStore store, ManualScheduler scheduler) {
+  private static Compactor watch(PageStore store, VirtualScheduler scheduler) {
     return new Compactor(store, scheduler, () -> CompletableFuture.completedFuture(null));
   }
 
@@ -168,7 +141,7 @@ class PageStoreCompactionTest {
     Block block =
         Block.append(author, document, Optional.empty(), List.of(), 1, SECRET.getBytes(ISO_8859_1));
     Frontier heads = Frontier.of(List.of(block.cid()));
-    ManualScheduler scheduler = new ManualScheduler();
+    VirtualScheduler scheduler = new VirtualScheduler(VirtualScheduler.Order.SUBMISSION);
     Compactor first = watch(store, scheduler);
     store.commit(
         new Batch(
@@ -176,7 +149,7 @@ class PageStoreCompactionTest {
             List.of(new HeadMove(document, Frontier.EMPTY, heads)),
             List.of(),
             List.of()));
-    assertThat(scheduler.tasks).isEmpty();
+    assertThat(scheduler.pendingDelays()).isEmpty();
     store.commit(
         new Batch(
             List.of(),
@@ -184,16 +157,16 @@ class PageStoreCompactionTest {
             List.of(),
             List.of(),
             List.of(block.cid())));
-    assertThat(scheduler.delays).containsExactly(Compactor.DELAY);
+    assertThat(scheduler.pendingDelays()).containsExactly(Compactor.DELAY);
     first.close();
-    assertThat(scheduler.tasks).isEmpty();
+    assertThat(scheduler.pendingDelays()).isEmpty();
     assertThat(contents(disk)).contains(SECRET);
 
     watch(open(disk), scheduler);
-    scheduler.runAll();
+    assertThat(scheduler.runUntil(scheduler::isIdle, Duration.ofDays(1))).isTrue();
     assertThat(contents(disk)).doesNotContain(SECRET);
 
     watch(open(disk), scheduler);
-    assertThat(scheduler.tasks).as("no compaction is due any more").isEmpty();
+    assertThat(scheduler.pendingDelays()).as("no compaction is due any more").isEmpty();
   }
 }

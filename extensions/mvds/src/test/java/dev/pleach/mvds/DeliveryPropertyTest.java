@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.Digest;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StoreException;
+import dev.pleach.testkit.time.VirtualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -35,7 +36,7 @@ class DeliveryPropertyTest {
   private static final class Scenario {
     private final Random random;
     private final Order order;
-    private final VirtualTime time = new VirtualTime();
+    private final VirtualScheduler time = VirtualPeer.newScheduler();
     private final VirtualNetwork network = new VirtualNetwork(time);
     private final List<VirtualPeer> peers = new ArrayList<>();
     private final Set<String> sent = new HashSet<>();

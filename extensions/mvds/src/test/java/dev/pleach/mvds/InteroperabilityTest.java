@@ -8,6 +8,7 @@ import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Transport;
+import dev.pleach.testkit.time.VirtualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -30,7 +31,7 @@ class InteroperabilityTest {
   private static final String MESSAGE =
       "8af70220" + GROUP + "90f70280e2cfaa06" + "9af70205" + HEX.formatHex(bytes("hello"));
 
-  private final VirtualTime time = new VirtualTime();
+  private final VirtualScheduler time = VirtualPeer.newScheduler();
   private final VirtualNetwork network = new VirtualNetwork(time);
   private final VirtualPeer localPeer = new VirtualPeer(time, network, 1);
   private final List<String> responses = new ArrayList<>();

@@ -10,6 +10,7 @@ import dev.pleach.dag.Digest;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Transport;
+import dev.pleach.testkit.time.VirtualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MessengerTest {
   private static final Duration SHORT_WAIT = Duration.ofSeconds(2);
 
-  private final VirtualTime time = new VirtualTime();
+  private final VirtualScheduler time = VirtualPeer.newScheduler();
   private final VirtualNetwork network = new VirtualNetwork(time);
   private VirtualPeer alice;
   private VirtualPeer bob;

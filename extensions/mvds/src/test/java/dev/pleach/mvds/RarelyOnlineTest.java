@@ -3,6 +3,7 @@ package dev.pleach.mvds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.port.PeerId;
+import dev.pleach.testkit.time.VirtualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ class RarelyOnlineTest {
   private static final int ACK_BYTES = 36;
 
   private final Random random = new Random(1);
-  private final VirtualTime time = new VirtualTime();
+  private final VirtualScheduler time = VirtualPeer.newScheduler();
   private final VirtualNetwork network = new VirtualNetwork(time);
   private final List<VirtualPeer> peers = new ArrayList<>();
 

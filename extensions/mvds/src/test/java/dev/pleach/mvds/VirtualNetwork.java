@@ -7,6 +7,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportException;
 import dev.pleach.port.TransportListener;
+import dev.pleach.testkit.time.VirtualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,7 +29,7 @@ final class VirtualNetwork {
 
   private static final TransportException UNREACHABLE = new TransportException("nobody is there");
 
-  private final VirtualTime time;
+  private final VirtualScheduler time;
   private final Map<PeerAddress, VirtualTransport> transports = new HashMap<>();
   private final Set<PeerId> offline = new HashSet<>();
   private final List<Link> links = new ArrayList<>();
@@ -36,7 +37,7 @@ final class VirtualNetwork {
   private long frames;
   private long bytes;
 
-  VirtualNetwork(VirtualTime time) {
+  VirtualNetwork(VirtualScheduler time) {
     this.time = time;
   }
 

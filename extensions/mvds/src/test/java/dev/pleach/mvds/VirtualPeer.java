@@ -6,7 +6,10 @@ import dev.pleach.dag.Digest;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
+import dev.pleach.port.StoreException;
+import dev.pleach.testkit.time.VirtualScheduler;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -18,7 +21,7 @@ import java.util.Set;
 final class VirtualPeer {
   static final Digest GROUP = Digest.sha256("the group".getBytes(StandardCharsets.UTF_8));
 
-  private final VirtualTime time;
+  private final VirtualScheduler time;
   private final VirtualNetwork network;
   private final KeyStore keys = InMemKeyStore.create();
   private Store store;
@@ -31,11 +34,11 @@ final class VirtualPeer {
   final List<String> acknowledged = new ArrayList<>();
   private long position;
 
-  VirtualPeer(VirtualTime time, VirtualNetwork network, long seed) {
+  VirtualPeer(VirtualScheduler time, VirtualNetwork network, long seed) {
     this(time, network, seed, InMemStore.create());
   }
 
-  VirtualPeer(VirtualTime time, VirtualNetwork network, long seed, Store store) {
+  VirtualPeer(VirtualScheduler time, VirtualNetwork network, long seed, Store store) {
     this.time = time;
     this.network = network;
     this.random = new Random(seed);
@@ -109,5 +112,23 @@ final class VirtualPeer {
 
   static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Creates a scheduler that continues after an injected failure of a store. */
+  static VirtualScheduler newScheduler() {
+    return new VirtualScheduler(VirtualScheduler.Order.SUBMISSION) {
+      @Override
+      public Cancellation runAfter(Duration delay, Runnable task) {
+        return super.runAfter(delay, () -> runIgnoringStoreFailure(task));
+      }
+    };
+  }
+
+  private static void runIgnoringStoreFailure(Runnable task) {
+    try {
+      task.run();
+    } catch (StoreException e) {
+      // A real executor reports a task's exception and continues.
+    }
   }
 }

@@ -44,7 +44,7 @@ class LimitsTest {
     // The decoder reports an empty frame when the next byte arrives.
     byte[] sent = length == 0 ? segment : Arrays.copyOf(segment, 2 + length);
     broker.deliverToAll(cipher.encrypt(nothing, sequence, sent).encode());
-    broker.time.runFor(Duration.ofMillis(1));
+    broker.advance(Duration.ofMillis(1));
   }
 
   @ParameterizedTest
@@ -109,7 +109,7 @@ class LimitsTest {
   void connections_aboveTheLimit_areNotAccepted() {
     for (int i = 0; i <= Endpoint.CONNECTIONS_MAX; i++) {
       var unused = broker.start(2 + i).dial(server);
-      broker.time.runFor(Duration.ofMillis(5));
+      broker.advance(Duration.ofMillis(5));
     }
     broker.runSeconds(2);
     assertThat(server.connections).hasSize(Endpoint.CONNECTIONS_MAX);

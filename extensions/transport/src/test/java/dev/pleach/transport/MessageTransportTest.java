@@ -40,7 +40,7 @@ class MessageTransportTest {
     RecordingPeer one = faulty.start(faulty.random.nextInt());
     RecordingPeer other = faulty.start(faulty.random.nextInt());
     var first = one.dial(other);
-    faulty.time.runFor(Duration.ofMillis(faulty.random.nextInt(faulty.jitterMillis + 1)));
+    faulty.advance(Duration.ofMillis(faulty.random.nextInt(faulty.jitterMillis + 1)));
     var second = other.dial(one);
     faulty.runSeconds(10);
     assertThat(first).isCompleted();
@@ -64,7 +64,7 @@ class MessageTransportTest {
       one.connection().send(sent[i]);
       other.connection().send(sent[i]);
     }
-    medium.time.runUntil(
+    medium.runUntil(
         () -> one.frames.size() + other.frames.size() >= 2 * count, Duration.ofMinutes(30));
     assertThat(Arrays.deepEquals(one.frames.toArray(), sent)).as("%s", one.closeReasons).isTrue();
     assertThat(Arrays.deepEquals(other.frames.toArray(), sent))
@@ -91,9 +91,9 @@ class MessageTransportTest {
   void transfer_slowLink_usesMostOfTheCapacity(int bytesPerSecond) {
     broker.nanosPerByte = 1_000_000_000L / bytesPerSecond;
     connect(alice, bob);
-    long start = broker.time.nanos();
+    long start = broker.nanos();
     double idealNanos = assertExchange(broker, alice, bob, 40) * (double) broker.nanosPerByte;
-    assertThat(idealNanos / (broker.time.nanos() - start)).isGreaterThan(0.75);
+    assertThat(idealNanos / (broker.nanos() - start)).isGreaterThan(0.75);
   }
 
   @Test
@@ -192,7 +192,7 @@ class MessageTransportTest {
     alice.transport.setOnline(false);
     assertDialFails(alice, bob, "offline");
     assertThat(broker.receivers).doesNotContainKey(alice.transport.self());
-    assertThat(broker.time.step()).as("a timer is pending").isFalse();
+    assertThat(broker.pendingDelays()).isEmpty();
     alice.transport.setOnline(true);
     connect(bob, alice);
   }
@@ -218,7 +218,7 @@ class MessageTransportTest {
     broker.messageBytesMax = limit;
     RecordingPeer carol = broker.start(3);
     var dial = carol.dial(alice);
-    broker.time.runUntil(dial::isDone, Duration.ofSeconds(3));
+    broker.runUntil(dial::isDone, Duration.ofSeconds(3));
 
     assertExchange(broker, carol, alice, 4);
 

@@ -6,7 +6,7 @@ import dev.pleach.dag.SigningKey;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Scheduler.Cancellation;
-import dev.pleach.simulator.Timeline;
+import dev.pleach.testkit.time.VirtualScheduler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Connects transports in virtual time, with faults that a seed determines. */
-final class SimulatedBroker implements Scheduler {
-  final Timeline time = new Timeline();
+final class SimulatedBroker extends VirtualScheduler {
+  private final Thread owner = Thread.currentThread();
   final Random random;
   final List<byte[]> messages = new ArrayList<>();
   final Map<PeerId, MessageCarrier.Receiver> receivers = new LinkedHashMap<>();
@@ -38,6 +38,7 @@ final class SimulatedBroker implements Scheduler {
   Predicate<byte[]> filter = message -> true;
 
   SimulatedBroker(long seed) {
+    super(Order.SUBMISSION);
     random = new Random(seed);
   }
 
@@ -50,15 +51,15 @@ final class SimulatedBroker implements Scheduler {
   }
 
   RecordingPeer start(SigningKey key) {
-    var options = MessageTransportOptions.defaults().withPorts(this, time, random::nextBytes);
+    var options = MessageTransportOptions.defaults().withPorts(this, this, random::nextBytes);
     RecordingPeer peer =
         new RecordingPeer(MessageTransport.over("test", key, new Carrier(), options));
-    time.runFor(Duration.ofMillis(1));
+    advance(Duration.ofMillis(1));
     return peer;
   }
 
   void runSeconds(int seconds) {
-    time.runFor(Duration.ofSeconds(seconds));
+    advance(Duration.ofSeconds(seconds));
   }
 
   void deliverToAll(byte[] message) {
@@ -66,13 +67,9 @@ final class SimulatedBroker implements Scheduler {
   }
 
   @Override
-  public void run(Runnable task) {
-    time.after(Duration.ZERO, task);
-  }
-
-  @Override
   public Cancellation runAfter(Duration delay, Runnable task) {
-    return time.after(delay, task);
+    assertThat(Thread.currentThread()).isSameAs(owner);
+    return super.runAfter(delay.isNegative() ? Duration.ZERO : delay, task);
   }
 
   @Override
@@ -82,7 +79,7 @@ final class SimulatedBroker implements Scheduler {
 
   @Override
   public boolean await(CompletableFuture<?> future, Duration timeout) {
-    return time.runUntil(future::isDone, timeout);
+    return runUntil(future::isDone, timeout);
   }
 
   private final class Carrier implements MessageCarrier {
@@ -103,7 +100,7 @@ final class SimulatedBroker implements Scheduler {
     public void send(PeerId to, byte[] message) {
       assertThat(message.length).isLessThanOrEqualTo(bytesMax);
       messages.add(message);
-      busyUntil = Math.max(busyUntil, time.nanos()) + nanosPerByte * message.length;
+      busyUntil = Math.max(busyUntil, nanos()) + nanosPerByte * message.length;
       int copies = !filter.test(message) || hasFault() ? 0 : hasFault() ? 2 : 1;
       for (int i = 0; i < copies; i++) {
         byte[] copy = message.clone();
@@ -111,7 +108,7 @@ final class SimulatedBroker implements Scheduler {
           copy[random.nextInt(copy.length)] ^= 1;
         }
         Duration latency = Duration.ofMillis(5 + random.nextInt(jitterMillis + 1));
-        time.after(latency.plusNanos(busyUntil - time.nanos()), () -> deliver(to, copy));
+        runAfter(latency.plusNanos(busyUntil - nanos()), () -> deliver(to, copy));
       }
     }
 

@@ -13,13 +13,12 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.Batch;
 import dev.pleach.port.HeadMove;
 import dev.pleach.port.IndexRow;
-import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.testkit.time.VirtualScheduler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -40,27 +39,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class CompactionTest {
   private final SplittableRandom random = new SplittableRandom(1);
-  private final List<Runnable> timers = new ArrayList<>();
-  private long nowMillis = 1_000_000_000;
+  private final VirtualScheduler time = new VirtualScheduler(VirtualScheduler.Order.SUBMISSION);
 
   @TempDir private Path directory;
   private Store store;
 
   private void open(RocksStoreOptions options) {
-    Scheduler manualScheduler =
-        new Scheduler() {
-          @Override
-          public void run(Runnable task) {
-            timers.add(task);
-          }
-
-          @Override
-          public Cancellation runAfter(Duration delay, Runnable task) {
-            timers.add(task);
-            return () -> timers.remove(task);
-          }
-        };
-    store = new RocksStore(RocksEngine.open(options), manualScheduler, () -> nowMillis);
+    store = new RocksStore(RocksEngine.open(options), time, time);
   }
 
   private void open() {
@@ -70,13 +55,6 @@ class CompactionTest {
   @AfterEach
   void close() {
     store.close();
-  }
-
-  private void advanceTime(Duration time) {
-    nowMillis += time.toMillis();
-    List<Runnable> due = List.copyOf(timers);
-    timers.clear();
-    due.forEach(Runnable::run);
   }
 
   private byte[] randomBytes(int length) {
@@ -210,13 +188,13 @@ class CompactionTest {
   void autoCompaction_muchDeleted_runsWithinAMinute() {
     open();
     putChunks(20);
-    assertThat(timers).isEmpty();
+    assertThat(time.pendingDelays()).isEmpty();
     for (int i = 0; i < 20; i++) {
       commit(IndexRow.delete("chunk", new byte[] {(byte) i}));
     }
-    advanceTime(GarbageEstimate.SHORT_DELAY);
+    time.advance(GarbageEstimate.SHORT_DELAY);
     assertThat(store.bytes().orElseThrow()).isLessThan(100_000);
-    assertThat(timers).isEmpty();
+    assertThat(time.pendingDelays()).isEmpty();
   }
 
   @Test
@@ -227,15 +205,15 @@ class CompactionTest {
     Batch removal = writeMarkers(markers);
     store.compact();
     store.commit(removal);
-    advanceTime(GarbageEstimate.SHORT_DELAY);
+    time.advance(GarbageEstimate.SHORT_DELAY);
     assertThat(filesWith(markers.get(1))).isNotEmpty();
     store.close();
-    nowMillis += GarbageEstimate.LONG_DELAY.toMillis();
+    time.advance(GarbageEstimate.LONG_DELAY);
     open();
-    advanceTime(GarbageEstimate.SHORT_DELAY);
+    time.advance(GarbageEstimate.SHORT_DELAY);
     assertNoFileContains(markers);
     store.close();
     open();
-    assertThat(timers).isEmpty();
+    assertThat(time.pendingDelays()).isEmpty();
   }
 }

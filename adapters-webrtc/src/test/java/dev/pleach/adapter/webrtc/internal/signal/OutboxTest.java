@@ -2,10 +2,11 @@ package dev.pleach.adapter.webrtc.internal.signal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.testkit.time.VirtualScheduler;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,19 +14,12 @@ import org.junit.jupiter.api.Test;
  * clock.
  */
 class OutboxTest {
-  private record Alarm(long at, Runnable task) implements Comparable<Alarm> {
-    @Override
-    public int compareTo(Alarm other) {
-      return Long.compare(at, other.at);
-    }
-  }
 
   private final Outbox outbox = new Outbox();
-  private final PriorityQueue<Alarm> alarms = new PriorityQueue<>();
+  private final VirtualScheduler time = new VirtualScheduler(VirtualScheduler.Order.SUBMISSION);
   private final SendRateLimiter rateLimiter =
-      new SendRateLimiter((millis, task) -> alarms.add(new Alarm(this.now + millis, task)));
+      new SendRateLimiter((millis, task) -> time.runAfter(Duration.ofMillis(millis), task));
   private final List<String> sent = new ArrayList<>();
-  private long now;
 
   private void sendAll() {
     Optional<String> next = outbox.next();
@@ -37,12 +31,7 @@ class OutboxTest {
   }
 
   private void advanceTo(long millis) {
-    while (!alarms.isEmpty() && alarms.element().at() <= millis) {
-      Alarm first = alarms.remove();
-      now = first.at();
-      first.task().run();
-    }
-    now = millis;
+    time.advance(Duration.ofMillis(millis).minusNanos(time.nanos()));
   }
 
   /**
