@@ -1,6 +1,5 @@
 package dev.pleach.dag;
 
-import java.time.Duration;
 
 /**
  * Computes retry delays that double up to a maximum. No argument may be negative. The delays of a
@@ -21,10 +20,5 @@ public final class ExponentialBackoff {
   /** Returns twice the previous delay, but at most the maximum. */
   public static long next(long previous, long max) {
     return delay(previous, 1, max);
-  }
-
-  /** Returns twice the previous delay, but at most the maximum. Both must be below 292 years. */
-  public static Duration next(Duration previous, Duration max) {
-    return Duration.ofNanos(next(previous.toNanos(), max.toNanos()));
   }
 }

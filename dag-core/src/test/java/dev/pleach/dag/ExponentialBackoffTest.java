@@ -3,7 +3,6 @@ package dev.pleach.dag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigInteger;
-import java.time.Duration;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -18,8 +17,7 @@ class ExponentialBackoffTest {
       @ForAll @LongRange long max) {
     assertThat(ExponentialBackoff.delay(first, doublings, max))
         .isEqualTo(exact(first, doublings, max));
-    assertThat(ExponentialBackoff.next(Duration.ofNanos(first), Duration.ofNanos(max)))
-        .hasNanos(exact(first, 1, max));
+    assertThat(ExponentialBackoff.next(first, max)).isEqualTo(exact(first, 1, max));
   }
 
   private static long exact(long first, int doublings, long max) {

@@ -141,7 +141,7 @@ class PageStoreCompactionTest {
     Block block =
         Block.append(author, document, Optional.empty(), List.of(), 1, SECRET.getBytes(ISO_8859_1));
     Frontier heads = Frontier.of(List.of(block.cid()));
-    VirtualScheduler scheduler = new VirtualScheduler(VirtualScheduler.Order.SUBMISSION);
+    VirtualScheduler scheduler = VirtualScheduler.create();
     Compactor first = watch(store, scheduler);
     store.commit(
         new Batch(

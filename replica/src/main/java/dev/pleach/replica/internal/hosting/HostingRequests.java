@@ -1,12 +1,12 @@
 package dev.pleach.replica.internal.hosting;
 
-import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.hosting.HostingMessage.Envelope;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
+import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -56,7 +56,7 @@ public final class HostingRequests implements ReplicaEvents.Listener {
       links.notices().send(one.host, PeerNotices.Kind.HOSTING_REQUEST, one.request.encode());
       var unused =
           scheduler.runAfter(
-              delay, () -> sendWithRetry(one, ExponentialBackoff.next(delay, RETRY_DELAY_MAX)));
+              delay, () -> sendWithRetry(one, RetryDelays.next(delay, RETRY_DELAY_MAX)));
     }
   }
 

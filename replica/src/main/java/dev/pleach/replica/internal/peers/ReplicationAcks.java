@@ -3,7 +3,6 @@ package dev.pleach.replica.internal.peers;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
@@ -12,6 +11,7 @@ import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
@@ -290,7 +290,7 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
     isQueryImminent = false;
     if (!waits.isEmpty()) {
       scheduleQuery(retryDelay);
-      retryDelay = ExponentialBackoff.next(retryDelay, MAX_RETRY_DELAY);
+      retryDelay = RetryDelays.next(retryDelay, MAX_RETRY_DELAY);
       links
           .apply(byScope.keySet())
           .forEach(link -> unacknowledged(link).forEach(link::requestDocumentState));

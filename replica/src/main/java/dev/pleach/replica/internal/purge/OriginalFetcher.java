@@ -1,12 +1,12 @@
 package dev.pleach.replica.internal.purge;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.block.Block;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.ArrivalOrderReader;
@@ -123,7 +123,7 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
       schedule(target, fetch, PAGE_DELAY);
     } else if (fetch.hasRequested) {
       schedule(target, fetch, fetch.delay);
-      fetch.delay = ExponentialBackoff.next(fetch.delay, DELAY_MAX);
+      fetch.delay = RetryDelays.next(fetch.delay, DELAY_MAX);
       fetch.nextOrdinal = 0;
       fetch.hasRequested = false;
     } else {

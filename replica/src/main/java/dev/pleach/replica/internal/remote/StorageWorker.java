@@ -3,7 +3,6 @@ package dev.pleach.replica.internal.remote;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.port.Batch;
@@ -25,6 +24,7 @@ import dev.pleach.replica.internal.erasure.ErasureApplier;
 import dev.pleach.replica.internal.ingest.BlockReceiver;
 import dev.pleach.replica.internal.purge.PurgeApplier;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.scheduling.Workers;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -426,7 +426,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     }
     Duration longest = status.trouble().isPresent() ? FAILURE_POLL_INTERVAL : MAX_POLL_INTERVAL;
     pollInterval =
-        isFull && !hadActivity ? ExponentialBackoff.next(pollInterval, longest) : MIN_POLL_INTERVAL;
+        isFull && !hadActivity ? RetryDelays.next(pollInterval, longest) : MIN_POLL_INTERVAL;
     scheduleFullSync(pollInterval); // also with change notifications, which may miss changes
   }
 

@@ -1,7 +1,6 @@
 package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.PeerId;
@@ -16,6 +15,7 @@ import dev.pleach.replica.internal.hosting.AttachmentReleaser;
 import dev.pleach.replica.internal.hosting.HostingRequests;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.CommitEvent;
@@ -254,7 +254,7 @@ public final class AttachmentUploader implements ReplicaEvents.Listener {
     } else if (outcome != UploadOutcome.STORED
         || target.round.filter(UploadRound::isReleasePending).isPresent()) {
       target.retry = Optional.of(scheduler.runAfter(target.retryDelay, () -> start(target)));
-      target.retryDelay = ExponentialBackoff.next(target.retryDelay, RETRY_DELAY_MAX);
+      target.retryDelay = RetryDelays.next(target.retryDelay, RETRY_DELAY_MAX);
     }
     stored.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged);
   }

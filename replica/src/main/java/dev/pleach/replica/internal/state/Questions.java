@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal.state;
 
-import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.port.PeerId;
@@ -8,6 +7,7 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.attachment.LocalAttachment;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
+import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
@@ -163,7 +163,7 @@ final class Questions implements ReplicaEvents.Listener {
   }
 
   static Duration nextDelay(Duration delay) {
-    return ExponentialBackoff.next(delay, RETRY_DELAY_MAX);
+    return RetryDelays.next(delay, RETRY_DELAY_MAX);
   }
 
   private void onAnswer(PeerId peer, ScopeReport report) {

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class CompactionTest {
   private final SplittableRandom random = new SplittableRandom(1);
-  private final VirtualScheduler time = new VirtualScheduler(VirtualScheduler.Order.SUBMISSION);
+  private final VirtualScheduler time = VirtualScheduler.create();
 
   @TempDir private Path directory;
   private Store store;

@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
  * @hidden
  */
 @InternalApi
-public class VirtualScheduler implements Scheduler, Ticker, WallClock {
+public abstract class VirtualScheduler implements Scheduler, Ticker, WallClock {
   private static final long START_MILLIS = 1_800_000_000_000L;
   private static final int TASKS_MAX = 5_000_000;
 
@@ -43,8 +43,13 @@ public class VirtualScheduler implements Scheduler, Ticker, WallClock {
   private long timerCount;
 
   /** Creates a scheduler at time 0 with no tasks. */
-  public VirtualScheduler(Order order) {
+  protected VirtualScheduler(Order order) {
     this.order = order;
+  }
+
+  /** Returns a scheduler with the order {@link Order#SUBMISSION}. */
+  public static VirtualScheduler create() {
+    return new VirtualScheduler(Order.SUBMISSION) {};
   }
 
   @Override

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class OutboxTest {
 
   private final Outbox outbox = new Outbox();
-  private final VirtualScheduler time = new VirtualScheduler(VirtualScheduler.Order.SUBMISSION);
+  private final VirtualScheduler time = VirtualScheduler.create();
   private final SendRateLimiter rateLimiter =
       new SendRateLimiter((millis, task) -> time.runAfter(Duration.ofMillis(millis), task));
   private final List<String> sent = new ArrayList<>();
