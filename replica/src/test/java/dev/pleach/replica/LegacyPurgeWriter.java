@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Purges a history as earlier releases do: writes a history generation and its erasure entry. */
-final class LegacyPurgeWriter {
+public final class LegacyPurgeWriter {
   private LegacyPurgeWriter() {}
 
   /**
@@ -28,7 +28,7 @@ final class LegacyPurgeWriter {
    * @param list the scope whose erasure list receives the entry
    * @param scope the scope of the document
    */
-  static CompletionStage<Void> purge(
+  public static CompletionStage<Void> purge(
       Replica replica, ScopeId list, ScopeMembership scope, DocumentName original) {
     return replica
         .executor
@@ -41,7 +41,7 @@ final class LegacyPurgeWriter {
     LocalStore local = engine.localStore();
     DocumentName name = local.tombstones().current(original);
     DocumentId id = name.documentId();
-    DocumentSnapshot state = engine.read(id).orElseThrow();
+    DocumentSnapshot state = engine.reader().read(id).orElseThrow();
     SeenBlockSet seen = SeenBlockSet.of(local.rows().tips(id), local.blocks().history(id));
     List<Erasure.Entry> entries = new ArrayList<>();
     DocumentEdit copy =
