@@ -6,9 +6,9 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.hosting.HostingMessage.Envelope;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
+import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,10 +56,7 @@ public final class HostingRequests implements ReplicaEvents.Listener {
       notices.send(one.host, PeerNotices.Kind.HOSTING_REQUEST, one.request.encode());
       var unused =
           scheduler.runAfter(
-              delay,
-              () ->
-                  sendWithRetry(
-                      one, Collections.min(List.of(delay.multipliedBy(2), RETRY_DELAY_MAX))));
+              delay, () -> sendWithRetry(one, RetryDelays.next(delay, RETRY_DELAY_MAX)));
     }
   }
 

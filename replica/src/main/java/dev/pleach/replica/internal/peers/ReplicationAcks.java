@@ -11,6 +11,7 @@ import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
@@ -289,8 +290,7 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
     isQueryImminent = false;
     if (!waits.isEmpty()) {
       scheduleQuery(retryDelay);
-      Duration doubled = retryDelay.multipliedBy(2);
-      retryDelay = doubled.compareTo(MAX_RETRY_DELAY) > 0 ? MAX_RETRY_DELAY : doubled;
+      retryDelay = RetryDelays.next(retryDelay, MAX_RETRY_DELAY);
       links
           .apply(byScope.keySet())
           .forEach(link -> unacknowledged(link).forEach(link::requestDocumentState));

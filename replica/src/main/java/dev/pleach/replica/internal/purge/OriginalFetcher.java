@@ -6,6 +6,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.internal.peers.LinkUpdater;
+import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.ArrivalOrderReader;
@@ -14,7 +15,6 @@ import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex.Target;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +123,7 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
       schedule(target, fetch, PAGE_DELAY);
     } else if (fetch.hasRequested) {
       schedule(target, fetch, fetch.delay);
-      fetch.delay = Collections.min(List.of(fetch.delay.multipliedBy(2), DELAY_MAX));
+      fetch.delay = RetryDelays.next(fetch.delay, DELAY_MAX);
       fetch.nextOrdinal = 0;
       fetch.hasRequested = false;
     } else {

@@ -24,6 +24,7 @@ import dev.pleach.replica.internal.erasure.ErasureApplier;
 import dev.pleach.replica.internal.ingest.BlockReceiver;
 import dev.pleach.replica.internal.purge.PurgeApplier;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.scheduling.Workers;
 import dev.pleach.replica.internal.scope.ScopeCompleteness;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -423,11 +424,9 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       fullSyncTimer.ifPresent(Scheduler.Cancellation::cancel);
       fullSyncTimer = Optional.empty();
     }
-    pollInterval = isFull && !hadActivity ? pollInterval.multipliedBy(2) : MIN_POLL_INTERVAL;
     Duration longest = status.trouble().isPresent() ? FAILURE_POLL_INTERVAL : MAX_POLL_INTERVAL;
-    if (pollInterval.compareTo(longest) > 0) {
-      pollInterval = longest;
-    }
+    pollInterval =
+        isFull && !hadActivity ? RetryDelays.next(pollInterval, longest) : MIN_POLL_INTERVAL;
     scheduleFullSync(pollInterval); // also with change notifications, which may miss changes
   }
 

@@ -15,6 +15,7 @@ import dev.pleach.replica.internal.hosting.AttachmentReleaser;
 import dev.pleach.replica.internal.hosting.HostingRequests;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.CommitEvent;
@@ -253,8 +254,7 @@ public final class AttachmentUploader implements ReplicaEvents.Listener {
     } else if (outcome != UploadOutcome.STORED
         || target.round.filter(UploadRound::isReleasePending).isPresent()) {
       target.retry = Optional.of(scheduler.runAfter(target.retryDelay, () -> start(target)));
-      target.retryDelay =
-          Collections.min(List.of(target.retryDelay.multipliedBy(2), RETRY_DELAY_MAX));
+      target.retryDelay = RetryDelays.next(target.retryDelay, RETRY_DELAY_MAX);
     }
     stored.events().notifyListeners(ReplicaEvents.Listener::syncStateChanged);
   }

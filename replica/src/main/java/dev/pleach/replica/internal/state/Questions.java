@@ -7,12 +7,12 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.attachment.LocalAttachment;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
+import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -166,7 +166,7 @@ final class Questions implements ReplicaEvents.Listener {
   }
 
   static Duration nextDelay(Duration delay) {
-    return Collections.min(List.of(delay.multipliedBy(2), RETRY_DELAY_MAX));
+    return RetryDelays.next(delay, RETRY_DELAY_MAX);
   }
 
   private void onAnswer(PeerId peer, ScopeReport report) {
