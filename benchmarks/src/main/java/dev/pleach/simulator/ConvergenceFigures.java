@@ -1,5 +1,7 @@
 package dev.pleach.simulator;
 
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.LongStream;
 
 /**
@@ -14,13 +17,22 @@ import java.util.stream.LongStream;
  * changed, over slow networks that lose frames. The time is virtual, so the results are the same on
  * every machine. The program reports the median and the maximum over several seeds, as a Markdown
  * table and as a plot.
- *
- * <p>Run it with {@code java -cp benchmarks/target/benchmarks.jar
- * dev.pleach.simulator.ConvergenceFigures [PLOT.svg]}. The system properties are {@code
- * pleach.convergence.runs} and {@code pleach.convergence.documents} (two numbers, separated by a
- * comma).
  */
 public final class ConvergenceFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named(
+              "ConvergenceFigures",
+              "Measures the time until two peers agree, under latency and loss.")
+          .positional("PLOT", "", "an SVG file for a chart")
+          .option("--runs N", "pleach.convergence.runs", "20", "the number of seeds")
+          .option(
+              "--documents A,B",
+              "pleach.convergence.documents",
+              "1000,100000",
+              "the sizes of the collections")
+          .build(ConvergenceFigures::execute);
+
   private static final List<Long> ROUND_TRIPS_MILLIS = List.of(1L, 100L, 300L);
   private static final List<Double> LOSSES = List.of(0.0, 0.01, 0.05);
   private static final int DOCUMENTS_PER_CHANGE = 100;
@@ -86,24 +98,31 @@ public final class ConvergenceFigures {
     return result.simulatedMillis();
   }
 
-  /** Prints each row as soon as it is measured. Also writes a plot if the argument names a file. */
-  public static void main(String[] args) throws IOException {
+  /** Runs the program; {@code --help} lists the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) throws IOException {
     System.setProperty("org.slf4j.simpleLogger.log.dev.pleach.replica", "error");
-    ConvergenceFigures figures =
-        new ConvergenceFigures(Integer.getInteger("pleach.convergence.runs", 20));
-    String sizes = System.getProperty("pleach.convergence.documents", "1000,100000");
+    ConvergenceFigures figures = new ConvergenceFigures(arguments.count("--runs"));
+    List<Integer> sizes =
+        arguments.commaSeparated("--documents").stream()
+            .map(size -> arguments.parseCount("--documents", size, 1))
+            .toList();
+    Optional<Path> plot = arguments.outputFile("PLOT");
     System.out.println("| documents | round trip | no loss | 1 % | 5 % |");
     System.out.println("|---|---|---|---|---|");
     List<Row> rows = new ArrayList<>();
-    for (String size : sizes.split(",")) {
+    for (int size : sizes) {
       for (long roundTrip : ROUND_TRIPS_MILLIS) {
-        Row row = figures.row(Integer.parseInt(size.strip()), roundTrip);
+        Row row = figures.row(size, roundTrip);
         rows.add(row);
         System.out.println(row.toMarkdown());
       }
     }
-    if (args.length > 0) {
-      Files.writeString(Path.of(args[0]), new ConvergencePlot(rows, LOSSES, figures.runs).toSvg());
+    if (plot.isPresent()) {
+      Files.writeString(plot.get(), new ConvergencePlot(rows, LOSSES, figures.runs).toSvg());
     }
   }
 }

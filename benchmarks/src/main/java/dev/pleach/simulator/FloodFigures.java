@@ -1,5 +1,7 @@
 package dev.pleach.simulator;
 
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.simulator.internal.measurement.CountingWorkMeter;
 import dev.pleach.simulator.internal.measurement.FloodCase;
 import java.lang.management.ManagementFactory;
@@ -15,12 +17,29 @@ import java.util.Optional;
  * ({@link FloodCase}). One result is based on counted work, and is the same in every run. The other
  * result is based on the processor time of the receiving engine, which is independent of the
  * machine's load except for noise.
- *
- * <p>Run it with {@code java -cp benchmarks/target/benchmarks.jar dev.pleach.simulator.FloodFigures
- * [SCRIPT...]}. The system properties are {@code pleach.flood.documents}, {@code .blocks}, {@code
- * .rounds} and {@code .peers}.
  */
 public final class FloodFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named(
+              "FloodFigures", "Measures the throughput that remains during a simulated flood.")
+          .repeated(
+              "SCRIPT",
+              String.join(" ", Arrays.stream(HostileScript.values()).map(Enum::name).toList()),
+              "the hostile scripts")
+          .option("--documents N", "pleach.flood.documents", "20", "the number of documents")
+          .option("--blocks N", "pleach.flood.blocks", "2000", "the number of blocks per document")
+          .option("--peers N", "pleach.flood.peers", "1", "the number of hostile peers")
+          .option("--rounds N", "pleach.flood.rounds", "5", "the number of measured rounds")
+          .details(
+              """
+        Only the receiving engine is timed. Counted work is deterministic: each task costs 0.1 ms,
+        like a signature, and each store access costs a fixed time. Processor time compares the
+        medians of alternating runs with and without the script. Each run asserts that blocks
+        with missing parents take at most 16 MiB per peer, and 64 MiB in total.
+        """)
+          .build(FloodFigures::execute);
+
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
   /** The maximum bytes that may wait for missing parents: per peer here, and in total below. */
@@ -92,19 +111,21 @@ public final class FloodFigures {
     return rounds.stream().mapToLong(FloodCase.Result::nanos).sorted().toArray()[rounds.size() / 2];
   }
 
-  /** Prints a line for each named script, or for all scripts if none is named. */
-  public static void main(String[] args) {
+  /** Runs the program; {@code --help} lists the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) {
     System.setProperty("org.slf4j.simpleLogger.log.dev.pleach.replica", "error");
     List<HostileScript> scripts =
-        args.length == 0
-            ? List.of(HostileScript.values())
-            : Arrays.stream(args).map(HostileScript::valueOf).toList();
+        arguments.choose("SCRIPT", arguments.texts("SCRIPT"), HostileScript.values(), Enum::name);
+    int rounds = arguments.count("--rounds");
     FloodFigures figures =
         new FloodFigures(
-            Integer.getInteger("pleach.flood.documents", 20),
-            Integer.getInteger("pleach.flood.blocks", 2_000),
-            Integer.getInteger("pleach.flood.peers", 1));
-    int rounds = Integer.getInteger("pleach.flood.rounds", 5);
+            arguments.count("--documents"),
+            arguments.count("--blocks"),
+            arguments.count("--peers", 0));
     figures.print(rounds, Optional.empty());
     scripts.forEach(script -> figures.print(rounds, Optional.of(script)));
   }

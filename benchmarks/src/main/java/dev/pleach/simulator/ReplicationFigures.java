@@ -1,8 +1,8 @@
 package dev.pleach.simulator;
 
 import dev.pleach.benchmark.scenario.OfflineFigures;
-import dev.pleach.benchmark.support.BadInputException;
-import java.io.IOException;
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,20 +18,40 @@ import java.util.stream.LongStream;
  * BlockByBlockSync}. The command then measures peers that are mostly offline.
  */
 public final class ReplicationFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named(
+              "replication",
+              "Compares sync with a block-by-block protocol, under latency and loss.")
+          .positional("SEEDS", "3", "the number of seeds")
+          .repeated("DOCUMENTS", "1000 100000 1000000", "the sizes of the collections")
+          .option(
+              "--hours N",
+              "48",
+              "the simulated time of the second table, which OfflineFigures also prints")
+          .details(
+              """
+        Two peers sync a collection in which 1 % of the documents have changed, with round trips
+        of 1, 100 and 300 ms, and with 0, 1 and 5 % of the frames lost. Bandwidth is unlimited.
+
+          ms, round trips  the median virtual time until both peers have all blocks
+          bytes            the median of all bytes in both directions
+          heap             the largest sampled heap after a full garbage collection: both peers,
+                           their stores in memory, and the simulator
+          baseline         a protocol that lists every head and requests each block, on the same
+                           network, with frames of the right sizes but no content
+        """)
+          .build(ReplicationFigures::execute);
+
   private static final int DOCUMENTS_PER_CHANGE = 100;
   private static final long SAMPLE_MILLIS_MIN = 50;
 
   private ReplicationFigures() {}
 
-  /**
-   * Prints both tables. The optional arguments are the number of seeds and the collection sizes.
-   */
-  public static void run(List<String> arguments) throws IOException {
-    int seeds = arguments.isEmpty() ? 3 : parse(arguments.get(0), 1);
-    List<Integer> sizes =
-        arguments.size() < 2
-            ? List.of(1_000, 100_000, 1_000_000)
-            : arguments.stream().skip(1).map(size -> parse(size, DOCUMENTS_PER_CHANGE)).toList();
+  private static void execute(Arguments arguments) {
+    int seeds = arguments.count("SEEDS");
+    List<Integer> sizes = arguments.counts("DOCUMENTS", DOCUMENTS_PER_CHANGE);
+    int hours = arguments.count("--hours");
     System.setProperty("org.slf4j.simpleLogger.log.dev.pleach.replica", "error");
     System.out.println(
         "| documents | round trip | loss | ms | round trips | bytes | heap, MB"
@@ -47,19 +67,7 @@ public final class ReplicationFigures {
       }
     }
     System.out.println();
-    OfflineFigures.main(new String[0]);
-  }
-
-  private static int parse(String text, int min) {
-    if (!text.matches("\\d{1,9}") || Integer.parseInt(text) < min) {
-      throw new BadInputException(
-          "'"
-              + text
-              + "' must be a number of at least "
-              + min
-              + "; usage: replication [SEEDS [DOCUMENTS...]]");
-    }
-    return Integer.parseInt(text);
+    OfflineFigures.printTable(hours);
   }
 
   /** Returns one row of the table, with the medians over the seeds. */

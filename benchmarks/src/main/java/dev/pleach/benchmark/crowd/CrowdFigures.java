@@ -1,6 +1,8 @@
 package dev.pleach.benchmark.crowd;
 
-import dev.pleach.benchmark.support.BadInputException;
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.CheckFailedException;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.ScratchDirectory;
 import dev.pleach.benchmark.support.TextTable;
 import java.io.IOException;
@@ -17,13 +19,12 @@ import java.util.stream.Stream;
 /**
  * Measures the resource usage and response times of one node with many connected devices. The node
  * is a separate process with RocksDB. The devices are complete engines with in-memory stores in
- * this process, and connect over libp2p on loopback. {@code --help} lists the options:
- *
- * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.crowd.CrowdFigures --help
- * </pre>
+ * this process, and connect over libp2p on loopback.
  */
 public final class CrowdFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND = CrowdOptions.declare().build(CrowdFigures::execute);
+
   /** The number of devices that connect concurrently during ramp-up. */
   private static final int CONCURRENT_CONNECTS = 32;
 
@@ -56,23 +57,19 @@ public final class CrowdFigures {
     this.node = new MeasuredNode(folder, 0, options.node());
   }
 
-  /**
-   * Runs the measurement. Exits with status 1 if a task failed or an acknowledged write was lost.
-   */
-  public static void main(String[] arguments) throws IOException, InterruptedException {
-    if (List.of(arguments).contains("--help")) {
-      System.out.print(CrowdOptions.HELP);
-      return;
-    }
+  /** Runs the program; {@code --help} lists the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) throws IOException, InterruptedException {
+
     // The devices of a database verify the same signatures, so they share a cache. The node still
     // verifies every signature itself.
     System.getProperties().putIfAbsent("pleach.signatures.remembered", "50000");
     System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "error");
-    try {
-      System.exit(run(CrowdOptions.of(List.of(arguments)), System.out) ? 0 : 1);
-    } catch (BadInputException e) {
-      System.err.println(e.getMessage());
-      System.exit(1);
+    if (!run(CrowdOptions.of(arguments), System.out)) {
+      throw new CheckFailedException("a task failed or a write was lost; see the output above");
     }
   }
 

@@ -1,18 +1,15 @@
 package dev.pleach.benchmark.crowd;
 
+import dev.pleach.benchmark.support.Arguments;
 import dev.pleach.benchmark.support.BadInputException;
+import dev.pleach.benchmark.support.Command;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
- * The command-line options of a run. {@link #HELP} describes each option.
+ * The command-line options of a run. {@link #declare} describes each option.
  *
  * @param node additional options for {@code pleach start}
  */
@@ -29,66 +26,61 @@ record CrowdOptions(
     boolean restarts,
     List<String> node) {
 
-  static final String HELP =
-      """
-      Starts a node, connects devices to it over loopback, and measures the node while the
-      devices write, disconnect and connect.
+  static Command.Builder declare() {
+    return Command.named(
+            "CrowdFigures", "Measures a node with many devices that write, disconnect and connect.")
+        .option("--devices N", "100", "the number of devices that are connected at a time")
+        .option("--databases N", "", "the number of databases on the node (default: as --in-use)")
+        .option(
+            "--in-use N",
+            "",
+            "the number of databases that the devices use (default: one per 20 devices)")
+        .option(
+            "--minutes X", "1", "the duration of the measurement after all devices have connected")
+        .option("--interval X", "60", "the seconds between two output lines")
+        .option(
+            "--churn X",
+            "1",
+            "the devices that disconnect per second; as many new or returning devices " + "connect")
+        .option("--writes X", "5", "the documents that all devices together insert per second")
+        .option(
+            "--calls X",
+            "2",
+            "the rounds of HTTP calls per second: an insert and a find, and in every tenth "
+                + "round a find in a database that is not in use")
+        .option(
+            "--folder PATH",
+            "",
+            "a folder that retains the node's logs, and its data for later runs")
+        .flag("--restart", "finally kills the node, and measures the time until all devices resync")
+        .forwarded("OPTION", "options of pleach start")
+        .details(
+            """
+        PLEACH_OPTS sets JVM options for the node, such as -Xmx2g. The output has these columns:
 
-      java -Xmx4g -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.crowd.CrowdFigures \\
-        [options] [-- options of pleach start]
+          resident MB, threads, files  the resources of the node's process, on Linux
+          heap MB            the node's live heap after a full collection, with the load paused;
+                             heap.txt in the folder has the last class histogram
+          node, devices      the CPU time of each process, in percent of one core
+          dials              the node's attempts to dial a device, which always fail
+          HTTP find, unused  the query latency in a database that no device uses
+          connect            the time from opening a device until the device is in sync
+          write              the time until an insert reaches another device
 
-        --devices N      number of devices that are connected at a time (100)
-        --databases N    number of databases on the node (same as --in-use)
-        --in-use N       number of databases that the devices use (one per 20 devices)
-        --minutes X      duration of the measurement after all devices have connected (1)
-        --interval X     seconds between two output lines (60)
-        --churn X        devices that disconnect per second; as many new or returning devices
-                         connect (1)
-        --writes X       documents that all devices together insert per second (5)
-        --calls X        rounds of HTTP calls per second: an insert and a find, and in every
-                         tenth round a find in a database that is not in use (2)
-        --folder PATH    folder that retains the node's logs, and its data for later runs
-        --restart        finally kill the node, and measure the time until all devices resync
+        Memory counts as stable if the live heap grows by at most a tenth in the second half of
+        the run. The exit status is 1 if a call fails, or if the node lacks an acknowledged write
+        at the end. With --restart, this check follows kill -9.
+        """);
+  }
 
-      PLEACH_OPTS sets JVM options for the node, such as -Xmx2g.
-      """;
-
-  private static final Set<String> OPTIONS_WITH_VALUE =
-      Set.of(
-          "--devices",
-          "--databases",
-          "--in-use",
-          "--minutes",
-          "--interval",
-          "--churn",
-          "--writes",
-          "--calls",
-          "--folder");
-
-  static CrowdOptions of(List<String> arguments) {
-    Map<String, String> given = new HashMap<>();
-    List<String> node = new ArrayList<>();
-    for (Iterator<String> remaining = arguments.iterator(); remaining.hasNext(); ) {
-      String name = remaining.next();
-      if (name.equals("--")) {
-        remaining.forEachRemaining(node::add);
-      } else if (name.equals("--restart")) {
-        given.put(name, "");
-      } else if (!OPTIONS_WITH_VALUE.contains(name)) {
-        throw new BadInputException("unknown option " + name + "; see --help");
-      } else if (remaining.hasNext()) {
-        given.put(name, remaining.next());
-      } else {
-        throw new BadInputException(name + " needs a value; see --help");
-      }
-    }
-    int devices = count(given, "--devices", 100);
+  static CrowdOptions of(Arguments given) {
+    int devices = given.count("--devices");
+    int available = given.has("--databases") ? given.count("--databases") : devices;
     int inUse =
-        count(
-            given,
-            "--in-use",
-            Math.min(count(given, "--databases", devices), Math.max(1, devices / 20)));
-    int databases = count(given, "--databases", inUse);
+        given.has("--in-use")
+            ? given.count("--in-use")
+            : Math.min(available, Math.max(1, devices / 20));
+    int databases = given.has("--databases") ? available : inUse;
     if (inUse > databases || inUse > devices) {
       throw new BadInputException(
           "--in-use " + inUse + " must be at most --databases and --devices");
@@ -97,30 +89,13 @@ record CrowdOptions(
         devices,
         databases,
         inUse,
-        Duration.ofMillis((long) (60_000 * number(given, "--minutes", 1))),
-        Duration.ofMillis(Math.max(1_000, (long) (1_000 * number(given, "--interval", 60)))),
-        number(given, "--churn", 1),
-        number(given, "--writes", 5),
-        number(given, "--calls", 2),
-        Optional.ofNullable(given.get("--folder")).map(Path::of),
-        given.containsKey("--restart"),
-        node);
-  }
-
-  private static int count(Map<String, String> given, String name, int defaultValue) {
-    String value = given.getOrDefault(name, "" + defaultValue);
-    if (!value.matches("[1-9][0-9]{0,6}")) {
-      throw new BadInputException(name + " must be a positive integer, got \"" + value + "\"");
-    }
-    return Integer.parseInt(value);
-  }
-
-  private static double number(Map<String, String> given, String name, int defaultValue) {
-    String value = given.getOrDefault(name, "" + defaultValue);
-    if (!value.matches("[0-9]{1,6}(\\.[0-9]+)?")) {
-      throw new BadInputException(
-          name + " must be a number such as 0, 0.5 or 20, got \"" + value + "\"");
-    }
-    return Double.parseDouble(value);
+        Duration.ofMillis((long) (60_000 * given.decimal("--minutes"))),
+        Duration.ofMillis(Math.max(1_000, (long) (1_000 * given.decimal("--interval")))),
+        given.decimal("--churn"),
+        given.decimal("--writes"),
+        given.decimal("--calls"),
+        given.optional("--folder").map(Path::of),
+        given.has("--restart"),
+        given.texts("OPTION"));
   }
 }

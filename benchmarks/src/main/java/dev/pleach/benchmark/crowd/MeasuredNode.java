@@ -1,6 +1,7 @@
 package dev.pleach.benchmark.crowd;
 
 import dev.pleach.benchmark.support.BadInputException;
+import dev.pleach.benchmark.support.NodeLauncher;
 import dev.pleach.port.PeerAddress;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +23,7 @@ import java.util.regex.Pattern;
  * or, if the class path contains the node, a JVM with the same options. Thread-safe.
  */
 final class MeasuredNode implements AutoCloseable {
-  private static final String MAIN = "dev.pleach.node.Main";
+
   private static final int CALL_MILLIS_MAX = 120_000;
   private static final double MEGABYTE = 1e6;
 
@@ -44,9 +45,8 @@ final class MeasuredNode implements AutoCloseable {
     List<String> jvm =
         new ArrayList<>(List.of("-Xlog:gc:file=" + folder.resolve("gc.log") + "::filecount=0"));
     jvm.add("-XX:MarkSweepDeadRatio=0"); // Otherwise some garbage would count as live.
-    jvm.addAll(List.of(System.getenv().getOrDefault("PLEACH_OPTS", "").strip().split("\\s+")));
-    jvm.remove("");
-    List<String> command = new ArrayList<>(launcher(jvm));
+    jvm.addAll(NodeLauncher.jvmOptions());
+    List<String> command = new ArrayList<>(NodeLauncher.command(jvm));
     command.addAll(List.of("start", "--data", data(folder).toString(), "--http", "127.0.0.1:0"));
     command.addAll(List.of("--listen", "/ip4/127.0.0.1/tcp/" + port));
     command.addAll(options);
@@ -73,26 +73,6 @@ final class MeasuredNode implements AutoCloseable {
 
   Path log() {
     return folder.resolve("node.log");
-  }
-
-  private static List<String> launcher(List<String> jvm) {
-    if (ClassLoader.getSystemResource(MAIN.replace('.', '/') + ".class") == null) {
-      return List.of("./pleach");
-    }
-    List<String> command = new ArrayList<>(List.of(tool("java"), "-XX:TieredStopAtLevel=1"));
-    if (jvm.stream().noneMatch(option -> option.matches("-XX:.Use\\w*GC"))) {
-      command.add("-XX:+UseSerialGC");
-    }
-    if (jvm.stream().noneMatch(option -> option.matches("-Xm[nsx].*"))) {
-      command.add("-Xms32m");
-    }
-    command.addAll(jvm);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN));
-    return command;
-  }
-
-  private static String tool(String name) {
-    return Path.of(System.getProperty("java.home"), "bin", name).toString();
   }
 
   private static String find(String text, String pattern) {
@@ -181,7 +161,7 @@ final class MeasuredNode implements AutoCloseable {
    */
   double liveHeap() throws IOException {
     Path classes = folder.resolve("heap.txt");
-    new ProcessBuilder(tool("jcmd"), "" + process.pid(), "GC.class_histogram")
+    new ProcessBuilder(NodeLauncher.jdkTool("jcmd"), "" + process.pid(), "GC.class_histogram")
         .redirectErrorStream(true)
         .redirectOutput(classes.toFile())
         .start()

@@ -1,5 +1,7 @@
 package dev.pleach.benchmark.peers;
 
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.file.Path;
@@ -12,17 +14,25 @@ import java.util.function.Supplier;
  * or were exported one by one.
  */
 public final class DocumentHeapFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("DocumentHeapFigures", "Measures the heap of a loaded LocalDocument.")
+          .positional(
+              "TRACE", "", "a recording of one writer (default: the history of the row typed)")
+          .build(DocumentHeapFigures::execute);
+
   private DocumentHeapFigures() {}
 
-  /**
-   * Measures the history of the row {@code typed}, or the recording of one writer that the argument
-   * names.
-   */
-  public static void main(String[] arguments) throws IOException {
+  /** Runs the program; {@code --help} lists the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) throws IOException {
     History history =
-        arguments.length == 0
-            ? Workload.TYPED.history(List.of())
-            : History.read(Path.of(arguments[0]));
+        arguments.has("TRACE")
+            ? History.read(Path.of(arguments.text("TRACE")))
+            : Workload.TYPED.history(List.of());
     for (boolean isStreamed : new boolean[] {false, true}) {
       measure(isStreamed ? "streamed" : "joined", type(history, isStreamed));
     }

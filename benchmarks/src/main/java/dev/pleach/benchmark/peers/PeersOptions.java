@@ -1,19 +1,15 @@
 package dev.pleach.benchmark.peers;
 
-import dev.pleach.benchmark.support.BadInputException;
-import dev.pleach.benchmark.support.OutputFiles;
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -30,125 +26,103 @@ record PeersOptions(
     Optional<Path> plot,
     boolean installs,
     boolean namesHashing) {
-  static final String HELP =
-      """
-      Compares Pleach and other libraries through their public APIs, in one run.
-
-      java -jar benchmarks/target/benchmarks.jar peers [options]
-
-        --install          first install the libraries below benchmarks/target with npm and cargo;
-                           they need Node 20, and orbitdb needs Node 22
-        --rows A,B         measure only these rows (default: all except repeated):
-                           %s
-        --peers A,B        measure only these libraries:
-                           %s
-        --trace FILE       use a recorded history from josephg/editing-traces instead of a generated
-                           one: a sequential history for typed, saved, opened, resumed, forked,
-                           told and apart, which turns two parts of the history into branches; a
-                           concurrent history for live, whole and repeated. May be given twice.
-                           FILE may also name a generated history; only the last is concurrent:
-                           %s
-        --warmup SECONDS   continue each library's warm-up for this long. The default warm-up of at
-                           most 20 runs ends before the JVM has compiled a short workload
-        --rounds N         maximum number of timed runs per library and row (5)
-        --limit SECONDS    stop a library whose process needs more processor time for one run and
-                           its verification (30). The rows typed, filled and followed get five times
-                           as much, and creating a row's input gets two to ten times as much
-        --budget SECONDS   elapsed time per library and row after which no further round starts
-                           (30); the warm-up has the same budget. Ignored by filled and followed
-        --out FILE         write the results as JSON, which the "compare" command can also read
-        --plot FILE        draw the results as SVG
-      """
-          .formatted(
-              ids(Workload.values(), Workload::id),
-              ids(PeerLibrary.values(), PeerLibrary::id),
-              HistoryShape.ids());
-
-  private static final Set<String> OPTIONS_WITH_VALUE =
-      Set.of(
-          "--rows",
-          "--peers",
-          "--trace",
-          "--warmup",
-          "--rounds",
-          "--limit",
-          "--budget",
-          "--out",
-          "--plot");
 
   /** All rows except {@code repeated}, whose input takes minutes to create. */
   private static final Workload[] DEFAULT_ROWS =
       EnumSet.complementOf(EnumSet.of(Workload.REPEATED)).toArray(Workload[]::new);
 
-  static PeersOptions of(List<String> arguments) {
-    Map<String, List<String>> given = new HashMap<>();
-    for (Iterator<String> remaining = arguments.iterator(); remaining.hasNext(); ) {
-      String name = remaining.next();
-      List<String> values = given.computeIfAbsent(name, any -> new ArrayList<>());
-      if (OPTIONS_WITH_VALUE.contains(name)) {
-        values.add(value(name, remaining));
-      } else if (!name.equals("--install")) {
-        throw new BadInputException("peers has no option " + name + "; see peers --help");
-      }
-    }
-    List<String> rows = names("--rows", given, ids(DEFAULT_ROWS, Workload::id));
-    List<String> peers = names("--peers", given, ids(PeerLibrary.values(), PeerLibrary::id));
+  static Command.Builder declare() {
+    return Command.named("peers", "Compares Pleach with other libraries through their public APIs.")
+        .flag(
+            "--install",
+            "first installs the libraries below benchmarks/target with npm and cargo; they "
+                + "need Node 20, and orbitdb needs Node 22. automerge-java needs no installation."
+                + " Missing libraries are reported and skipped")
+        .option(
+            "--rows A,B",
+            ids(DEFAULT_ROWS, Workload::id),
+            "the rows; repeated runs only if named, because creating its 650,000 edits "
+                + "takes minutes")
+        .option("--peers A,B", ids(PeerLibrary.values(), PeerLibrary::id), "the libraries")
+        .option(
+            "--trace FILE",
+            "",
+            "uses a recording from josephg/editing-traces instead of a generated history: a"
+                + " sequential history for typed, saved, opened, resumed, forked, told and apart;"
+                + " a concurrent history for live, whole and repeated. May be given twice. FILE "
+                + "may also name a generated history, of which only the last is concurrent: "
+                + HistoryShape.ids())
+        .option(
+            "--warmup SECONDS",
+            "",
+            "extends each library's warm-up, which otherwise ends after 20 runs, 3 s of "
+                + "timed work or the budget. The JVM may then still be compiling, so use 20 to "
+                + "measure a long-running process")
+        .option("--rounds N", "5", "the maximum number of timed runs per library and row")
+        .option(
+            "--limit SECONDS",
+            "30",
+            "stops a library whose process needs more processor time for one run and its "
+                + "verification. The rows typed, filled and followed get five times as much, and "
+                + "creating a row's input gets two to ten times as much. The table then shows \"> "
+                + "30 s\" or \"no input\"")
+        .option(
+            "--budget SECONDS",
+            "30",
+            "the elapsed time per library and row after which no further round starts; the "
+                + "warm-up has the same budget. If the first run of typed takes longer, that run "
+                + "is the only round. Ignored by filled and followed")
+        .option(
+            "--out FILE", "", "writes the results as JSON, which the command compare can also read")
+        .option("--plot FILE", "", "draws the results as SVG")
+        .details(
+            """
+        With a sequential --trace, apart replays two consecutive parts of at most 25,000
+        transactions as concurrent branches in two sections of one text. The concurrency is
+        therefore artificial, and the branches never edit the same position.
+
+        The rows time this work:
+
+          typed, fields, list  commit each edit to an empty document, and save
+          marks                commit each edit to 50,000 characters with 1,000 bold words,
+                               and save
+          told                 commit and encode each edit, starting with an empty document
+          saved                save the whole loaded text, changed since the last save
+          opened, resumed      load saved bytes, and read the text; resumed inserts a
+                               character before reading
+          forked               fork the loaded text, and read the text
+          live, crowd          apply one encoded update per edit, and read the text once
+          whole, repeated      apply all edits as one encoded update, and read the text
+          apart                apply a branch as bytes to the other branch, and read the text
+          filled, followed     sync two nodes: all documents at once, or single updates
+        """);
+  }
+
+  static PeersOptions of(Arguments given) {
+    List<String> rows = given.commaSeparated("--rows");
+    List<String> peers = new ArrayList<>(given.commaSeparated("--peers"));
     // Commands for earlier versions may name two columns that timed internal steps.
     Collections.replaceAll(peers, "pleach-from-bytes", PeerLibrary.PLEACH.id());
     boolean namesHashing = peers.removeIf("hashing"::equals);
     return new PeersOptions(
-        chosen("--rows", rows, Workload.values(), Workload::id),
-        chosen("--peers", peers, PeerLibrary.values(), PeerLibrary::id),
-        given.getOrDefault("--trace", List.of()).stream().map(Path::of).toList(),
-        given.containsKey("--warmup")
-            ? Duration.ofSeconds(number("--warmup", given, 1))
-            : Duration.ZERO,
-        number("--rounds", given, 5),
-        Duration.ofSeconds(number("--limit", given, 30)),
-        Duration.ofSeconds(number("--budget", given, 30)),
-        last("--out", given).map(file -> OutputFiles.requireWritableFile("--out", file)),
-        last("--plot", given).map(file -> OutputFiles.requireWritableFile("--plot", file)),
-        given.containsKey("--install"),
+        inDeclaredOrder(given.choose("--rows", rows, Workload.values(), Workload::id)),
+        inDeclaredOrder(given.choose("--peers", peers, PeerLibrary.values(), PeerLibrary::id)),
+        given.texts("--trace").stream().map(Path::of).toList(),
+        Duration.ofSeconds(given.has("--warmup") ? given.count("--warmup") : 0),
+        given.count("--rounds"),
+        Duration.ofSeconds(given.count("--limit")),
+        Duration.ofSeconds(given.count("--budget")),
+        given.outputFile("--out"),
+        given.outputFile("--plot"),
+        given.has("--install"),
         namesHashing);
   }
 
-  private static Optional<String> last(String name, Map<String, List<String>> given) {
-    return given.getOrDefault(name, List.of()).stream().reduce((earlier, later) -> later);
-  }
-
-  private static String value(String name, Iterator<String> remaining) {
-    if (!remaining.hasNext()) {
-      throw new BadInputException(name + " needs a value; see peers --help");
-    }
-    return remaining.next();
-  }
-
-  private static int number(String name, Map<String, List<String>> given, int defaultValue) {
-    String value = last(name, given).orElse("" + defaultValue);
-    if (!value.matches("[1-9][0-9]{0,5}")) {
-      throw new BadInputException(name + " must be a positive integer, got \"" + value + "\"");
-    }
-    return Integer.parseInt(value);
-  }
-
-  private static List<String> names(
-      String name, Map<String, List<String>> given, String defaultValue) {
-    return new ArrayList<>(
-        List.of(last(name, given).orElse(defaultValue).strip().split("\\s*,\\s*")));
-  }
-
-  private static <T> List<T> chosen(
-      String name, List<String> wanted, T[] all, Function<T, String> id) {
-    for (String one : wanted) {
-      if (Arrays.stream(all).map(id).noneMatch(one::equals)) {
-        throw new BadInputException(
-            name + " does not accept \"" + one + "\"; the choices are " + ids(all, id));
-      }
-    }
-    return Arrays.stream(all).filter(one -> wanted.contains(id.apply(one))).toList();
+  private static <T extends Enum<T>> List<T> inDeclaredOrder(List<T> chosen) {
+    return chosen.stream().distinct().sorted().toList();
   }
 
   private static <T> String ids(T[] all, Function<T, String> id) {
-    return Arrays.stream(all).map(id).collect(Collectors.joining(","));
+    return Arrays.stream(all).map(id).collect(Collectors.joining(", "));
   }
 }

@@ -1,6 +1,8 @@
 package dev.pleach.benchmark.peers;
 
+import dev.pleach.benchmark.support.Arguments;
 import dev.pleach.benchmark.support.BadInputException;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.ScratchDirectory;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -19,6 +21,10 @@ import java.util.Optional;
  * prints a comparison.
  */
 public final class PeersRun {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      PeersOptions.declare().build(arguments -> run(arguments, System.out, System.err));
+
   private final PeersOptions options;
   private final PrintStream out;
   private final PrintStream progress;
@@ -34,12 +40,8 @@ public final class PeersRun {
    *
    * @throws BadInputException if an argument is invalid; the message names the argument
    */
-  public static void run(List<String> arguments, PrintStream out, PrintStream progress)
-      throws IOException {
-    if (arguments.contains("--help") || arguments.contains("-h")) {
-      out.print(PeersOptions.HELP);
-      return;
-    }
+  static void run(Arguments arguments, PrintStream out, PrintStream progress) throws IOException {
+
     new PeersRun(PeersOptions.of(arguments), out, progress).run();
   }
 

@@ -1,8 +1,8 @@
 package dev.pleach.benchmark.results;
 
 import dev.pleach.benchmark.jmh.JmhOptions;
-import dev.pleach.benchmark.support.BadInputException;
-import dev.pleach.benchmark.support.OutputFiles;
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.Samples;
 import dev.pleach.benchmark.support.TextTable;
 import java.io.ByteArrayOutputStream;
@@ -31,6 +31,14 @@ import org.openjdk.jmh.runner.options.VerboseMode;
  * JVM to the next.
  */
 public final class QuickRun {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("quick", "Runs the JMH benchmarks of merges and commits in two minutes.")
+          .option("--out FILE", "", "the result file (default: quick-TIMESTAMP.json)")
+          .option("--forks N", "3", "the number of JVMs per benchmark; 0 uses this JVM")
+          .option("--millis N", "500", "the duration of an iteration")
+          .build(arguments -> run(arguments, System.out, System.err));
+
   private static final List<String> SELECTION =
       List.of(
           "MergeBenchmark.replay",
@@ -38,10 +46,8 @@ public final class QuickRun {
           "MergeBenchmark.singly",
           "CommitBenchmark.inFlight64");
 
-  private static final int FORKS = 3;
   private static final int WARMUPS = 4;
   private static final int ITERATIONS = 4;
-  private static final TimeValue TIME = TimeValue.milliseconds(500);
 
   private QuickRun() {}
 
@@ -49,13 +55,15 @@ public final class QuickRun {
    * Runs the selection, prints a table, and writes the results in the JMH format that {@link
    * ResultComparison} reads.
    */
-  public static void run(List<String> arguments, PrintStream out, PrintStream progress)
+  private static void run(Arguments arguments, PrintStream out, PrintStream progress)
       throws RunnerException, IOException {
     Path file = outputFile(arguments);
+    int forks = arguments.count("--forks", 0);
+    TimeValue time = TimeValue.milliseconds(arguments.count("--millis"));
     List<RunResult> results = new ArrayList<>();
     for (String benchmark : SELECTION) {
       progress.println("measuring " + benchmark.replace("Benchmark", "") + " ...");
-      results.addAll(new Runner(options(benchmark)).run());
+      results.addAll(new Runner(options(benchmark, forks, time)).run());
     }
     String json = json(results);
     out.print(table(ResultFile.parse(json)));
@@ -63,15 +71,15 @@ public final class QuickRun {
     out.println("written to " + file + "; compare with another run: compare OLD.json NEW.json");
   }
 
-  private static Options options(String benchmark) {
+  private static Options options(String benchmark, int forks, TimeValue time) {
     return JmhOptions.withCommonOptions(
             new OptionsBuilder().include(benchmark).param("ops", "1000+1000").build())
         .param("store", "memory")
-        .forks(FORKS)
+        .forks(forks)
         .warmupIterations(WARMUPS)
-        .warmupTime(TIME)
+        .warmupTime(time)
         .measurementIterations(ITERATIONS)
-        .measurementTime(TIME)
+        .measurementTime(time)
         .verbosity(VerboseMode.SILENT)
         .build();
   }
@@ -80,17 +88,9 @@ public final class QuickRun {
    * Returns the output file. The path is checked before the two-minute run starts. The default name
    * contains a timestamp, so that no file is overwritten.
    */
-  static Path outputFile(List<String> arguments) {
-    if (arguments.isEmpty()) {
-      return Path.of(
-          DateTimeFormatter.ofPattern("'quick-'yyyyMMdd-HHmmss'.json'")
-              .format(LocalDateTime.now()));
-    }
-    if (arguments.size() != 2 || !arguments.get(0).equals("--out")) {
-      throw new BadInputException(
-          "quick accepts only --out FILE, got \"" + String.join(" ", arguments) + "\"");
-    }
-    return OutputFiles.requireWritableFile("--out", arguments.get(1));
+  static Path outputFile(Arguments arguments) {
+    DateTimeFormatter name = DateTimeFormatter.ofPattern("'quick-'yyyyMMdd-HHmmss'.json'");
+    return arguments.outputFile("--out").orElseGet(() -> Path.of(name.format(LocalDateTime.now())));
   }
 
   private static String json(List<RunResult> results) {

@@ -1,6 +1,7 @@
 package dev.pleach.benchmark.results;
 
 import dev.pleach.benchmark.support.BadInputException;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.Samples;
 import dev.pleach.benchmark.support.TextTable;
 import java.io.IOException;
@@ -18,6 +19,20 @@ import java.util.Map;
  * old and a new iteration. A single disturbed iteration has little effect on that fraction.
  */
 public final class ResultComparison {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("compare", "Compares two result files.")
+          .repeated(
+              "FILE",
+              "",
+              "the old and the new result of quick, peers --out, or JMH's -rf json -rff FILE")
+          .details(
+              """
+        The comparison prefers cpu.java. The spread is half the interquartile range. A difference
+        counts as noise unless at least 95 % of all pairs of an old and a new iteration show it.
+        """)
+          .build(arguments -> System.out.print(compare(arguments.texts("FILE"))));
+
   private static final double SIGNIFICANT_FRACTION = 0.95;
 
   /**

@@ -2,6 +2,8 @@ package dev.pleach.benchmark.scenario;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.ScratchDirectory;
 import dev.pleach.dag.ScopeId;
@@ -25,7 +27,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Compares old documents with young twins, which have the same content from one insert. Three
@@ -34,6 +35,14 @@ import java.util.stream.Stream;
  * engine thread.
  */
 public final class AgedFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("AgedFigures", "Compares the first edit of old and new documents.")
+          .repeated("SHAPE", "task10 task100 task1000 status text array", "the histories")
+          .flag("private", "uses a private database")
+          .option("--edits N", "50000", "the maximum number of edits per document")
+          .build(AgedFigures::execute);
+
   private static final String NOTES = "notes";
   private static final int ROUNDS = 5;
 
@@ -49,25 +58,25 @@ public final class AgedFigures {
     this.source = inMemory("source");
   }
 
-  /**
-   * Measures all shapes, or the shapes that the arguments name. The argument {@code private}
-   * selects a private database.
-   */
+  /** Runs the program; {@code --help} lists the arguments. */
   public static void main(String[] arguments) throws Exception {
-    List<String> names = new ArrayList<>(List.of(arguments));
-    boolean isPrivate = names.remove("private");
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) throws Exception {
+    boolean isPrivate = arguments.has("private");
     List<AgedShape> shapes =
-        Stream.of(AgedShape.values())
-            .filter(one -> names.isEmpty() || names.contains(one.name().toLowerCase(Locale.ROOT)))
-            .toList();
-    if (shapes.size() < names.size()) {
-      throw new IllegalArgumentException(
-          "usage: AgedFigures [private] [task10 task100 task1000 status text array]");
-    }
+        arguments.choose(
+            "SHAPE",
+            arguments.texts("SHAPE"),
+            AgedShape.values(),
+            one -> one.name().toLowerCase(Locale.ROOT));
+    int editsMax = arguments.count("--edits");
     for (AgedShape shape : shapes) {
-      System.out.printf(Locale.ROOT, "%s: %d x %d edits%n", shape, shape.documents, shape.edits);
+      int edits = Math.min(editsMax, shape.edits);
+      System.out.printf(Locale.ROOT, "%s: %d x %d edits%n", shape, shape.documents, edits);
       try (ScratchDirectory scratch = ScratchDirectory.create()) {
-        new AgedFigures(scratch.path(), shape).run(isPrivate);
+        new AgedFigures(scratch.path(), shape).run(edits, isPrivate);
       }
     }
   }
@@ -76,7 +85,7 @@ public final class AgedFigures {
     return Device.onNetwork(network, folder.resolve(name), any -> InMemStore.create());
   }
 
-  private void run(boolean isPrivate) throws InterruptedException {
+  private void run(int edits, boolean isPrivate) throws InterruptedException {
     try (source;
         Device device = Device.onNetwork(network, folder.resolve("new"), Device::sqlite)) {
       Database database =
@@ -90,7 +99,7 @@ public final class AgedFigures {
           Device third = inMemory("third")) {
         join(second);
         join(third);
-        write(List.of(source, second, third));
+        write(edits, List.of(source, second, third));
       }
       notes(source).insertOne(notes(source).findById("old0").orElseThrow().with("_id", "young"));
       join(device);
@@ -107,8 +116,9 @@ public final class AgedFigures {
     }
   }
 
-  private void write(List<Device> writers) throws InterruptedException {
-    for (int turn = 0; turn * shape.editsPerTurn < shape.edits; turn++) {
+  private void write(int edits, List<Device> writers) throws InterruptedException {
+    // A turn that was written offline is always followed by the turn that reconnects.
+    for (int turn = 0; turn * shape.editsPerTurn < edits || turn % 5 == 4; turn++) {
       Device writer = writers.get(turn % writers.size());
       writer.pleach().setOnline(turn % 5 != 3);
       List<CompletionStage<?>> writes = new ArrayList<>();

@@ -2,6 +2,8 @@ package dev.pleach.benchmark.scenario;
 
 import com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider;
 import dev.pleach.benchmark.scenario.BulkResult.Phase;
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.Samples;
 import dev.pleach.benchmark.support.ScratchDirectory;
@@ -12,71 +14,54 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.function.ToDoubleFunction;
 
 /**
  * Measures bulk operations on many documents, and the disk space that the documents use, beside
  * plain SQLite and Nitrite. The figures are medians of three rounds after one round of warm-up.
- *
- * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.BulkFigures --help
- * </pre>
  */
 public final class BulkFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("BulkFigures", "Compares bulk operations with SQLite and Nitrite.")
+          .positional("DOCUMENTS", "50000", "the number of documents")
+          .flag("sqlite", "stores the documents in SQLite instead of RocksDB")
+          .flag("indexes", "adds two secondary indexes")
+          .flag("private", "uses a private database")
+          .flag("shapes", "varies field names and list lengths between the documents")
+          .flag("native", "signs with Amazon Corretto Crypto Provider (Linux on x86-64)")
+          .flag("once", "measures one round instead of three, and leaves out Nitrite")
+          .build(BulkFigures::execute);
+
   private static final int ROUNDS = 3;
-  private static final int DEFAULT_DOCUMENTS = 50_000;
   private static final int WARM_UP_DOCUMENTS_MAX = 50_000;
-  private static final String COUNT_PATTERN = "[1-9][0-9]{0,7}";
-  private static final Set<String> OPTIONS =
-      Set.of("sqlite", "indexes", "private", "shapes", "native", "once");
-  private static final String USAGE =
-      """
-      usage: BulkFigures [DOCUMENTS] [sqlite] [indexes] [private] [shapes] [native] [once]
-        DOCUMENTS  the number of documents (default 50000)
-        sqlite     Pleach stores the documents in SQLite instead of RocksDB
-        indexes    the collection has two secondary indexes
-        private    the database has members, and its documents are encrypted
-        shapes     field names and list lengths differ between the documents
-        once       measures one round instead of three, and leaves out Nitrite
-        native     Pleach signs with Amazon Corretto Crypto Provider (Linux on x86-64)\
-      """;
 
   private BulkFigures() {}
 
-  /** Runs the measurement. */
-  public static void main(String[] arguments) throws InterruptedException, SQLException {
-    List<String> options = List.of(arguments);
-    if (options.contains("--help")) {
-      System.out.println(USAGE);
-      return;
-    }
-    int count = DEFAULT_DOCUMENTS;
-    for (String option : options) {
-      if (option.matches(COUNT_PATTERN)) {
-        count = Integer.parseInt(option);
-      } else if (!OPTIONS.contains(option)) {
-        System.err.println("unknown argument '" + option + "'\n" + USAGE);
-        System.exit(2);
-      }
-    }
-    measure(BulkDocuments.generate(count, options.contains("shapes")), options);
+  /** Runs the program; {@code --help} lists the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    COMMAND.runAndExit(arguments);
   }
 
-  private static void measure(List<Document> documents, List<String> options)
+  private static void execute(Arguments arguments) throws InterruptedException, SQLException {
+    measure(
+        BulkDocuments.generate(arguments.count("DOCUMENTS"), arguments.has("shapes")), arguments);
+  }
+
+  private static void measure(List<Document> documents, Arguments options)
       throws InterruptedException, SQLException {
-    boolean hasIndexes = options.contains("indexes");
+    boolean hasIndexes = options.has("indexes");
     PleachBulkRun pleachRun =
         new PleachBulkRun(
-            options.contains("sqlite") ? Device::sqlite : Device::rocksDb,
-            options.contains("native") ? BulkFigures::useNativeSigner : builder -> {},
+            options.has("sqlite") ? Device::sqlite : Device::rocksDb,
+            options.has("native") ? BulkFigures::useNativeSigner : builder -> {},
             hasIndexes,
-            options.contains("private"));
+            options.has("private"));
     List<Document> warmUp = documents.subList(0, Math.min(documents.size(), WARM_UP_DOCUMENTS_MAX));
     List<BulkResult> pleach = new ArrayList<>();
     List<BulkResult> sqlite = new ArrayList<>();
     List<BulkResult> nitrite = new ArrayList<>();
-    int roundCount = options.contains("once") ? 1 : ROUNDS;
+    int roundCount = options.has("once") ? 1 : ROUNDS;
     for (int round = 0; round <= roundCount; round++) {
       System.err.println(round == 0 ? "warming up" : "round " + round + " of " + roundCount);
       try (ScratchDirectory scratch = ScratchDirectory.create()) {

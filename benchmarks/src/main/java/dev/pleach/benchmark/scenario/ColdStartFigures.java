@@ -1,5 +1,8 @@
 package dev.pleach.benchmark.scenario;
 
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
+import dev.pleach.benchmark.support.NodeLauncher;
 import dev.pleach.benchmark.support.ScratchDirectory;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
@@ -25,17 +28,22 @@ import java.util.stream.IntStream;
  * fetches a collection. On Linux, it also reports the peak resident memory.
  *
  * <p>The program runs {@code ./pleach}, whose JVM options come from {@code PLEACH_OPTS}, and {@link
- * Program} in a plain JVM, whose options come from {@code JDK_JAVA_OPTIONS}:
- *
- * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.ColdStartFigures \
- *   [DOCUMENTS [OPTION...]]
- * </pre>
- *
- * <p>The options are passed to {@code pleach start}, for example {@code --encrypt}.
+ * Program} in a plain JVM, whose options come from {@code JDK_JAVA_OPTIONS}.
  */
 public final class ColdStartFigures {
-  private static final int UPDATES = 200;
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("ColdStartFigures", "Measures the CPU time and memory of new processes.")
+          .positional("DOCUMENTS", "10000", "the number of documents")
+          .option("--updates N", "200", "the number of updates that a peer receives")
+          .forwarded("OPTION", "options of pleach start, such as --encrypt")
+          .details(
+              """
+        Run the program in the repository root. PLEACH_OPTS passes JVM options to the nodes,
+        and JDK_JAVA_OPTIONS to all processes.
+        """)
+          .build(ColdStartFigures::execute);
+
   private static final int BATCH = 500;
 
   /** The polling interval. It is long because each poll itself uses processor time. */
@@ -43,14 +51,15 @@ public final class ColdStartFigures {
 
   private ColdStartFigures() {}
 
-  /**
-   * Runs the measurement. The optional arguments are the number of documents (default 10,000) and
-   * the options for each node.
-   */
-  public static void main(String[] arguments) throws IOException, InterruptedException {
-    int documents = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 10_000;
-    List<String> options =
-        List.of(arguments).subList(Math.min(1, arguments.length), arguments.length);
+  /** Runs the program; {@code --help} lists the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) throws IOException, InterruptedException {
+    int documents = arguments.count("DOCUMENTS");
+    int updates = arguments.count("--updates");
+    List<String> options = arguments.texts("OPTION");
     try (ScratchDirectory scratch = ScratchDirectory.create();
         Node alice = Node.start(scratch.path().resolve("alice"), options);
         Node bob = Node.start(scratch.path().resolve("bob"), options, "--peer", alice.address)) {
@@ -60,7 +69,7 @@ public final class ColdStartFigures {
       bob.join(database);
       alice.insert(0, 1);
       double before = alice.cpuSeconds() + bob.cpuSeconds();
-      for (int i = 1; i <= UPDATES; i++) {
+      for (int i = 1; i <= updates; i++) {
         alice.call(
             "doc/update",
             "{\"collection\": \"todos\", \"filter\": {\"_id\": \"todo0\"},"
@@ -68,10 +77,10 @@ public final class ColdStartFigures {
                 + i
                 + "}}}");
       }
-      bob.await("doc/find", "{\"collection\": \"todos\"}", "\"times\":" + UPDATES);
+      bob.await("doc/find", "{\"collection\": \"todos\"}", "\"times\":" + updates);
       System.out.printf(
           "%d updates received by a peer, both nodes: %.2f s%n",
-          UPDATES, alice.cpuSeconds() + bob.cpuSeconds() - before);
+          updates, alice.cpuSeconds() + bob.cpuSeconds() - before);
       bob.close();
       for (int i = 1; i < documents; i += BATCH) {
         alice.insert(i, Math.min(documents, i + BATCH));
@@ -94,7 +103,7 @@ public final class ColdStartFigures {
       throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                NodeLauncher.jdkTool("java"),
                 "-Dpleach.listen=/ip4/127.0.0.1/tcp/0",
                 "-cp",
                 System.getProperty("java.class.path"),
@@ -188,8 +197,8 @@ public final class ColdStartFigures {
     }
 
     static Node start(Path data, List<String> options, String... extraOptions) throws IOException {
-      List<String> command =
-          new ArrayList<>(List.of("./pleach", "start", "--data", data.toString()));
+      List<String> command = new ArrayList<>(NodeLauncher.command(NodeLauncher.jvmOptions()));
+      command.addAll(List.of("start", "--data", data.toString()));
       command.addAll(List.of("--listen", "/ip4/127.0.0.1/tcp/0", "--http", "127.0.0.1:0"));
       command.addAll(options);
       command.addAll(List.of(extraOptions));

@@ -1,5 +1,7 @@
 package dev.pleach.benchmark.scenario;
 
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.CpuClock;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.Samples;
@@ -18,7 +20,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntConsumer;
@@ -27,33 +28,34 @@ import java.util.function.IntConsumer;
  * Compares a collection with an SQLite table and an H2 table, each containing JSON documents with
  * two indexes. Times are the processor time of the whole process, including the background work of
  * the databases.
- *
- * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.CollectionFigures [DOCUMENTS...]
- * </pre>
  */
 public final class CollectionFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("CollectionFigures", "Compares inserts and queries with SQLite and H2.")
+          .repeated("DOCUMENTS", "1000 100000", "the sizes of the collections")
+          .option("--queries N", "2000", "the number of queries per round")
+          .build(CollectionFigures::execute);
+
   private static final int BATCH = 1_000;
   static final int PER_CITY = 20;
-  private static final int QUERIES = 2_000;
   private static final int ROUNDS = 5;
 
   private CollectionFigures() {}
 
-  /**
-   * Runs the measurement. The optional arguments are the numbers of documents (default 1000 and
-   * 100000).
-   */
+  /** Runs the program; {@code --help} lists the arguments. */
   public static void main(String[] arguments) throws Exception {
-    int[] sizes =
-        arguments.length > 0
-            ? Arrays.stream(arguments).mapToInt(Integer::parseInt).toArray()
-            : new int[] {1_000, 100_000};
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) throws Exception {
+    List<Integer> sizes = arguments.counts("DOCUMENTS", PER_CITY);
+    int queries = arguments.count("--queries");
     System.out.println(
         "documents  database  insert us  by _id us  by index us  range us  first answer ms");
     for (int documents : sizes) {
       for (String name : List.of("Pleach", "SQLite", "H2")) {
-        measure(name, documents);
+        measure(name, documents, queries);
       }
     }
   }
@@ -71,7 +73,7 @@ public final class CollectionFigures {
     void open() throws Exception;
   }
 
-  private static void measure(String name, int documents) throws Exception {
+  private static void measure(String name, int documents, int queries) throws Exception {
     try (ScratchDirectory directory = ScratchDirectory.create();
         MeasuredCollection measured = open(name, directory.path())) {
       CpuClock.start();
@@ -81,12 +83,16 @@ public final class CollectionFigures {
       awaitIdle();
       double insert = CpuClock.stop().processNanos() / 1e3 / documents;
       SplittableRandom random = new SplittableRandom(1);
-      double byId = micros(i -> requireCount(1, () -> measured.byId(random.nextInt(documents))));
+      double byId =
+          micros(queries, i -> requireCount(1, () -> measured.byId(random.nextInt(documents))));
       int cities = documents / PER_CITY;
       double byIndex =
-          micros(i -> requireCount(PER_CITY, () -> measured.byCity(random.nextInt(cities))));
+          micros(
+              queries, i -> requireCount(PER_CITY, () -> measured.byCity(random.nextInt(cities))));
       double range =
-          micros(i -> requireCount(10, () -> measured.byRange(random.nextInt(documents - 10))));
+          micros(
+              queries,
+              i -> requireCount(10, () -> measured.byRange(random.nextInt(documents - 10))));
       double[] reopened = new double[ROUNDS];
       for (int i = 0; i < ROUNDS; i++) {
         measured.close();
@@ -138,14 +144,14 @@ public final class CollectionFigures {
     }
   }
 
-  private static double micros(IntConsumer query) {
+  private static double micros(int queries, IntConsumer query) {
     double[] rounds = new double[ROUNDS];
     for (int round = -1; round < ROUNDS; round++) {
       CpuClock.start();
-      for (int i = 0; i < QUERIES; i++) {
+      for (int i = 0; i < queries; i++) {
         query.accept(i);
       }
-      double micros = CpuClock.stop().processNanos() / 1e3 / QUERIES;
+      double micros = CpuClock.stop().processNanos() / 1e3 / queries;
       if (round >= 0) {
         rounds[round] = micros;
       }

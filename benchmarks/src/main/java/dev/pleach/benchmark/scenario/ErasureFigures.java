@@ -1,5 +1,7 @@
 package dev.pleach.benchmark.scenario;
 
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.CpuClock;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.ScratchDirectory;
@@ -18,19 +20,25 @@ import java.util.stream.IntStream;
  * Measures the time to erase a tenth of a collection in RocksDB, and the time to drop a collection.
  * The program also prints the size of the store before and after each step, relative to a store
  * that never contained the documents. Each size is measured after compaction.
- *
- * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.ErasureFigures [DOCUMENTS]
- * </pre>
  */
 public final class ErasureFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("ErasureFigures", "Measures erasing, purging and evicting documents.")
+          .positional("DOCUMENTS", "100000", "the number of documents")
+          .build(ErasureFigures::execute);
+
   private static final int BATCH_SIZE = 5_000;
 
   private ErasureFigures() {}
 
-  /** Runs the measurement. The optional argument is the number of documents (default 100,000). */
-  public static void main(String[] arguments) {
-    int documents = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 100_000;
+  /** Runs the program; {@code --help} lists the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) {
+    int documents = arguments.count("DOCUMENTS", 10);
     try (ScratchDirectory scratch = ScratchDirectory.create();
         Device device = Device.offline(scratch.path())) {
       Database database = device.pleach().createDatabase();

@@ -1,5 +1,7 @@
 package dev.pleach.benchmark.scenario;
 
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.ScratchDirectory;
 import dev.pleach.docdb.Collection;
@@ -13,21 +15,25 @@ import java.util.stream.IntStream;
  * Measures how long new nodes take to fetch a collection of small documents over libp2p on loopback
  * into RocksDB. For comparison, the program prints how long the first node took to write the
  * documents.
- *
- * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.FirstSyncFigures [DOCUMENTS [NODES]]
- * </pre>
  */
 public final class FirstSyncFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("FirstSyncFigures", "Measures how long a new node takes to fetch a collection.")
+          .positional("DOCUMENTS", "5571", "the number of documents")
+          .positional("NODES", "5", "the number of nodes that fetch, one after another")
+          .build(FirstSyncFigures::execute);
+
   private FirstSyncFigures() {}
 
-  /**
-   * Runs the measurement. The optional arguments are the number of documents (default 5,571) and
-   * the number of nodes that fetch the documents one after the other (default 5).
-   */
-  public static void main(String[] arguments) throws InterruptedException {
-    int documents = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 5_571;
-    int nodes = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5;
+  /** Runs the program; {@code --help} lists the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) throws InterruptedException {
+    int documents = arguments.count("DOCUMENTS");
+    int nodes = arguments.count("NODES");
     try (ScratchDirectory scratch = ScratchDirectory.create();
         Device first = Device.overLibp2p(scratch.path().resolve("first"))) {
       Database database = first.pleach().createDatabase();

@@ -2,6 +2,9 @@ package dev.pleach.benchmark.scenario;
 
 import dev.pleach.benchmark.scenario.GrowthMeter.Figure;
 import dev.pleach.benchmark.scenario.GrowthMeter.Growth;
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.CheckFailedException;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.ScratchDirectory;
 import dev.pleach.benchmark.support.TextTable;
 import java.util.ArrayList;
@@ -10,17 +13,30 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Measures how common operations scale, by comparing their processor time at a typical size and at
  * ten times that size. If operations exceed their allowed growth, the program prints their names
  * and exits with code 1.
- *
- * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.GrowthFigures [NAME[=SIZE]...]
- * </pre>
  */
 public final class GrowthFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named(
+              "GrowthFigures", "Compares operations at a typical size and at ten times that size.")
+          .repeated(
+              "ROW",
+              "",
+              "a prefix of row names, such as \"documents\"; ROW=SIZE replaces the typical size"
+                  + " (default: all rows)")
+          .details(
+              """
+        The exit status is 1 if a time grows more than 15 times, or more than 2 times for an
+        operation that should not depend on the size.
+        """)
+          .build(GrowthFigures::execute);
+
   private static final int SIZE_FACTOR = 10;
 
   /**
@@ -31,29 +47,47 @@ public final class GrowthFigures {
 
   private GrowthFigures() {}
 
-  /**
-   * Runs the measurement. Each argument is a prefix of row names, such as {@code documents} or
-   * {@code "documents: query"}. Without arguments, all rows are measured. A number after {@code =}
-   * replaces the typical size.
-   */
+  /** Runs the program; {@code --help} lists the arguments. */
   public static void main(String[] arguments) throws Exception {
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) throws Exception {
     TextTable table = new TextTable();
     table.add("", "size", "ten times", "factor", "at most");
     List<String> slow = new ArrayList<>();
-    for (GrowthDimension dimension : GrowthDimension.values()) {
-      for (String argument : arguments.length == 0 ? new String[] {""} : arguments) {
-        String[] parts = argument.split("=", 2);
-        if (dimension.title().startsWith(parts[0]) || parts[0].startsWith(dimension.title())) {
-          int size = parts.length == 1 ? dimension.typicalSize() : Integer.parseInt(parts[1]);
-          new Comparison(dimension, size, parts[0]).run(table, slow);
-        }
-      }
+    for (Comparison comparison : select(arguments)) {
+      comparison.run(table, slow);
     }
     System.out.print(table);
     if (!slow.isEmpty()) {
-      System.out.println("grows faster than allowed: " + String.join("; ", slow));
+      throw new CheckFailedException("grows faster than allowed: " + String.join("; ", slow));
     }
-    System.exit(slow.isEmpty() ? 0 : 1);
+  }
+
+  private static List<Comparison> select(Arguments arguments) {
+    List<Comparison> selected = new ArrayList<>();
+    for (String row : arguments.has("ROW") ? arguments.texts("ROW") : List.of("")) {
+      String[] parts = row.split("=", 2);
+      int before = selected.size();
+      for (GrowthDimension dimension : GrowthDimension.values()) {
+        if (dimension.title().startsWith(parts[0]) || parts[0].startsWith(dimension.title())) {
+          int size =
+              parts.length == 1
+                  ? dimension.typicalSize()
+                  : arguments.parseCount("SIZE", parts[1], 1);
+          selected.add(new Comparison(dimension, size, parts[0]));
+        }
+      }
+      if (selected.size() == before) {
+        throw arguments.error(
+            "no row starts with \""
+                + parts[0]
+                + "\"; the rows start with "
+                + Stream.of(GrowthDimension.values()).map(GrowthDimension::title).toList());
+      }
+    }
+    return selected;
   }
 
   /** Measures one dimension at both sizes. */

@@ -1,5 +1,7 @@
 package dev.pleach.benchmark.scenario;
 
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.Samples;
 import dev.pleach.benchmark.support.ScratchDirectory;
@@ -15,24 +17,27 @@ import java.util.function.IntPredicate;
 /**
  * Measures the latency of a durable insert into a small collection, both on an idle node and while
  * an index is built for another collection.
- *
- * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.IndexingFigures [DOCUMENTS]
- * </pre>
  */
 public final class IndexingFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("IndexingFigures", "Measures inserts while another collection is indexed.")
+          .positional("DOCUMENTS", "100000", "the number of documents")
+          .build(IndexingFigures::execute);
+
   private static final int BATCH = 1_000;
   private static final int WARM_UP = 2_000;
   private static final int IDLE_INSERTS = 1_000;
 
   private IndexingFigures() {}
 
-  /**
-   * Runs the measurement. The optional argument is the number of indexed documents (default
-   * 100000).
-   */
+  /** Runs the program; {@code --help} lists the arguments. */
   public static void main(String[] arguments) throws Exception {
-    int documents = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 100_000;
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) throws Exception {
+    int documents = arguments.count("DOCUMENTS");
     try (ScratchDirectory directory = ScratchDirectory.create();
         Device device = Device.offline(directory.path())) {
       Database database = device.pleach().createDatabase();
@@ -41,11 +46,12 @@ public final class IndexingFigures {
         large.insertMany(batch(i, Math.min(documents, i + BATCH)));
       }
       Collection small = database.createCollection("small");
-      medianInsertMillis(small, "warm", count -> count < WARM_UP);
-      double idle = medianInsertMillis(small, "idle", count -> count < IDLE_INSERTS);
+      medianInsertMillis(small, "warm", count -> count < Math.min(WARM_UP, documents));
+      double idle =
+          medianInsertMillis(small, "idle", count -> count < Math.min(IDLE_INSERTS, documents));
       CompletableFuture<?> index =
           large.createIndexAsync(Index.ascending("city")).toCompletableFuture();
-      double busy = medianInsertMillis(small, "busy", count -> !index.isDone());
+      double busy = medianInsertMillis(small, "busy", count -> count == 0 || !index.isDone());
       index.join();
       System.out.printf(
           "an insert takes %.2f ms, and %.2f ms while %d documents are indexed: %.1f times%n",
@@ -70,6 +76,6 @@ public final class IndexingFigures {
       collection.insertOne(Document.of("_id", name + millis.size()));
       millis.add((System.nanoTime() - startNanos) / 1e6);
     }
-    return millis.isEmpty() ? Double.NaN : new Samples("ms", millis).median();
+    return new Samples("ms", millis).median();
   }
 }

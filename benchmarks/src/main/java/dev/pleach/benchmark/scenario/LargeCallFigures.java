@@ -1,5 +1,7 @@
 package dev.pleach.benchmark.scenario;
 
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.ScratchDirectory;
 import dev.pleach.docdb.Collection;
@@ -18,19 +20,25 @@ import java.util.stream.IntStream;
 /**
  * Measures how long reads, and writes to another collection, wait during one large call. The
  * longest wait of a write is for the final commit of the large call. Times are elapsed times.
- *
- * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.LargeCallFigures [DOCUMENTS]
- * </pre>
  */
 public final class LargeCallFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("LargeCallFigures", "Measures how long other calls wait during a large call.")
+          .positional("DOCUMENTS", "20000", "the number of documents")
+          .build(LargeCallFigures::execute);
+
   private static final long PAUSE_MILLIS = 10;
 
   private LargeCallFigures() {}
 
-  /** Runs the measurement. The optional argument is the number of documents (default 20,000). */
-  public static void main(String[] arguments) {
-    int count = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 20_000;
+  /** Runs the program; {@code --help} lists the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) {
+    int count = arguments.count("DOCUMENTS");
     try (ScratchDirectory scratch = ScratchDirectory.create();
         Device device = Device.overLibp2p(scratch.path().resolve("node"))) {
       Database database = device.pleach().createDatabase();

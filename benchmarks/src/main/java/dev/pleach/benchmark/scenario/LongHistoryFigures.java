@@ -1,6 +1,8 @@
 package dev.pleach.benchmark.scenario;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.CpuClock;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.ScratchDirectory;
@@ -31,14 +33,17 @@ import java.util.concurrent.CompletionStage;
  * process, so {@code -Xmx} shows how much memory these steps need. The program prints the processor
  * time, the live heap and the size of the blocks after each step, and then restarts the device.
  *
- * <pre>
- * java -Xmx64m -cp benchmarks/target/benchmarks.jar \
- *     dev.pleach.benchmark.scenario.LongHistoryFigures SAVES CHARACTERS [private]
- * </pre>
- *
  * <p>Each save writes a new random text with the given number of characters, and a number.
  */
 public final class LongHistoryFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("LongHistoryFigures", "Measures writing, syncing and purging a long history.")
+          .positional("SAVES", "1000", "the number of saves")
+          .positional("CHARACTERS", "50000", "the length of each saved text")
+          .flag("private", "uses a private database")
+          .build(LongHistoryFigures::execute);
+
   private static final String NOTES = "notes";
   private static final Filter NOTE = Filter.eq("_id", "note");
   private static final int BYTES_IN_FLIGHT = 500_000;
@@ -59,14 +64,16 @@ public final class LongHistoryFigures {
     this.database = created.id();
   }
 
-  /** Runs the measurement. */
+  /** Runs the program; {@code --help} lists the arguments. */
   public static void main(String[] arguments) throws Exception {
-    if (arguments.length < 2) {
-      throw new IllegalArgumentException("usage: LongHistoryFigures SAVES CHARACTERS [private]");
-    }
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) throws Exception {
+    int saves = arguments.count("SAVES");
+    int characters = arguments.count("CHARACTERS");
     try (ScratchDirectory scratch = ScratchDirectory.create()) {
-      new LongHistoryFigures(scratch.path(), arguments.length > 2)
-          .run(Integer.parseInt(arguments[0]), Integer.parseInt(arguments[1]));
+      new LongHistoryFigures(scratch.path(), arguments.has("private")).run(saves, characters);
     }
   }
 

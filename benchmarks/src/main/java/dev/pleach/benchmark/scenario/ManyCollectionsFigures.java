@@ -1,6 +1,8 @@
 package dev.pleach.benchmark.scenario;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.CpuClock;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.ScratchDirectory;
@@ -24,23 +26,19 @@ import java.util.stream.IntStream;
  * phone syncs 100 of them, each with one document. Times are the processor time of all Java
  * threads, so they include both devices where two take part. The rows labelled "greeting" measure
  * the handshake after a reconnect.
- *
- * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.ManyCollectionsFigures \
- *     [COLLECTIONS [closed] [twin]]
- * </pre>
- *
- * <p>With {@code closed}, the database is private. With {@code twin}, a second device also syncs
- * all collections.
  */
 public final class ManyCollectionsFigures {
-  private static final int SYNCED_COLLECTIONS = 100;
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("ManyCollectionsFigures", "Measures a database with many collections.")
+          .positional("COLLECTIONS", "10000", "the number of collections")
+          .flag("closed", "uses a private database")
+          .flag("twin", "adds a device that syncs all collections")
+          .option(
+              "--timed N", "500", "the number of timed creations and inserts, a multiple of 100")
+          .build(ManyCollectionsFigures::execute);
 
-  /**
-   * The number of collection creations and of inserts that are timed at the end, in alternating
-   * batches.
-   */
-  private static final int TIMED = 500;
+  private static final int SYNCED_COLLECTIONS = 100;
 
   private final Device server;
   private final int count;
@@ -54,26 +52,27 @@ public final class ManyCollectionsFigures {
             .id();
   }
 
-  /**
-   * Runs the measurement. The optional arguments are the number of collections (default 10000),
-   * {@code closed} and {@code twin}.
-   */
+  /** Runs the program; {@code --help} lists the arguments. */
   public static void main(String[] arguments) throws Exception {
-    int count = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 10_000;
-    List<String> flags = List.of(arguments);
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) throws Exception {
+    int timed = arguments.multipleOf("--timed", SYNCED_COLLECTIONS);
+    int count = arguments.count("COLLECTIONS", timed + SYNCED_COLLECTIONS + 1);
     ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
     InMemNetwork network = InMemNetwork.on(networkExecutor);
     try (ScratchDirectory directory = ScratchDirectory.create();
         Device server = Device.onNetwork(network, directory.path().resolve("server"))) {
       ManyCollectionsFigures figures =
-          new ManyCollectionsFigures(server, count, flags.contains("closed"));
-      figures.createCollections();
+          new ManyCollectionsFigures(server, count, arguments.has("closed"));
+      figures.createCollections(timed);
       figures.measureStart("server", server);
       try (Device phone = Device.onNetwork(network, directory.path().resolve("phone"))) {
         figures.measureJoinAndReconnect("phone", phone, "house-0/*", SYNCED_COLLECTIONS);
         figures.measureFetchOfOneMore(phone);
       }
-      if (flags.contains("twin")) {
+      if (arguments.has("twin")) {
         try (Device twin = Device.onNetwork(network, directory.path().resolve("twin"))) {
           figures.measureJoinAndReconnect("twin", twin, "*", count);
         }
@@ -87,9 +86,9 @@ public final class ManyCollectionsFigures {
     return "house-" + number / SYNCED_COLLECTIONS + "/" + number % SYNCED_COLLECTIONS;
   }
 
-  private void createCollections() throws Exception {
+  private void createCollections(int timed) throws Exception {
     Database database = server.pleach().database(id);
-    int untimed = count - TIMED;
+    int untimed = count - timed;
     for (int from = 0; from < untimed; from += SYNCED_COLLECTIONS) {
       IntStream.range(from, Math.min(untimed, from + SYNCED_COLLECTIONS))
           .mapToObj(i -> database.createCollectionAsync(name(i)).toCompletableFuture())
@@ -100,7 +99,7 @@ public final class ManyCollectionsFigures {
       database.collection(name(i)).insertOne(Document.of("_id", i));
     }
     Collection last = database.collection(name(untimed - 1));
-    for (int i = 0; i < TIMED; i++) {
+    for (int i = 0; i < timed; i++) {
       last.insertOne(Document.of("_id", "warm" + i));
     }
     double creating = 0;
@@ -110,8 +109,8 @@ public final class ManyCollectionsFigures {
       creating += millis(() -> numbers.forEach(i -> database.createCollection(name(i))));
       inserting += millis(() -> numbers.forEach(i -> last.insertOne(Document.of("_id", i))));
     }
-    print("server: a new collection", creating / TIMED, "ms");
-    print("server: a new document", inserting / TIMED, "ms");
+    print("server: a new collection", creating / timed, "ms");
+    print("server: a new document", inserting / timed, "ms");
   }
 
   private void measureStart(String deviceName, Device device) throws Exception {

@@ -5,6 +5,8 @@ import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStorage;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.adapter.inmem.SystemPorts;
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.crdt.Path;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.Value;
@@ -35,16 +37,18 @@ import java.util.concurrent.CompletionStage;
  * the bytes sent, relative to peers that are always online, and the time until a change reaches the
  * other peer. It measures both with and without a remote storage. The time is simulated, but the
  * engines are real.
- *
- * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.OfflineFigures [PLOT.svg]
- * </pre>
  */
 public final class OfflineFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("OfflineFigures", "Measures the sync of peers that are mostly offline.")
+          .positional("PLOT", "", "an SVG file for a chart")
+          .option("--hours N", "48", "the simulated time")
+          .build(OfflineFigures::execute);
+
   private static final List<Integer> PERCENT_ONLINE = List.of(5, 10, 20, 40);
   private static final double ONLINE_MINUTES = 3;
   private static final double EDIT_INTERVAL_MINUTES = 20;
-  private static final double MINUTES = 2 * 24 * 60;
   private static final ScopeMembership SCOPE = ScopeMembership.open(ScopeSecret.of(new byte[32]));
 
   private final InMemNetwork network = InMemNetwork.create();
@@ -76,19 +80,33 @@ public final class OfflineFigures {
   /** The bytes sent and the delays of the changes in one simulation. */
   record Result(long bytes, double medianHours, double longestHours) {}
 
-  /**
-   * Prints a row for each percentage of online time. Also writes a plot if the argument names a
-   * file.
-   */
-  public static void main(String[] arguments) throws IOException {
-    long baselineBytes = new OfflineFigures(false).run(events(100)).bytes();
+  /** Runs the program; {@code --help} lists the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) throws IOException {
+    Optional<java.nio.file.Path> plot = arguments.outputFile("PLOT");
+    List<OfflinePlot.Row> rows = measure(arguments.count("--hours"));
+    if (plot.isPresent()) {
+      Files.writeString(plot.get(), new OfflinePlot(rows).toSvg());
+    }
+  }
+
+  /** Simulates the given time, and prints a row for each percentage of online time. */
+  public static void printTable(int hours) {
+    var unused = measure(hours);
+  }
+
+  private static List<OfflinePlot.Row> measure(int hours) {
+    long baselineBytes = new OfflineFigures(false).run(events(hours, 100)).bytes();
     System.out.println(
         "| online | bytes, peers alone | with a storage | hours, peers alone | with a storage |");
     System.out.println("|---|---|---|---|---|");
     List<OfflinePlot.Row> rows = new ArrayList<>();
     for (int percent : PERCENT_ONLINE) {
-      Result withoutStorage = new OfflineFigures(false).run(events(percent));
-      Result withStorage = new OfflineFigures(true).run(events(percent));
+      Result withoutStorage = new OfflineFigures(false).run(events(hours, percent));
+      Result withStorage = new OfflineFigures(true).run(events(hours, percent));
       OfflinePlot.Row row =
           new OfflinePlot.Row(
               percent,
@@ -108,25 +126,24 @@ public final class OfflineFigures {
           withStorage.medianHours(),
           withStorage.longestHours());
     }
-    if (arguments.length > 0) {
-      Files.writeString(java.nio.file.Path.of(arguments[0]), new OfflinePlot(rows).toSvg());
-    }
+    return rows;
   }
 
-  private static List<Event> events(int percent) {
+  private static List<Event> events(int hours, int percent) {
+    double minutes = hours * 60.0;
     Random random = new Random(percent);
     List<Event> events = new ArrayList<>();
     for (int peer = 0; peer < 2; peer++) {
       double offlineMinutes = ONLINE_MINUTES * (100 - percent) / percent;
       double at = percent == 100 ? 0 : exponential(random, offlineMinutes);
-      while (at < MINUTES) {
+      while (at < minutes) {
         events.add(new Event(at, Kind.CONNECTS, peer));
-        at += percent == 100 ? MINUTES : exponential(random, ONLINE_MINUTES);
+        at += percent == 100 ? minutes : exponential(random, ONLINE_MINUTES);
         events.add(new Event(at, Kind.DISCONNECTS, peer));
         at += exponential(random, offlineMinutes);
       }
       for (double edit = exponential(random, EDIT_INTERVAL_MINUTES);
-          edit < MINUTES;
+          edit < minutes;
           edit += exponential(random, EDIT_INTERVAL_MINUTES)) {
         events.add(new Event(edit, Kind.WRITES, peer));
       }
@@ -156,7 +173,9 @@ public final class OfflineFigures {
       }
     }
     peers.forEach(peer -> peer.replica.close());
-    List<Double> sorted = delays.stream().sorted().toList();
+    // In a short simulation, the peers may never meet.
+    List<Double> sorted =
+        delays.isEmpty() ? List.of(Double.NaN) : delays.stream().sorted().toList();
     return new Result(
         bytes + traffic.bytes.get(),
         sorted.get(sorted.size() / 2) / 60,

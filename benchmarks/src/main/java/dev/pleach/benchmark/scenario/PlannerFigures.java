@@ -1,5 +1,7 @@
 package dev.pleach.benchmark.scenario;
 
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.ScratchDirectory;
 import dev.pleach.docdb.Collation;
 import dev.pleach.docdb.Collection;
@@ -29,9 +31,16 @@ import java.util.concurrent.Callable;
  * runs the whole query.
  */
 public final class PlannerFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("PlannerFigures", "Compares indexed queries with SQLite.")
+          .positional("DOCUMENTS", "100000", "the number of documents, a multiple of 1000")
+          .positional("FOLDER", "", "a folder that keeps the data for later runs")
+          .option("--millis N", "40", "the duration of a round of one query")
+          .build(PlannerFigures::execute);
+
   private static final int BATCH = 10_000;
   private static final int ROUNDS = 5;
-  private static final long ROUND_NANOS = 40_000_000;
   private static final List<String> INDEXES =
       List.of("owner", "helper", "name", "at", "priority,at", "status", "due", "tags,at");
   private static final List<String> SQL_INDEXES =
@@ -48,30 +57,33 @@ public final class PlannerFigures {
 
   private final Collection tasks;
   private final Connection sql;
+  private final long roundNanos;
   private final List<Case> cases = new ArrayList<>();
 
   private record Case(String name, Callable<Long> pleach, Callable<Long> sqlite) {}
 
-  private PlannerFigures(Collection tasks, Connection sql) {
+  private PlannerFigures(Collection tasks, Connection sql, long roundNanos) {
+    this.roundNanos = roundNanos;
     this.tasks = tasks;
     this.sql = sql;
   }
 
-  /** Takes the number of documents, and optionally a folder that keeps the data for later runs. */
+  /** Runs the program; {@code --help} lists the arguments. */
   public static void main(String[] arguments) throws Exception {
-    if (arguments.length == 0 || !arguments[0].matches("[1-9][0-9]*0000")) {
-      throw new IllegalArgumentException(
-          "usage: PlannerFigures DOCUMENTS [FOLDER], with a multiple of 10000");
-    }
-    int count = Integer.parseInt(arguments[0]);
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) throws Exception {
+    int count = arguments.multipleOf("DOCUMENTS", 1_000);
+    long roundNanos = arguments.count("--millis") * 1_000_000L;
     try (ScratchDirectory scratch = ScratchDirectory.create()) {
       Path folder =
-          (arguments.length > 1 ? Path.of(arguments[1]) : scratch.path()).resolve(arguments[0]);
+          arguments.optional("FOLDER").map(Path::of).orElse(scratch.path()).resolve("" + count);
       try (Pleach pleach = Pleach.open(folder.resolve("pleach"), options -> options.offline());
           Connection sql =
               DriverManager.getConnection("jdbc:sqlite:" + folder.resolve("plain.db"))) {
         PlannerFigures figures =
-            new PlannerFigures(pleach.database("work").createCollection("tasks"), sql);
+            new PlannerFigures(pleach.database("work").createCollection("tasks"), sql, roundNanos);
         figures.createIndexes();
         if (figures.tasks.find().first().isEmpty()) {
           figures.fill(count);
@@ -90,7 +102,7 @@ public final class PlannerFigures {
           "CREATE TABLE t(id TEXT PRIMARY KEY, owner, helper, name, at, priority, status, due, tag, doc)");
       Random random = new Random(1);
       for (int first = 0; first < count; first += BATCH) {
-        insertBatch(first, count / 10, random);
+        insertBatch(first, Math.min(count, first + BATCH), count / 10, random);
         if ((first + BATCH) % (10 * BATCH) == 0) {
           System.err.println(first + BATCH + " documents");
         }
@@ -103,13 +115,13 @@ public final class PlannerFigures {
     sql.setAutoCommit(true);
   }
 
-  private void insertBatch(int first, int owners, Random random) throws SQLException {
+  private void insertBatch(int first, int end, int owners, Random random) throws SQLException {
     List<String> fields =
         List.of("_id", "owner", "helper", "name", "at", "priority", "status", "due");
     List<Document> batch = new ArrayList<>();
     try (PreparedStatement insert =
         sql.prepareStatement("INSERT INTO t VALUES(?,?,?,?,?,?,?,?,?,?)")) {
-      for (int i = first; i < first + BATCH; i++) {
+      for (int i = first; i < end; i++) {
         List<Object> values =
             List.of(
                 "u" + i / 10 + ":" + i,
@@ -269,9 +281,9 @@ public final class PlannerFigures {
     }
   }
 
-  private static double micros(Callable<Long> query) throws Exception {
+  private double micros(Callable<Long> query) throws Exception {
     long start = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-    long end = System.nanoTime() + ROUND_NANOS;
+    long end = System.nanoTime() + roundNanos;
     int runs = 0;
     do {
       var unused = query.call();

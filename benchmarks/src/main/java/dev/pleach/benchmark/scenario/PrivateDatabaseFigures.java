@@ -4,7 +4,9 @@ import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.adapter.inmem.SystemPorts;
+import dev.pleach.benchmark.support.Arguments;
 import dev.pleach.benchmark.support.AsyncBatchRunner;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.CpuClock;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.Samples;
@@ -36,25 +38,30 @@ import java.util.stream.Stream;
  * is the processor time that complete in-memory nodes need to write documents, one commit each, and
  * to fetch all of them. The two kinds of database alternate in one process, and their medians are
  * compared. The program first measures how long the member log takes to authorize one block.
- *
- * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.PrivateDatabaseFigures [DOCUMENTS [ROUNDS]]
- * </pre>
  */
 public final class PrivateDatabaseFigures {
-  private static final int AUTHORIZATION_CHECKS = 5_000_000;
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("PrivateDatabaseFigures", "Compares a private database with a public database.")
+          .positional("DOCUMENTS", "10000", "the number of documents")
+          .positional("ROUNDS", "9", "the number of measured rounds")
+          .option("--checks N", "5000000", "the number of timed authorizations")
+          .build(PrivateDatabaseFigures::execute);
 
   private PrivateDatabaseFigures() {}
 
-  /**
-   * Runs the measurement. The optional arguments are the number of documents (default 10,000) and
-   * the number of measured rounds (default 9). A third as many warm-up rounds run first.
-   */
-  public static void main(String[] arguments) throws InterruptedException {
-    int documents = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 10_000;
-    int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 9;
+  /** Runs the program; {@code --help} lists the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) throws InterruptedException {
+    int documents = arguments.count("DOCUMENTS");
+    int rounds = arguments.count("ROUNDS");
     System.out.printf(
-        Locale.ROOT, "authorizing one block with the member log: %.3f µs%n", authorizationMicros());
+        Locale.ROOT,
+        "authorizing one block with the member log: %.3f µs%n",
+        authorizationMicros(arguments.count("--checks")));
     List<Round> publicSamples = new ArrayList<>();
     List<Round> privateSamples = new ArrayList<>();
     for (int i = -(rounds / 3); i < rounds; i++) {
@@ -97,7 +104,7 @@ public final class PrivateDatabaseFigures {
     return CpuClock.processNow() / 1e9;
   }
 
-  private static double authorizationMicros() {
+  private static double authorizationMicros(int checks) {
     KeyStore keys = InMemKeyStore.create(SystemPorts.entropy());
     AuthorId author = AuthorId.of(keys.authorKey().publicKey());
     Founding genesis =
@@ -116,14 +123,14 @@ public final class PrivateDatabaseFigures {
     ScopeId scope = ScopeId.of(new byte[32]);
     double startSeconds = 0;
     long allowed = 0;
-    for (int i = -AUTHORIZATION_CHECKS; i < AUTHORIZATION_CHECKS; i++) {
+    for (int i = -checks; i < checks; i++) {
       startSeconds = i == 0 ? cpuSeconds() : startSeconds;
       allowed += log.knows(heads) && log.at(heads).mayWrite(author, scope) ? 1 : 0;
     }
-    if (allowed != 2L * AUTHORIZATION_CHECKS) {
+    if (allowed != 2L * checks) {
       throw new IllegalStateException("the founder must be allowed to write");
     }
-    return (cpuSeconds() - startSeconds) / AUTHORIZATION_CHECKS * 1e6;
+    return (cpuSeconds() - startSeconds) / checks * 1e6;
   }
 
   private static Round round(boolean isPrivate, int documents) throws InterruptedException {

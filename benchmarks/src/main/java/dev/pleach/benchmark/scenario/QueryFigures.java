@@ -1,6 +1,8 @@
 package dev.pleach.benchmark.scenario;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.CpuClock;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.ScratchDirectory;
@@ -24,20 +26,26 @@ import java.util.stream.IntStream;
 /**
  * Measures live queries, aggregations, text searches and locale-aware sorts on a RocksDB store. All
  * times are the processor time of all Java threads.
- *
- * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.QueryFigures [COUNT]
- * </pre>
  */
 public final class QueryFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("QueryFigures", "Measures live queries, lookups, sorting and text search.")
+          .positional("DOCUMENTS", "20000", "the number of documents")
+          .build(QueryFigures::execute);
+
   private static final int FLATS = 100;
   private static final int WORDS = 5_000;
 
   private QueryFigures() {}
 
-  /** Runs the measurement. The optional argument is the number of documents (default 20,000). */
-  public static void main(String[] arguments) {
-    int count = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 20_000;
+  /** Runs the program; {@code --help} lists the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) {
+    int count = arguments.count("DOCUMENTS");
     try (ScratchDirectory directory = ScratchDirectory.create();
         Device device =
             Device.onNetwork(InMemNetwork.on(Runnable::run), directory.path().resolve("one"))) {
@@ -79,8 +87,9 @@ public final class QueryFigures {
   private static void watch(Collection defects, int count) {
     IntConsumer raiseCost =
         i -> defects.updateOne(Filter.eq("_id", i % count), Update.inc("cost", 1_000 + 1_000 * i));
-    time("updates to warm up", 200, raiseCost);
-    time("an update", 200, raiseCost);
+    int updates = Math.min(200, count);
+    time("updates to warm up", updates, raiseCost);
+    time("an update", updates, raiseCost);
     Semaphore calls = new Semaphore(0);
     Watch watch =
         defects
@@ -91,7 +100,7 @@ public final class QueryFigures {
     calls.acquireUninterruptibly();
     time(
         "an update, until a live list of 50 shows it",
-        200,
+        updates,
         i -> {
           raiseCost.accept(1_000 + i);
           calls.acquireUninterruptibly();

@@ -1,6 +1,8 @@
 package dev.pleach.benchmark.scenario;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.CpuClock;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.ScratchDirectory;
@@ -25,20 +27,26 @@ import java.util.stream.IntStream;
  * Measures aggregations on a RocksDB store, relative to a scan of the same documents. Each figure
  * is the median processor time of five runs. A small heap shows that the reports do not buffer
  * documents.
- *
- * <pre>
- * java -Xmx128m -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.ReportFigures [COUNT]
- * </pre>
  */
 public final class ReportFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("ReportFigures", "Compares aggregations with a scan.")
+          .positional("DOCUMENTS", "100000", "the number of documents")
+          .build(ReportFigures::execute);
+
   private static final int BATCH = 1_000;
   private static final int RUNS = 5;
 
   private ReportFigures() {}
 
-  /** Runs the measurement. The optional argument is the number of documents (default 100,000). */
-  public static void main(String[] arguments) {
-    int count = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 100_000;
+  /** Runs the program; {@code --help} lists the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) {
+    int count = arguments.count("DOCUMENTS");
     try (ScratchDirectory directory = ScratchDirectory.create();
         Device device =
             Device.onNetwork(InMemNetwork.on(Runnable::run), directory.path().resolve("one"))) {

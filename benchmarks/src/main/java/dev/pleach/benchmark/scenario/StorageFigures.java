@@ -4,8 +4,10 @@ import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStorage;
 import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.benchmark.support.Arguments;
 import dev.pleach.benchmark.support.AsyncBatchRunner;
 import dev.pleach.benchmark.support.BenchmarkReplica;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.crdt.Path;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.Value;
@@ -31,13 +33,15 @@ import java.util.stream.Stream;
  * requests and bytes. The reader already has all earlier commits. For comparison, the program
  * prints the bytes of a direct sync between two peers, and the files that git changes in a bare
  * repository for similar commits.
- *
- * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.StorageFigures [COMMITS...]
- * </pre>
  */
 public final class StorageFigures {
-  private static final int INITIAL_COMMITS = 20_000;
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("StorageFigures", "Compares a remote storage with direct sync and git.")
+          .repeated("COMMITS", "10 1000 100000", "the numbers of commits that the reader lacks")
+          .option("--initial N", "20000", "the number of commits that the reader has")
+          .build(StorageFigures::execute);
+
   private static final int DOCUMENTS = 1_000;
 
   private final InMemStorage storage = new InMemStorage();
@@ -49,21 +53,20 @@ public final class StorageFigures {
 
   private StorageFigures() {}
 
-  /**
-   * Runs the measurement. The optional arguments are the numbers of commits (default 10, 1,000 and
-   * 100,000).
-   */
-  public static void main(String[] arguments) throws IOException, InterruptedException {
-    List<Integer> all =
-        arguments.length == 0
-            ? List.of(10, 1_000, 100_000)
-            : Stream.of(arguments).map(Integer::valueOf).toList();
+  /** Runs the program; {@code --help} lists the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) throws IOException, InterruptedException {
+    List<Integer> all = arguments.counts("COMMITS", 0);
+    int initial = arguments.count("--initial");
     System.out.println(
         "commits  one after another  requests      bytes  peers, bytes   git: files, bytes");
     for (int commits : all) {
       StorageFigures figures = new StorageFigures();
-      StorageTrafficCounter storageTraffic = figures.run(commits);
-      Git.Change git = Git.run(INITIAL_COMMITS, commits, DOCUMENTS);
+      StorageTrafficCounter storageTraffic = figures.run(initial, commits);
+      Git.Change git = Git.run(initial, commits, DOCUMENTS);
       System.out.printf(
           Locale.ROOT,
           "%,7d %18d %9d %,10d %,13d %12d %,10d%n",
@@ -79,9 +82,8 @@ public final class StorageFigures {
 
   private long directSyncBytes;
 
-  private StorageTrafficCounter run(int commits) {
-    alice.runAndSyncStorage(
-        replica -> write(replica, INITIAL_COMMITS), new StorageTrafficCounter(true));
+  private StorageTrafficCounter run(int initial, int commits) {
+    alice.runAndSyncStorage(replica -> write(replica, initial), new StorageTrafficCounter(true));
     bob.runAndSyncStorage(replica -> {}, new StorageTrafficCounter(true));
     alice.syncDirectly(carol);
     alice.runAndSyncStorage(replica -> write(replica, commits), new StorageTrafficCounter(true));

@@ -5,6 +5,8 @@ import dev.pleach.adapter.jdbc.JdbcStore;
 import dev.pleach.adapter.rocksdb.RocksStoreOptions;
 import dev.pleach.adapter.rocksdb.RocksStores;
 import dev.pleach.adapter.sqlite.SqliteStore;
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.ScratchDirectory;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.Collection;
@@ -19,9 +21,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,14 +38,21 @@ import java.util.stream.IntStream;
  * result has both the elapsed time, because a store spends much of its time waiting, and the
  * processor time of this process.
  *
- * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.StoreFigures \
- *     [DOCUMENTS] [JDBC-URL [SCHEMA]]
- * </pre>
- *
  * <p>The schema must be empty, and is not dropped afterwards.
  */
 public final class StoreFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("StoreFigures", "Compares RocksDB, SQLite and PostgreSQL as stores.")
+          .positional(
+              "DOCUMENTS",
+              StoreFigures.DEFAULT_DOCUMENTS,
+              "the number of documents, a multiple of 1000")
+          .positional("JDBC-URL", "", "a PostgreSQL database")
+          .positional("SCHEMA", "benchmark", "an empty schema, which is not dropped afterwards")
+          .build(StoreFigures::execute);
+
+  private static final String DEFAULT_DOCUMENTS = "10000";
   private static final int BATCH = 1_000;
   private static final int CALLERS = 64;
   private static final int CHUNK_BYTES = 65_536;
@@ -60,30 +67,27 @@ public final class StoreFigures {
     this.calls = Math.min(documents / 10, 1_000);
   }
 
-  /**
-   * Runs the measurement. The optional arguments are the number of documents (default 10000), the
-   * JDBC URL of a database, and the schema (default {@code benchmark}).
-   */
+  /** Runs the program; {@code --help} lists the arguments. */
   public static void main(String[] arguments) throws Exception {
-    Deque<String> rest = new ArrayDeque<>(List.of(arguments));
-    boolean hasNumber = !rest.isEmpty() && rest.getFirst().matches("[0-9]+");
-    int documents = hasNumber ? Integer.parseInt(rest.pop()) : 10_000;
-    if (documents < BATCH || documents % BATCH != 0) {
-      throw new IllegalArgumentException(
-          documents + " documents: the number must be a multiple of " + BATCH);
+    List<String> all = new ArrayList<>(List.of(arguments));
+    if (!all.isEmpty() && all.get(0).contains(":")) { // The URL may come first.
+      all.add(0, DEFAULT_DOCUMENTS);
     }
+    COMMAND.runAndExit(all.toArray(String[]::new));
+  }
+
+  private static void execute(Arguments arguments) throws Exception {
+    int documents = arguments.multipleOf("DOCUMENTS", BATCH);
     Map<String, Function<Path, Store>> stores = new LinkedHashMap<>();
     stores.put("RocksDB", folder -> RocksStores.open(RocksStoreOptions.of(folder)));
     stores.put("SQLite", folder -> SqliteStore.open(folder.resolve("pleach.db")));
     for (Function<Path, Store> store : stores.values()) {
       // Warms up, or the first store would include JIT time.
-      new StoreFigures(2 * BATCH).measure(store);
+      new StoreFigures(Math.min(documents, 2 * BATCH)).measure(store);
     }
-    if (!rest.isEmpty()) {
-      String url = rest.pop();
-      stores.put(
-          "PostgreSQL",
-          folder -> JdbcStore.open(url, rest.isEmpty() ? "benchmark" : rest.getFirst()));
+    if (arguments.has("JDBC-URL")) {
+      String url = arguments.text("JDBC-URL");
+      stores.put("PostgreSQL", folder -> JdbcStore.open(url, arguments.text("SCHEMA")));
     }
     Map<String, String> lines = new LinkedHashMap<>();
     for (Map.Entry<String, Function<Path, Store>> store : stores.entrySet()) {

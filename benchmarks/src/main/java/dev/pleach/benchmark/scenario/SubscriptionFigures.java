@@ -3,6 +3,8 @@ package dev.pleach.benchmark.scenario;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.Samples;
 import dev.pleach.benchmark.support.ScratchDirectory;
@@ -29,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Measures a subscription to 1,000 documents of a large collection, beside a collection that has
@@ -37,44 +38,61 @@ import java.util.stream.Stream;
  * subscribers.
  */
 public final class SubscriptionFigures {
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named(
+              "SubscriptionFigures", "Measures a subscriber, and a node with many subscribers.")
+          .positional("DOCUMENTS", "1000000", "the number of documents")
+          .positional("SUBSCRIBERS", "1000", "the largest number of subscribers")
+          .option(
+              "--evicted N",
+              "",
+              "the number of documents that the subscriber writes and evicts (default: a "
+                  + "tenth of DOCUMENTS)")
+          .option("--writes N", "300", "the number of timed inserts per round")
+          .build(SubscriptionFigures::execute);
+
   private static final String ORDERS = "orders";
   private static final String VISITS = "visits";
   private static final int SUBSCRIBED = 1_000;
   private static final int VISITS_PER_SUBSCRIBER = 10;
-  private static final int WRITES = 300;
   private static final int ROUNDS = 7;
 
   private final InMemNetwork network;
   private final Path folder;
   private final Device server;
+  private final int writes;
 
-  private SubscriptionFigures(InMemNetwork network, Path folder, Device server) {
+  private SubscriptionFigures(InMemNetwork network, Path folder, Device server, int writes) {
+    this.writes = writes;
     this.network = network;
     this.folder = folder;
     this.server = server;
   }
 
-  /** Runs the measurement. */
+  /** Runs the program; {@code --help} lists the arguments. */
   public static void main(String[] arguments) throws Exception {
-    if (!Stream.of(arguments).allMatch(one -> one.matches("[1-9]\\d{0,8}"))) {
-      System.out.println(
-          "usage: SubscriptionFigures [DOCUMENTS, default 1000000] [SUBSCRIBERS, default 1000]");
-      return;
-    }
-    int regions =
-        Math.max(
-            1, (arguments.length > 0 ? Integer.parseInt(arguments[0]) : 1_000_000) / SUBSCRIBED);
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) throws Exception {
+    int regions = Math.max(1, arguments.count("DOCUMENTS") / SUBSCRIBED);
+    int subscribers = arguments.count("SUBSCRIBERS");
+    int evicted =
+        arguments.has("--evicted") ? arguments.count("--evicted") : regions * SUBSCRIBED / 10;
+    int writes = arguments.count("--writes");
     ExecutorService executor = Executors.newSingleThreadExecutor();
     InMemNetwork network = InMemNetwork.on(executor);
     try (ScratchDirectory directory = ScratchDirectory.create();
         Device server = Device.onNetwork(network, directory.path().resolve("server"))) {
-      SubscriptionFigures figures = new SubscriptionFigures(network, directory.path(), server);
+      SubscriptionFigures figures =
+          new SubscriptionFigures(network, directory.path(), server, writes);
       System.out.printf(
           "%-28s %12s %12s %12s %8s%n", "bytes", "first sync", "store", "reconnect", "sync, s");
       figures.measurePhone("only these documents", figures.fill(regions, regions), false);
       figures.measurePhone("subscription", figures.fill(regions, 1), true);
-      figures.measureEvictedWrites(regions * SUBSCRIBED / 10);
-      figures.measureWrites(arguments.length > 1 ? Integer.parseInt(arguments[1]) : 1_000);
+      figures.measureEvictedWrites(evicted);
+      figures.measureWrites(subscribers);
     } finally {
       executor.shutdown();
     }
@@ -136,19 +154,19 @@ public final class SubscriptionFigures {
 
   private void measureEvictedWrites(int documents) throws Exception {
     Database source = server.pleach().createDatabase();
-    source.createCollection(ORDERS);
+    Collection received = source.createCollection(ORDERS);
     Path directory = folder.resolve("writer");
     try (Device phone = Device.onNetwork(network, directory, Device::sqlite)) {
       Database database = phone.pleach().join(source.invite(), "", List.of());
       database.subscriptions(ORDERS).subscribe("mine", Filter.eq("region", 0));
       Collection orders = database.awaitCollection(ORDERS, Device.TIMEOUT);
       for (int from = 0; from < documents; from += SUBSCRIBED) {
-        orders.insertMany(
-            IntStream.range(from, Math.min(documents, from + SUBSCRIBED))
-                .mapToObj(id -> order(id, 1))
-                .toList());
+        int end = Math.min(documents, from + SUBSCRIBED);
+        orders.insertMany(IntStream.range(from, end).mapToObj(id -> order(id, 1)).toList());
+        // The phone writes faster than the server receives, and a backlog delays all evictions.
+        Device.await(() -> received.countDocuments() == end);
       }
-      Device.await(() -> orders.find().limit(1).toList().isEmpty());
+      awaitEviction(orders);
       long unused = bytesUntilInSync(phone);
       phone.store().compact();
       phone.close();
@@ -156,6 +174,15 @@ public final class SubscriptionFigures {
           "%nstore after writing and evicting %d documents: %d bytes each%n",
           documents, Files.size(directory.resolve("pleach.db")) / documents);
       phone.start();
+    }
+  }
+
+  /** Waits until the collection is empty. The timeout restarts whenever the collection shrinks. */
+  private static void awaitEviction(Collection orders) throws InterruptedException {
+    for (long left = orders.countDocuments(); left > 0; left = orders.countDocuments()) {
+      System.err.println(left + " documents are not evicted yet");
+      long before = left;
+      Device.await(1_000, () -> orders.countDocuments() < before);
     }
   }
 
@@ -220,10 +247,10 @@ public final class SubscriptionFigures {
     double[] rounds = new double[ROUNDS];
     for (int round = 0; round < ROUNDS; round++) {
       long start = engineNanos();
-      for (int i = 0; i < WRITES; i++) {
+      for (int i = 0; i < writes; i++) {
         visits.insertOne(Document.of("region", region, "total", i));
       }
-      rounds[round] = (engineNanos() - start) / 1e3 / WRITES;
+      rounds[round] = (engineNanos() - start) / 1e3 / writes;
     }
     return Samples.median(rounds);
   }

@@ -1,6 +1,8 @@
 package dev.pleach.benchmark.scenario;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
+import dev.pleach.benchmark.support.Arguments;
+import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.CpuClock;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.ScratchDirectory;
@@ -25,31 +27,37 @@ import java.util.stream.IntStream;
 /**
  * Compares transactions with the same writes outside a transaction, in RocksDB. Times are the
  * processor time of all Java threads.
- *
- * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.scenario.TransactionFigures [COUNT]
- * </pre>
  */
 public final class TransactionFigures {
-  private static final int TIMED = 200;
+  /** The command line of the program. */
+  public static final Command COMMAND =
+      Command.named("TransactionFigures", "Compares writes inside and outside a transaction.")
+          .positional(
+              "COUNT",
+              "10000",
+              "the length of a document's history, and the size of a large transaction")
+          .option("--rounds N", "200", "the number of timed small transactions")
+          .build(TransactionFigures::execute);
 
   private TransactionFigures() {}
 
-  /**
-   * Runs the measurement. The optional argument is both the length of a document's history and the
-   * number of documents in a large transaction (default 10,000).
-   */
-  public static void main(String[] arguments) {
-    int count = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 10_000;
+  /** Runs the program; {@code --help} lists the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    COMMAND.runAndExit(arguments);
+  }
+
+  private static void execute(Arguments arguments) {
+    int count = arguments.count("COUNT");
+    int rounds = arguments.count("--rounds");
     ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
     InMemNetwork network = InMemNetwork.on(networkExecutor);
     try (ScratchDirectory directory = ScratchDirectory.create();
         Device writer = Device.onNetwork(network, directory.path().resolve("writer"));
         Device reader = Device.onNetwork(network, directory.path().resolve("reader"))) {
       Database database = writer.pleach().createDatabase();
-      measureSmall(database, "warm", 0);
-      measureSmall(database, "young", 0);
-      measureSmall(database, "old", count);
+      measureSmall(database, rounds, "warm", 0);
+      measureSmall(database, rounds, "young", 0);
+      measureSmall(database, rounds, "old", count);
       Database large = writer.pleach().createDatabase();
       large.createCollection("plain");
       large.createCollection("whole");
@@ -72,7 +80,7 @@ public final class TransactionFigures {
    * Measures an update of a document with a history of the given length, together with an insert of
    * another document.
    */
-  private static void measureSmall(Database database, String name, int history) {
+  private static void measureSmall(Database database, int rounds, String name, int history) {
     Collection accounts = database.createCollection(name);
     accounts.insertOne(Document.of("_id", 0));
     Filter account = Filter.eq("_id", 0);
@@ -85,7 +93,7 @@ public final class TransactionFigures {
         };
     long separateNanos = 0;
     long transactionNanos = 0;
-    for (int i = 0; i < TIMED; i++) {
+    for (int i = 0; i < rounds; i++) {
       separateNanos += nanos(() -> booking.accept(accounts));
       transactionNanos +=
           nanos(() -> database.runInTransaction(tx -> booking.accept(tx.collection(name))));
@@ -95,8 +103,8 @@ public final class TransactionFigures {
         "%s, %d edits before: two calls %.2f ms, one transaction %.2f ms%n",
         name,
         history,
-        separateNanos / 1e6 / TIMED,
-        transactionNanos / 1e6 / TIMED);
+        separateNanos / 1e6 / rounds,
+        transactionNanos / 1e6 / rounds);
   }
 
   private static void measureLarge(

@@ -28,7 +28,8 @@ class CrowdFiguresTest {
 
     boolean succeeded =
         CrowdFigures.run(
-            CrowdOptions.of(arguments), new PrintStream(printed, true, StandardCharsets.UTF_8));
+            CrowdOptions.of(CrowdFigures.COMMAND.parse(arguments)),
+            new PrintStream(printed, true, StandardCharsets.UTF_8));
 
     assertThat(printed.toString(StandardCharsets.UTF_8))
         .containsPattern("(?m)^write +[1-9]")
@@ -48,7 +49,10 @@ class CrowdFiguresTest {
 
   @Test
   void options_moreDatabasesInUseThanExist_areRejected() {
-    assertThatThrownBy(() -> CrowdOptions.of(List.of("--databases", "3", "--in-use", "4")))
+    assertThatThrownBy(
+            () ->
+                CrowdOptions.of(
+                    CrowdFigures.COMMAND.parse(List.of("--databases", "3", "--in-use", "4"))))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining("--in-use 4");
   }

@@ -47,7 +47,8 @@ class PeersRunTest {
   void options_formerInternalColumns_areAccepted() {
     PeersOptions options =
         PeersOptions.of(
-            List.of("--rows", "repeated", "--peers", "json-joy,hashing,pleach-from-bytes"));
+            PeersRun.COMMAND.parse(
+                List.of("--rows", "repeated", "--peers", "json-joy,hashing,pleach-from-bytes")));
     assertThat(options.workloads()).containsExactly(Workload.REPEATED);
     assertThat(options.peers()).containsExactly(PeerLibrary.PLEACH, PeerLibrary.JSON_JOY);
     assertThat(options.namesHashing()).isTrue();
@@ -80,17 +81,18 @@ class PeersRunTest {
     Path out = folder.resolve("out.json");
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     PeersRun.run(
-        List.of(
-            "--rows",
-            "whole",
-            "--peers",
-            "pleach",
-            "--rounds",
-            "2",
-            "--trace",
-            trace.toString(),
-            "--out",
-            out.toString()),
+        PeersRun.COMMAND.parse(
+            List.of(
+                "--rows",
+                "whole",
+                "--peers",
+                "pleach",
+                "--rounds",
+                "2",
+                "--trace",
+                trace.toString(),
+                "--out",
+                out.toString())),
         new PrintStream(text, true, UTF_8),
         new PrintStream(new ByteArrayOutputStream(), true, UTF_8));
     assertThat(text.toString(UTF_8))
@@ -111,7 +113,7 @@ class PeersRunTest {
             List.of("--fast"), "--help")
         .forEach(
             (arguments, remedy) ->
-                assertThatThrownBy(() -> PeersOptions.of(arguments))
+                assertThatThrownBy(() -> PeersOptions.of(PeersRun.COMMAND.parse(arguments)))
                     .isInstanceOf(BadInputException.class)
                     .hasMessageContaining(remedy));
   }

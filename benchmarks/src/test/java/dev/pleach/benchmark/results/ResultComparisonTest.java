@@ -133,11 +133,14 @@ class ResultComparisonTest {
   @Test
   void quickRun_invalidOutputOption_isRejected() {
     String inMissingFolder = folder.resolve("none/new.json").toString();
-    assertThatThrownBy(() -> QuickRun.outputFile(List.of("--out", inMissingFolder)))
+    assertThatThrownBy(
+            () -> QuickRun.outputFile(QuickRun.COMMAND.parse(List.of("--out", inMissingFolder))))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining(inMissingFolder);
-    assertThatThrownBy(() -> QuickRun.outputFile(List.of("Merge")))
+    assertThatThrownBy(() -> QuickRun.outputFile(QuickRun.COMMAND.parse(List.of("Merge"))))
         .hasMessageContaining("\"Merge\"");
-    assertThat(QuickRun.outputFile(List.of())).asString().matches("quick-\\d{8}-\\d{6}\\.json");
+    assertThat(QuickRun.outputFile(QuickRun.COMMAND.parse(List.of())))
+        .asString()
+        .matches("quick-\\d{8}-\\d{6}\\.json");
   }
 }

@@ -1,0 +1,207 @@
+package dev.pleach.benchmark;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.benchmark.peers.JavaPeer;
+import dev.pleach.benchmark.scenario.ColdStartFigures;
+import dev.pleach.benchmark.support.Command;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs every benchmark program at a tiny size, and tests the shared command line. */
+@Tag("long")
+@Isolated("replaces the standard streams")
+class BenchmarksTest {
+  @TempDir private Path folder;
+
+  /**
+   * A run of a program.
+   *
+   * @param line the command line, in which {@code @} marks a file in the test's folder
+   * @param expected a pattern of the output, in which {@code #} is a number
+   */
+  record Run(String line, String expected) {}
+
+  private record Output(int status, String out, String err) {}
+
+  static List<Run> runs() {
+    return List.of(
+        new Run("quick --forks 0 --millis 5 --out @new.json", "Commit.inFlight64.* # us/op"),
+        new Run("compare @old.json @old.json", "A.b .* within the noise"),
+        new Run(
+            "peers --rows opened --peers pleach --rounds 1 --trace @trace.json",
+            "opened.*# \\(1\\)"),
+        new Run("replication 1 100 --hours 1", "(?s)300 ms . 5 % . # .* 40 % . #"),
+        new Run(
+            "AgedFigures array --edits 50",
+            "first local edit after a restart: old # ms, young # ms"),
+        new Run("BulkFigures 20 sqlite", "JSON size: # after the inserts"),
+        new Run("ColdStartFigures 5 --updates 2", "restart of that program: # s"),
+        new Run("CollectionFigures 20 --queries 5", "20 +H2( +#){5}"),
+        new Run("ConvergenceFigures @plot.svg --runs 1 --documents 100", "300 ms( . # / #){3}"),
+        new Run("CrowdFigures --devices 2 --minutes 0.01", "writes: #, of which the node lacks 0"),
+        new Run("DocumentHeapFigures @trace.json", "streamed: # bytes saved"),
+        new Run("EncryptionFigures 1", "64 in flight: # us plain, # us encrypted"),
+        new Run("ErasureFigures 20", "store after purging: # MB"),
+        new Run("FirstSyncFigures 10 1", "fetched in # s"),
+        new Run("FloodFigures ECHO --documents 2 --blocks 20 --rounds 1", "ECHO +# % of"),
+        new Run("GrowthFigures attachments=1", "attachments: .* # ms +# ms"),
+        new Run("IndexingFigures 50", "# ms while 50 documents are indexed"),
+        new Run("LargeCallFigures 20", "transaction: # s"),
+        new Run("LongHistoryFigures 10 20 private", "erasing: # s"),
+        new Run("ManyCollectionsFigures 201 --timed 100", "phone: asking for one more +# ms"),
+        new Run("OfflineFigures @plot.svg --hours 3", "40 % . # . # . #, at most #"),
+        new Run("PlannerFigures 1000 --millis 1", "count of all +1000 found"),
+        new Run("PrivateDatabaseFigures 50 1 --checks 10", "fetched: public #"),
+        new Run("QueryFigures 20", "nextId: # ms"),
+        new Run("ReportFigures 50", "two facets: # s"),
+        new Run("SoakFigures 2 --seconds 0 --documents 10", "minute 2: a new peer synced in # s"),
+        new Run("StorageFigures 10 --initial 20", "\\n +10( +#){6}"),
+        new Run("StoreFigures 1000", "read of 64 KB( +# / #){2}"),
+        new Run("SubscriptionFigures 1000 2 --writes 1", "(?s)evicting 100 documents: #.* 2 +# +#"),
+        new Run("TransactionFigures 10 --rounds 2", "whole: 10 documents written and visible"));
+  }
+
+  @BeforeEach
+  void writeInputs() throws IOException {
+    Files.writeString(
+        folder.resolve("trace.json"),
+        """
+        {"startContent": "", "endContent": "ab",
+         "txns": [{"patches": [[0, 0, "a"]]}, {"patches": [[1, 0, "b"]]}]}
+        """);
+    Files.writeString(
+        folder.resolve("old.json"),
+        """
+        [{"benchmark": "org.example.A.b", "mode": "avgt", "threads": 1, "secondaryMetrics": {},
+          "primaryMetric": {"scoreUnit": "us/op", "rawData": [[1.0, 2.0, 3.0, 4.0]]}}]
+        """);
+  }
+
+  @ParameterizedTest
+  @MethodSource("runs")
+  @Timeout(300)
+  void run_tinySize_printsTheLastFigure(Run run) throws Exception {
+    Output output = execute(run.line());
+
+    assertThat(output.out())
+        .as(output.err())
+        .containsPattern(run.expected().replace("#", "\\d[\\d.,]*"));
+    // The status of GrowthFigures depends on measured times.
+    assertThat(output.status())
+        .as(output.err())
+        .isEqualTo(output.err().contains("grows faster than allowed") ? 1 : 0);
+  }
+
+  @Test
+  void runs_coverEveryCommand() {
+    assertThat(runs().stream().map(run -> run.line().split(" ", 2)[0]))
+        .containsExactlyElementsOf(Benchmarks.COMMANDS.stream().map(Command::name).toList());
+  }
+
+  @Test
+  void commands_includeEveryMainClass() throws Exception {
+    List<Class<?>> programs = mainClasses();
+    // These classes are the runner and the child processes of two programs.
+    programs.removeAll(List.of(Benchmarks.class, JavaPeer.class, ColdStartFigures.Program.class));
+
+    assertThat(programs).isNotEmpty();
+    assertThat(Benchmarks.COMMANDS.stream().map(Command::name))
+        .containsAll(programs.stream().map(Class::getSimpleName).toList());
+  }
+
+  @Test
+  void run_everyCommand_hasHelpAndRejectsUnknownOptions() throws Exception {
+    for (Command command : Benchmarks.COMMANDS) {
+      assertThat(execute("--help").out()).contains(command.name(), command.summary());
+      assertThat(execute(command.name() + " --help").out()).contains(command.summary(), "usage:");
+      Output refused = execute(command.name() + " --fast");
+      assertThat(refused.status()).isOne();
+      assertThat(refused.err()).contains("\"--fast\"", command.name() + " --help");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "QueryFigures many, DOCUMENTS must be a positive integer",
+    "QueryFigures 99999999999, up to nine digits",
+    "QueryFigures 1 2, unknown argument \"2\"",
+    "ManyCollectionsFigures 10, at least 601",
+    "StoreFigures 1500, a multiple of 1000",
+    "AgedFigures young, the choices are task10",
+    "GrowthFigures nothing, no row starts with",
+    "OfflineFigures @missing/plot.svg, an existing folder",
+    "SoakFigures --seconds, needs a value",
+    "MissingFigures, no program or JMH benchmark matches"
+  })
+  void run_invalidArgument_failsBeforeMeasuring(String line, String message) throws Exception {
+    Output output = execute(line);
+
+    assertThat(output.status()).isOne();
+    assertThat(output.err()).contains(message);
+    assertThat(output.out()).isEmpty();
+  }
+
+  @Test
+  void parse_optionsOfTheNode_areForwardedWithOrWithoutSeparator() {
+    for (String start : List.of("5", "--")) {
+      assertThat(
+              ColdStartFigures.COMMAND.parse(List.of(start, "--store", "sqlite")).texts("OPTION"))
+          .containsExactly("--store", "sqlite");
+    }
+  }
+
+  private static List<Class<?>> mainClasses() throws Exception {
+    Path root =
+        Path.of(Benchmarks.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    List<Class<?>> found = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(root)) {
+      for (Path file : files.filter(one -> one.toString().endsWith(".class")).toList()) {
+        String name =
+            root.relativize(file).toString().replace(".class", "").replace(File.separatorChar, '.');
+        Class<?> type = Class.forName(name, false, Benchmarks.class.getClassLoader());
+        if (Stream.of(type.getDeclaredMethods()).anyMatch(one -> one.getName().equals("main"))) {
+          found.add(type);
+        }
+      }
+    }
+    return found;
+  }
+
+  private Output execute(String line) throws Exception {
+    List<String> arguments =
+        Stream.of(line.split(" ")).map(word -> word.replace("@", folder + File.separator)).toList();
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    PrintStream originalOut = System.out;
+    PrintStream originalErr = System.err;
+    Properties properties = (Properties) System.getProperties().clone();
+    System.setOut(new PrintStream(out, true, UTF_8));
+    System.setErr(new PrintStream(err, true, UTF_8));
+    try {
+      return new Output(Benchmarks.run(arguments), out.toString(UTF_8), err.toString(UTF_8));
+    } finally {
+      System.setOut(originalOut);
+      System.setErr(originalErr);
+      System.setProperties(properties);
+    }
+  }
+}
