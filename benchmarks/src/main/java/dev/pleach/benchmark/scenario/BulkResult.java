@@ -9,8 +9,8 @@ final class BulkResult {
   /** The number of documents in one insert call. */
   static final int BATCH_SIZE = 1_000;
 
-  /** The number of calls in {@link Phase#UPDATE_ONE}. */
-  static final int SINGLE_UPDATES = 2_000;
+  /** The maximum number of calls in {@link Phase#UPDATE_ONE}. */
+  private static final int SINGLE_UPDATES_MAX = 2_000;
 
   /** The measured operations, in the order in which they run. */
   enum Phase {
@@ -62,6 +62,11 @@ final class BulkResult {
   /** Returns the cost of a phase; both values are NaN if the phase was not measured. */
   Cost cost(Phase phase) {
     return costs.getOrDefault(phase, new Cost(Double.NaN, Double.NaN));
+  }
+
+  /** Returns the number of calls in {@link Phase#UPDATE_ONE}. */
+  static int singleUpdates(int documents) {
+    return Math.min(documents, SINGLE_UPDATES_MAX);
   }
 
   /** Throws if an operation did not process the expected number of documents. */

@@ -103,10 +103,10 @@ record PleachBulkRun(
     result.updatedBytes = compactedBytes(device);
     result.measure(
         Phase.UPDATE_ONE,
-        BulkResult.SINGLE_UPDATES,
+        BulkResult.singleUpdates(count),
         () ->
             new Random(3)
-                .ints(BulkResult.SINGLE_UPDATES, 0, count)
+                .ints(BulkResult.singleUpdates(count), 0, count)
                 .mapToObj(number -> Filter.eq("_id", BulkDocuments.id(number)))
                 .forEach(one -> requireCount(1, people.updateOne(one, increment).modifiedCount())));
   }

@@ -41,7 +41,8 @@ record SqliteBulkRun(boolean hasIndexes) {
       result.measure(
           Phase.UPDATE_ALL, count, () -> requireCount(count, statement.executeUpdate(INCREMENT)));
       result.updatedBytes = compactedBytes(statement, file);
-      result.measure(Phase.UPDATE_ONE, BulkResult.SINGLE_UPDATES, () -> updateSingly(first, count));
+      result.measure(
+          Phase.UPDATE_ONE, BulkResult.singleUpdates(count), () -> updateSingly(first, count));
     }
     return result;
   }
@@ -123,7 +124,7 @@ record SqliteBulkRun(boolean hasIndexes) {
   private static void updateSingly(Connection connection, int count) throws SQLException {
     Random random = new Random(3);
     try (PreparedStatement update = connection.prepareStatement(INCREMENT + " WHERE id = ?")) {
-      for (int i = 0; i < BulkResult.SINGLE_UPDATES; i++) {
+      for (int i = 0; i < BulkResult.singleUpdates(count); i++) {
         update.setString(1, BulkDocuments.id(random.nextInt(count)));
         requireCount(1, update.executeUpdate());
       }
