@@ -1,6 +1,5 @@
 package dev.pleach.dag;
 
-
 /**
  * Computes retry delays that double up to a maximum. No argument may be negative. The delays of a
  * call have the same unit, and the caller adds any jitter. Thread-safe.
