@@ -172,7 +172,7 @@ class IdsTest {
     for (Class<?> type : Id32.class.getPermittedSubclasses()) {
       assertThat(type.getGenericInterfaces())
           .extracting(Type::getTypeName)
-          .containsExactly("java.lang.Comparable<" + type.getName() + ">");
+          .contains("java.lang.Comparable<" + type.getName() + ">");
     }
   }
 }

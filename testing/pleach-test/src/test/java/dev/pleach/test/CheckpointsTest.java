@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that checkpoints are used, and that no stale, damaged or half-written checkpoint changes a
  * result.
  */
+@Tag("long")
 class CheckpointsTest {
   private static final String TABLE = "checkpoint";
   private static final int EDITS = 270;

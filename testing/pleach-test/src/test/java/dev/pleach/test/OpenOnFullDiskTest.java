@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fills the disk at each write that opening a database makes. */
+@Tag("long")
 class OpenOnFullDiskTest {
   private int writesLeft;
 
@@ -58,7 +59,6 @@ class OpenOnFullDiskTest {
   }
 
   @Test
-  @Tag("long")
   void join_whileTheDiskFills_finishesWithoutARestartOnceThereIsSpace() {
     boolean wasFull = true;
     for (int writes = 0; wasFull; writes++) {

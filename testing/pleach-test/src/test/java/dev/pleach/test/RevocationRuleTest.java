@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that an act which is concurrent with the loss of its right counts only if another admin
  * lists the act.
  */
+@Tag("long")
 class RevocationRuleTest {
   private static final String NOTES = "notes";
   private static final Filter A = Filter.eq("_id", "a");

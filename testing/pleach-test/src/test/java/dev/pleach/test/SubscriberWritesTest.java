@@ -28,12 +28,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that the writes of a subscriber have the same results as those of a full device. */
+@Tag("long")
 class SubscriberWritesTest {
   private static final String JOBS = "jobs";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the answers to "is my work elsewhere?", and the reasons. */
+@Tag("long")
 class SyncStateTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private final AtomicReference<String> badge = new AtomicReference<>();
@@ -213,7 +214,6 @@ class SyncStateTest {
     }
   }
 
-  @Tag("long")
   @Test
   void sync_hundredsOfNewCollectionsOnASlowLink_receivesAll() {
     try (Team team = new Team(false)) {

@@ -287,7 +287,10 @@ final class JoinedCollections {
     return open.whenComplete(
         (collection, failure) -> {
           if (failure != null && opened.remove(name, open)) { // Lets the next call try again.
-            LOG.error("could not open a collection", failure);
+            if (!(failure instanceof ReplicaClosedException
+                || failure.getCause() instanceof ReplicaClosedException)) {
+              LOG.error("could not open a collection", failure);
+            }
           }
         });
   }

@@ -36,11 +36,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests a node that has more databases than it keeps in memory, and that hosts databases for users.
  */
+@Tag("long")
 class ManyDatabasesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final long QUOTA_BYTES = 100_000;

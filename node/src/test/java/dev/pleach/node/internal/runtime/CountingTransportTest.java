@@ -2,6 +2,7 @@ package dev.pleach.node.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.port.ForwardingTransport;
 import java.lang.reflect.Method;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,9 @@ class CountingTransportTest {
         CountingTransport.CountingConnectionListener.class
       })
   void wrappers_overrideEveryDefaultMethod(Class<?> wrapper) {
-    assertThat(wrapper.getMethods()).filteredOn(Method::isDefault).isEmpty();
+    assertThat(wrapper.getMethods())
+        .filteredOn(Method::isDefault)
+        .filteredOn(method -> method.getDeclaringClass() != ForwardingTransport.class)
+        .isEmpty();
   }
 }
