@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.FeedEntry;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Index;
 import dev.pleach.docdb.Pleach;
@@ -225,5 +227,19 @@ class CorruptViewRowsTest {
     people.updateOne(Filter.eq("_id", 3), Update.set("city", "Wien"));
     assertThat(people.find(Filter.eq("city", "Wien")).toList()).hasSize(1);
     assertThat(people.find(Filter.eq("city", "city 3")).toList()).hasSize(DOCUMENT_COUNT / 10 - 1);
+  }
+
+  @Test
+  void erase_corruptChangeFeed_erasesAndFailsTheFeed() {
+    String position =
+        people.changes(FeedEntry.START, DOCUMENT_COUNT).get(DOCUMENT_COUNT - 1).position();
+    store.corrupt("feed", 1);
+
+    assertThat(people.eraseById(7)).isTrue();
+    assertThat(people.findById(7)).isEmpty();
+    assertThatThrownBy(() -> people.changes(position, 1)).isInstanceOf(CorruptDataException.class);
+    Database database = pleach.databases().get(0);
+    database.eraseCollection("people");
+    assertThat(database.collectionNames()).isEmpty();
   }
 }

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.erasure;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Batch;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ChangeCause;
@@ -18,6 +19,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Removes all documents of a scope from the store, one page at a time. A state record named {@code
@@ -26,6 +29,7 @@ import java.util.Objects;
  * the engine thread.
  */
 final class ScopeDiscarder {
+  private static final Logger LOG = LoggerFactory.getLogger(ScopeDiscarder.class);
   private static final String RECORD = StoreSchema.Records.PENDING_DISCARDS;
   private static final int PAGE = 64;
 
@@ -77,7 +81,11 @@ final class ScopeDiscarder {
   void step() {
     ScopeId scope = pending.keySet().iterator().next();
     List<IndexRow> deletions = new ArrayList<>(local.evictedWrites().deleteFirstPage(scope));
-    deletions.addAll(new FeedTable(local.store().indexes()).deleteFirstPage(scope));
+    try {
+      deletions.addAll(new FeedTable(local.store().indexes()).deleteFirstPage(scope));
+    } catch (CorruptDataException e) {
+      LOG.debug("corrupt rows of a change feed remain on the disk", e);
+    }
     if (!deletions.isEmpty()) {
       local.store().commit(new Batch(List.of(), List.of(), deletions, List.of()));
       return;

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.feed;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.Changes;
@@ -25,6 +26,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Adds entries to the change feeds, and lets removals expire. Changes are copied from the change
@@ -32,6 +35,7 @@ import java.util.function.Function;
  * used only on the engine thread.
  */
 public final class FeedWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(FeedWriter.class);
   private static final Duration REMOVAL_LIFETIME = Duration.ofDays(7);
   private static final Duration EXPIRY_INTERVAL = Duration.ofHours(1);
   private static final int DOCUMENTS_PER_STEP = 256;
@@ -83,17 +87,24 @@ public final class FeedWriter {
         name ->
             byScope.computeIfAbsent(name.scope(), any -> new ArrayList<>()).add(name.documentId()));
     List<IndexRow> rows = new ArrayList<>();
-    byScope.forEach(
-        (scope, documents) ->
-            table
-                .header(scope)
-                .ifPresent(
-                    header -> {
-                      Appender appender = new Appender(scope, header);
-                      documents.forEach(appender::addRemoval);
-                      rows.addAll(appender.finish(header.position()));
-                    }));
+    byScope.forEach((scope, documents) -> rows.addAll(recordRemovals(scope, documents)));
     return rows;
+  }
+
+  private List<IndexRow> recordRemovals(ScopeId scope, List<DocumentId> documents) {
+    try {
+      Optional<Header> header = table.header(scope);
+      if (header.isEmpty()) {
+        return List.of();
+      }
+      Appender appender = new Appender(scope, header.get());
+      documents.forEach(appender::addRemoval);
+      return appender.finish(header.get().position());
+    } catch (CorruptDataException e) {
+      // A corrupt feed must neither block an erasure nor continue without the erasure.
+      LOG.warn("corrupt rows of a change feed remain on the disk: {}", e.getMessage());
+      return List.of(FeedTable.deleteHeader(scope));
+    }
   }
 
   /** Adds the entries for the next page of the change log. Returns false if there is no change. */

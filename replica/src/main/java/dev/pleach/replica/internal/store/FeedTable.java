@@ -84,6 +84,10 @@ public final class FeedTable {
             .array());
   }
 
+  public static IndexRow deleteHeader(ScopeId scope) {
+    return IndexRow.delete(TABLE, key(scope, HEADER, NOTHING));
+  }
+
   /** Returns the newest entry number that a run of the replica may have passed to a reader. */
   public Optional<Long> lastOfRun(ScopeId scope, long run) {
     return number(key(scope, RUN, bytes(run)));
