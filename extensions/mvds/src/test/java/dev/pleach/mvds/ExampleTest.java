@@ -54,7 +54,7 @@ class ExampleTest {
     Transport transport = network.transport(bobKeys.peerKey());
     try (Messenger messenger = Messenger.open(MessengerPorts.of(store, bobKeys, transport))) {
       Group chat = messenger.join(chatId, Set.of(alice, bob));
-      messenger.dial(address); // one of two peers has to; it is dialled again when it was away
+      messenger.dial(address); // One side dials, and the messenger reconnects.
       long last = store.states().get("chat/last").map(ExampleTest::number).orElse(0L);
       chat.subscribe(
           last,

@@ -23,7 +23,7 @@ class ReadAndWriteGuideTest {
   @Test
   void examples_runInOrder_returnTheDocumentedResults() {
     try (Pleach pleach = Pleach.open(folder, options -> options.offline())) {
-      Collection todos = pleach.database("garden").createCollection("todos");
+      Collection todos = pleach.privateDatabase("garden").createCollection("todos");
       todos.insertOne(Document.of("_id", "hedge", "title", "Cut the hedge", "hours", 3));
       todos.insertMany(
           List.of(

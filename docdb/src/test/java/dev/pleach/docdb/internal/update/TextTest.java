@@ -111,7 +111,7 @@ class TextTest {
             .flatMap(note -> note.text("text"))
             .orElse("");
     cursor = TextChange.follow(cursor, TextChange.between(typed, now));
-    seen = now; // and the text area is given it
+    seen = now; // Show this text in the text area.
 
     assertThat(seen).isEqualTo("oat milk, eggs");
     assertThat(cursor).isEqualTo(seen.length());
