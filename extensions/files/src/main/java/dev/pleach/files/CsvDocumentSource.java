@@ -83,7 +83,7 @@ final class CsvDocumentSource implements DocumentSource {
       notes.addAll(styles.notes(style));
     }
     detected = Optional.of(new DetectedFormat(layout, typed, style, filter));
-    notes.addAll(numberNotes(detected.get()));
+    notes.addAll(numberNotes(detected.orElseThrow()));
     return notes;
   }
 

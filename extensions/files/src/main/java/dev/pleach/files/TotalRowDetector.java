@@ -154,7 +154,7 @@ final class TotalRowDetector {
       String cell = cells.get(i);
       String above = i < previous.size() ? previous.get(i) : "";
       if (amounts.get(i).isPresent()) {
-        numbers += amounts.get(i).get().isZero() ? 0 : 1;
+        numbers += amounts.get(i).orElseThrow().isZero() ? 0 : 1;
       } else if (CellCodec.isPlaceholder(cell)) {
         hasGap |= !CellCodec.isPlaceholder(above);
       } else if (!cell.equals(above) && newTexts++ == 0) {
