@@ -481,7 +481,7 @@ export interface UndoManager {
   close (): void
 }
 
-/** Whether all requested documents have arrived. docs/how-to/subscriptions.md describes the other values. */
+/** Whether all requested documents have arrived. The Javadoc of `dev.pleach.replica.Coverage` explains each value. */
 export type Coverage = 'complete' | 'syncing' | 'offline' | 'unknown_collection' | 'too_many_documents' |
   'filter_too_expensive' | 'peer_cannot_filter' | 'peer_too_old' | 'peer_incomplete'
 
@@ -730,7 +730,10 @@ export interface Pleach {
    * Retries while no peer has the bytes. No attempt starts after the timeout in ms, by default 10,000.
    */
   getAttachment (attachment: Attachment, options?: { timeout?: number }): Promise<Blob>
-  /** Removes erased data from this device's files. This also happens automatically half a minute after an erasure. */
+  /**
+   * Removes erased data from this device's files. This also happens automatically half a minute after an erasure, or
+   * after the next start.
+   */
   compact (): Promise<void>
   /** Returns true if only the user can delete the data, and false if the browser may delete the data by itself. */
   isPersistent (): Promise<boolean>

@@ -327,9 +327,8 @@ public final class Find {
 
   static <T> Stream<T> skipAndLimit(Stream<T> found, long skip, long limit) {
     Stream<T> rest = skip == 0 ? found : found.skip(skip);
-    return limit == Long.MAX_VALUE
-        ? rest
-        : rest.limit(limit); // In a browser, streams count with an int.
+    // In a browser, Stream.limit uses only the lowest 32 bits of its count (TeaVM 0.16).
+    return limit == Long.MAX_VALUE ? rest : rest.limit(limit);
   }
 
   /**

@@ -76,7 +76,8 @@ public enum Thresholds {
 
   /**
    * Returns the same limit as {@link #receivedBatchMax} for a peer that has had the engine to
-   * itself. Larger commits write each page of the store less often.
+   * itself. Larger commits write each page of the store less often. Validating and storing such a
+   * batch is one task of up to about 0.1 s, for which only the first other call waits.
    */
   public int receivedBatchMaxWhenAlone() {
     return this == SMALL ? 32 : 512;

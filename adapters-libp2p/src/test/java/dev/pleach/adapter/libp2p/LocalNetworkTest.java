@@ -10,7 +10,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests that peers on one local network discover each other without any configured address. */
+/**
+ * Tests that peers on one local network discover each other without any configured address.
+ *
+ * <p>The tests need Linux and root, to create network namespaces.
+ */
 @Tag("long")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LocalNetworkTest {

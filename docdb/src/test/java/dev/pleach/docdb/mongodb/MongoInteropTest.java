@@ -22,6 +22,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>The system property {@code pleach.mongodb.cases} names another {@link CaseFolder}. The system
  * property {@code pleach.mongodb.operators} is a regular expression that selects templates, and
  * {@code pleach.mongodb.mismatches} sets the number of reported mismatches per template.
+ *
+ * <p>The tests need MongoDB 8.3: the {@code mongod} that PLEACH_MONGOD names, or one on the PATH.
+ * If micromamba exists, .ci/interop-setup installs MongoDB.
  */
 @Tag("interop")
 class MongoInteropTest {

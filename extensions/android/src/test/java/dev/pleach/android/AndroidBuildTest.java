@@ -31,7 +31,12 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles the packaged jars with D8 and R8, as the build of an Android app does. */
+/**
+ * Compiles the packaged jars with D8 and R8, as the build of an Android app does.
+ *
+ * <p>Running the output of D8 needs a JDK 8 in JAVA8_HOME. If micromamba exists, .ci/interop-setup
+ * installs that JDK.
+ */
 @Timeout(1200)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AndroidBuildTest {

@@ -28,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests a node behind nginx with the settings and the nginx configuration from
  * how-to/operate/production.md. Only the ports and the files are replaced.
+ *
+ * <p>The tests need nginx and curl.
  */
 @Tag("long")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

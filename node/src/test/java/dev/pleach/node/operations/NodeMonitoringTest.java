@@ -26,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests a node with the settings that an operator uses: announced addresses, metrics and a JSON
  * log.
+ *
+ * <p>The check of the metrics and alerts needs {@code promtool} (Debian: prometheus).
  */
 @Tag("integration")
 class NodeMonitoringTest {

@@ -23,7 +23,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that the alert for a slow start does not fire for a healthy standby. */
+/**
+ * Tests that the alert for a slow start does not fire for a healthy standby.
+ *
+ * <p>The test needs {@code promtool} (Debian: prometheus).
+ */
 @Tag("integration")
 class StandbyAlertTest {
   /** All three nodes report "starting". The node "standby" takes over after 30 minutes. */

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests the Debian package for this platform, unpacked into a folder that acts as the root
  * directory.
+ *
+ * <p>The check of the metadata needs {@code lintian}.
  */
 @Tag("dist")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

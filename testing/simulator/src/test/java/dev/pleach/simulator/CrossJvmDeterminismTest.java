@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
  * Tests that the same seeds give the same trace in another process. Behaviour that differs between
  * runs of a JVM (the iteration order of its immutable sets, identity hashes) or between JDK
  * versions must not affect the bytes on the wire.
+ *
+ * <p>The comparison between JDK versions needs a JDK 25 in JAVA25_HOME.
  */
 @Tag("long")
 class CrossJvmDeterminismTest {

@@ -81,6 +81,7 @@ final class TransactionalAccess implements CollectionAccess {
     // Each written document may replace one of the committed documents.
     long limit = Counts.saturatedAdd(resultLimit, uncommitted.size());
     Stream<Document> found = committed.find(filter, sort, limit);
+    // In a browser, Stream.limit uses only the lowest 32 bits of its count (TeaVM 0.16).
     Stream<Document> others =
         (limit > Integer.MAX_VALUE ? found : found.limit(limit))
             .filter(item -> !uncommitted.containsKey(item.id().orElseThrow()));

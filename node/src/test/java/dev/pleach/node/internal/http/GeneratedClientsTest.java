@@ -16,7 +16,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Generates clients from the published OpenAPI file, and uses the clients against real nodes. */
+/**
+ * Generates clients from the published OpenAPI file, and uses the clients against real nodes.
+ *
+ * <p>The tests need Node 22 and Python 3.11 with venv, and the generators that .ci/interop-setup
+ * installs.
+ */
 @Tag("interop")
 class GeneratedClientsTest {
   private static final Path ROOT = ReferenceFile.ROOT.toAbsolutePath();

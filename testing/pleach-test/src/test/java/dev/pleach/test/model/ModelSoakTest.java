@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
  * scenarios have run, and continues after a failure. The first seed is new in each run, unless
  * {@code -Dpleach.soak.from} sets the seed. {@code -Dpleach.model.features=A+B} replaces the
  * randomly selected features, and {@code -Dpleach.model.with=A+B} adds to them.
+ *
+ * <p>Without a count and a time, the test runs 10,000 scenarios, which take about an hour.
  */
 @Tag("soak")
 class ModelSoakTest {

@@ -7,7 +7,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the lifecycle of tabs in Firefox. */
+/**
+ * Tests the lifecycle of tabs in Firefox.
+ *
+ * <p>The tests need the built npm package, and the Debian package firefox-esr.
+ */
 @Tag("soak")
 class FirefoxLifecycleTest extends TabLifecycleContract<Firefox.Page> {
   private Firefox browser;

@@ -10,7 +10,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the lifecycle of a page in WebKitGTK, which caches a page that holds a Web Lock. */
+/**
+ * Tests the lifecycle of a page in WebKitGTK, which caches a page that holds a Web Lock.
+ *
+ * <p>The tests need the built npm package, and the Debian packages webkit2gtk-driver, xvfb and
+ * xauth.
+ */
 @Tag("soak")
 @Timeout(600)
 class WebKitLifecycleTest {

@@ -13,7 +13,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Syncs the current build with a real build of an earlier commit, in both directions. */
+/**
+ * Syncs the current build with a real build of an earlier commit, in both directions.
+ *
+ * <p>Run .ci/earlier-build first. The script needs the full Git history, and builds the commit once
+ * into target/earlier-build.
+ */
 @Tag("integration")
 @Tag("long")
 class EarlierBuildSyncTest {

@@ -23,6 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests that two peers in separate home networks, each behind a NAT router, share a database
  * through a relay and connect directly where possible.
+ *
+ * <p>The tests need Linux and root, to create network namespaces, and {@code nft} (Debian:
+ * nftables).
  */
 @Tag("long")
 @Timeout(600)

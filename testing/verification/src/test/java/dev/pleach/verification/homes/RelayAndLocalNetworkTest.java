@@ -16,6 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that the relay setting keeps the default listeners and the discovery on the local network.
+ *
+ * <p>The test needs Linux and root, to create network namespaces, and {@code nft} (Debian:
+ * nftables).
  */
 @Tag("long")
 @Tag("integration")

@@ -23,7 +23,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/tutorial/two-phones.md with devices behind NAT routers. */
+/**
+ * Follows docs/tutorial/two-phones.md with devices behind NAT routers.
+ *
+ * <p>The test needs Linux and root, to create network namespaces. The test also needs {@code nft}
+ * and {@code tc} (Debian: nftables, iproute2).
+ */
 @Tag("long")
 @Tag("integration")
 @Timeout(600)

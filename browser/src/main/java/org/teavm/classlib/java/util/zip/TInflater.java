@@ -6,7 +6,7 @@ import java.util.zip.DataFormatException;
 /**
  * Decompresses raw deflate data (RFC 1951), and accepts and rejects the same inputs as the JDK. The
  * end of the stream is detected in the call that writes the last byte, where TeaVM's version
- * reports an error.
+ * reports an error. The version of TeaVM 0.16 also throws where the JDK returns 0.
  *
  * <p>Input may arrive in pieces of any length, because each decoding step consumes either all of
  * its bits or none.
