@@ -424,6 +424,9 @@ public final class Database implements JsonConvertible {
    * current {@linkplain #invite() invite} is repeated every five seconds, until the result is
    * closed, the database is left or the node closes.
    *
+   * <p>The topic is the peer id of this node. The message is a DAG-CBOR list of the string {@code
+   * "database"}, the invite link, and the list of collection names.
+   *
    * <p><b>The announcement is not encrypted, and a peer id is no secret. Anyone who can connect can
    * then read and write a public database.</b> The announcement of a private database grants no
    * membership.

@@ -82,6 +82,9 @@ public record PoolOptions(
    * may connect before the pool discovers the peer. The direction therefore limits the sync with
    * <b>every peer that {@link #isPeerValid} accepts</b>, until the pool is cancelled. Nothing is
    * exchanged with a peer for which another pool or a replicator has the opposite direction.
+   *
+   * <p>Pools are not stored. After a restart, the direction applies only once the pool has started
+   * again, so let the {@code admits} check of the node wait until then.
    */
   public PoolOptions withDirection(Direction newDirection) {
     return new PoolOptions(
