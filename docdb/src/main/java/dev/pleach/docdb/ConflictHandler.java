@@ -19,8 +19,9 @@ public interface ConflictHandler {
    *
    * @param base the value in the latest version that both sides had seen, or the result of this
    *     handler if the version has a conflict. Empty if the field had no value, and inside a list.
-   *     If the base is purged, the handler is called with an empty base and with each value as the
-   *     base, and the conflict stays unless all results are equal
+   *     If the base is purged, or if finding the base needs more than 256 replays of the history,
+   *     the handler is called with an empty base and with each value as the base, and the conflict
+   *     stays unless all results are equal
    * @param ours the winning value of the conflict, which another device may have written. With more
    *     than two values, later calls receive the result of the previous call
    * @param theirs a concurrent value

@@ -10,7 +10,8 @@ import java.nio.ByteBuffer;
  * <p>The content is split into pieces, which form level 0. The hashes of up to 2,016 chunks form
  * one piece of the next higher level, until only one piece is left. Each piece is encrypted into a
  * chunk with ChaCha20-Poly1305 (RFC 8439). The key belongs to the attachment and is used for
- * nothing else. The nonce is the position of the piece in the tree.
+ * nothing else. The nonce is the position of the piece in the tree. Each chunk is authenticated by
+ * the hash that refers to the chunk, and chunks cannot be reordered.
  */
 public final class AttachmentLayout {
   /**

@@ -50,7 +50,10 @@ public final class TopicFactory {
         name);
   }
 
-  /** Returns a topic that uses the given broadcasters. */
+  /**
+   * Returns a topic that uses the given broadcasters. If there are no broadcasters, the first call
+   * logs a warning, unless the node has no transport at all.
+   */
   public MessageTopic withBroadcasters(List<? extends Broadcaster> broadcasters, String name) {
     if (broadcasters.isEmpty() && !transports.isEmpty() && hasWarned.compareAndSet(false, true)) {
       LOG.warn(
