@@ -30,8 +30,8 @@ public final class StoreOptions {
       description =
           "Syncs through a remote storage with other devices that use the same storage,"
               + " even if the devices are never online at the same time. The storage is"
-              + " s3://BUCKET/PREFIX or folder:DIR. The folder can be on a USB stick, or be"
-              + " synced by a tool such as Dropbox or Syncthing. Can be repeated.")
+              + " s3://BUCKET/PREFIX, ipfs:NAMES or folder:DIR. The folder can be on a USB stick,"
+              + " or be synced by a tool such as Dropbox or Syncthing. Can be repeated.")
   private List<String> storages = new ArrayList<>();
 
   @Option(
