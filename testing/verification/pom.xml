@@ -143,6 +143,27 @@
       <artifactId>pleach-node</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- An in-memory S3 server and its dependencies. -->
+    <dependency>
+      <groupId>org.gaul</groupId>
+      <artifactId>s3proxy</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.google.jimfs</groupId>
+      <artifactId>jimfs</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.servlet</groupId>
+      <artifactId>jakarta.servlet-api</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-xml</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Runs the contract suites against deliberately faulty implementations. -->
     <dependency>
       <groupId>org.junit.platform</groupId>

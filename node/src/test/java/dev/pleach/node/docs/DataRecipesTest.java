@@ -75,18 +75,44 @@ class DataRecipesTest {
   }
 
   @Test
-  void erase_person_removesOnlyThePersonsDocuments() throws IOException {
+  void erase_personOnTwoDevices_removesOnlyThePersonsDocuments() throws IOException {
     client(alice, "database", "create");
     create("people", "{'_id': 'meier'}", "{'_id': 'lund'}");
     create("orders", "{'_id': 'a', 'customer': 'meier'}", "{'_id': 'b', 'customer': 'lund'}");
+    try (NodeProcess till = start("till")) {
+      client(till, "database", "join", share(alice));
+      client(till, "sync");
 
-    ShellRecipe.read("how-to/erase.md", "Erasing a person").runRemaining(alice);
+      // The second device adds an order that the first erasure cannot find.
+      ShellRecipe.read("how-to/erase.md", "Erasing a person").runRemaining(alice);
+      client(till, "doc", "insert", "orders", "{\"_id\": \"c\", \"customer\": \"meier\"}");
+      client(till, "sync");
+      assertThat(ids(alice, "orders")).containsExactly("b", "c");
+      ShellRecipe.read("how-to/erase.md", "Erasing a person").runRemaining(alice);
+      client(till, "sync");
 
-    assertThat(ids(alice, "people")).containsExactly("lund");
-    assertThat(ids(alice, "orders")).containsExactly("b");
-    CommandRun history =
-        CommandRun.of("client", "--http", alice.http(), "doc", "history", "people", "meier");
-    assertThat(history.output()).isEmpty();
+      for (NodeProcess node : List.of(alice, till)) {
+        client(node, "compact");
+        assertPersonIsErased(node);
+      }
+    }
+    try (NodeProcess restored = startFromBackupOf("till")) {
+      assertPersonIsErased(restored);
+    }
+  }
+
+  private static void assertPersonIsErased(NodeProcess node) {
+    assertThat(ids(node, "people")).containsExactly("lund");
+    assertThat(ids(node, "orders")).containsExactly("b");
+    assertThat(history(node, "people", "meier") + history(node, "orders", "c")).isEmpty();
+  }
+
+  private static NodeProcess startFromBackupOf(String name) {
+    String data = folder.resolve(name).toString();
+    String archive = data + ".car";
+    assertThat(CommandRun.execute("export", "--data", data, "-o", archive)).isZero();
+    assertThat(CommandRun.execute("import", "--data", data + "-copy", "-i", archive)).isZero();
+    return start(name + "-copy");
   }
 
   @Test
@@ -168,6 +194,11 @@ class DataRecipesTest {
     for (String document : documents) {
       client(alice, "doc", "insert", collection, document.replace('\'', '"'));
     }
+  }
+
+  private static String history(NodeProcess node, String collection, String id) {
+    return CommandRun.of("client", "--http", node.http(), "doc", "history", collection, id)
+        .output();
   }
 
   private static List<String> roles() {

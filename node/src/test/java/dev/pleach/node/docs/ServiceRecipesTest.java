@@ -1,14 +1,14 @@
 package dev.pleach.node.docs;
 
 import static dev.pleach.node.docs.ShellRecipe.client;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.build.manual.CodeBlocks;
+import dev.pleach.build.manual.Shell;
 import dev.pleach.node.internal.process.NodeProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -27,7 +27,6 @@ class ServiceRecipesTest {
       apt() { :; }
       chown() { :; }
       runuser() { shift 3; "$@"; }
-      pleach() { "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 dev.pleach.node.Main "$@"; }
       """;
 
   @TempDir private Path folder;
@@ -63,21 +62,11 @@ class ServiceRecipesTest {
 
   /** Runs the first code block under a heading, with the temporary folder in place of /var. */
   private void runScript(String heading) throws Exception {
-    String page = Files.readString(ReferenceFile.ROOT.resolve("docs/how-to/operate/production.md"));
     String script =
-        Pattern.compile("(?s)### " + heading + "\n.*?```\n(.*?)```")
-            .matcher(page)
-            .results()
-            .findFirst()
-            .orElseThrow()
-            .group(1)
-            .replace("/var/", "./");
+        CodeBlocks.read("how-to/operate/production.md", heading).get(0).replace("/var/", "./");
     assertThat(script).as("a script without absolute paths").doesNotContain(" /");
-    ProcessBuilder shell = new ProcessBuilder("sh", "-ec", FUNCTIONS + script);
-    shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    shell.environment().put("CLASSPATH", System.getProperty("java.class.path"));
-    Process process = shell.directory(folder.toFile()).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
+    try (Shell shell = new Shell(folder)) {
+      shell.run(FUNCTIONS + script);
+    }
   }
 }

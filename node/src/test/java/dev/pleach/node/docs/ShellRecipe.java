@@ -1,11 +1,12 @@
 package dev.pleach.node.docs;
 
+import static java.util.stream.Collectors.toCollection;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.build.manual.CodeBlocks;
 import dev.pleach.node.CommandRun;
 import dev.pleach.node.internal.process.NodeProcess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,19 +33,12 @@ final class ShellRecipe implements AutoCloseable {
 
   /** Reads the code blocks from a heading to the next heading. The page is relative to docs. */
   static ShellRecipe read(String page, String heading) throws IOException {
-    String text = Files.readString(ReferenceFile.ROOT.resolve("docs").resolve(page));
-    Deque<String> commands = new ArrayDeque<>();
-    boolean isInCode = false;
-    boolean isInSection = false;
-    for (String line : text.replaceAll("\\\\\\R", "").lines().map(String::strip).toList()) {
-      if (line.startsWith("```")) {
-        isInCode = !isInCode;
-      } else if (!isInCode && line.startsWith("#")) {
-        isInSection = line.replaceFirst("#+ ", "").equals(heading);
-      } else if (isInCode && isInSection && line.matches("(\\./)?pleach .*")) {
-        commands.add(line);
-      }
-    }
+    Deque<String> commands =
+        CodeBlocks.read(page, heading).stream()
+            .flatMap(String::lines)
+            .map(String::strip)
+            .filter(line -> line.matches("(\\./)?pleach .*"))
+            .collect(toCollection(ArrayDeque::new));
     assertThat(commands).as("the commands under '%s' in %s", heading, page).isNotEmpty();
     return new ShellRecipe(commands);
   }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the Debian package's postinst in a temporary folder, without the commands that change the
+ * Runs the Debian package's scripts in a temporary folder, without the commands that change the
  * system.
  */
 @Tag("dist")
@@ -38,15 +38,33 @@ class InstallScriptTest {
     assertThat(configure("0.1.0")).doesNotExist();
   }
 
-  /** Runs the script, and returns the path of the token file. */
+  @Test
+  void remove_thenPurge_keepsTheData() throws IOException {
+    Path token = configure("");
+    Path data = Files.createDirectories(root.resolve("var/lib/pleach")).resolve("store");
+    Files.writeString(data, "documents");
+
+    run("postrm", "remove", "");
+    assertThat(token).exists();
+    run("postrm", "purge", "");
+
+    assertThat(token).doesNotExist();
+    assertThat(data).hasContent("documents");
+  }
+
+  /** Runs postinst, and returns the path of the token file. */
   private Path configure(String previousVersion) throws IOException {
     Path settings = Files.createDirectories(root.resolve("etc/pleach"));
+    run("postinst", "configure", previousVersion);
+    return settings.resolve("http-token.env");
+  }
+
+  private void run(String name, String action, String version) throws IOException {
     String script =
         Files.readString(
-                Path.of(System.getProperty("pleach.root"), "packaging/dist/src/debian/postinst"))
+                Path.of(System.getProperty("pleach.root"), "packaging/dist/src/debian", name))
             .replaceAll("/(etc|var|usr|run)/", root + "$0")
             .replaceAll("\\b(getent|groupadd|useradd|install|chgrp|deb-systemd-helper) ", "true ");
-    BuildOutput.run("sh", "-c", script, "postinst", "configure", previousVersion);
-    return settings.resolve("http-token.env");
+    BuildOutput.run("sh", "-c", script, name, action, version);
   }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.adapter.sqlite.SqliteStore;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.ChangeEvent;
@@ -14,6 +15,7 @@ import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.Update;
@@ -32,6 +34,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -146,6 +149,43 @@ class OpenFolderTest {
 
       await(todos(alice), Filter.eq("times", 2));
       await(todos(bob), Filter.eq("times", 2));
+    }
+  }
+
+  /** Follows "Copying and restoring" in docs/how-to/operate/stores.md. */
+  @Test
+  void open_storeFileReplacedByOlderCopy_keepsAllWrites() throws IOException {
+    Path file = devices.resolve("alice/pleach.db");
+    Path copy = devices.resolve("copy.db");
+    try (Pleach bob = open("bob")) {
+      try (Pleach alice = open("alice")) {
+        Members members = alice.privateDatabase("garden").members();
+        todos(alice).insertOne(Document.of("_id", 1).with("times", 1));
+        bob.join(members.invite(InviteTerms.of(Role.WRITE)).link())
+            .setName("garden")
+            .awaitCollection("todos", Duration.ofMinutes(1));
+      }
+      try (SqliteStore store = SqliteStore.open(file)) {
+        store.copyTo(copy);
+      }
+      try (Pleach alice = open("alice")) {
+        todos(alice).updateOne(Filter.all(), Update.inc("times", 10));
+        bob.join(alice.database("garden").invite().link());
+        await(todos(bob), Filter.eq("times", 11));
+      }
+    }
+
+    Files.copy(copy, file, StandardCopyOption.REPLACE_EXISTING);
+    Files.deleteIfExists(devices.resolve("alice/pleach.db-wal"));
+
+    try (Pleach alice = open("alice")) {
+      assertThat(todos(alice).countDocuments(Filter.eq("times", 1))).isOne();
+      todos(alice).updateOne(Filter.all(), Update.inc("times", 100));
+      try (Pleach bob = open("bob")) {
+        bob.join(alice.database("garden").invite().link());
+        await(todos(alice), Filter.eq("times", 111));
+        await(todos(bob), Filter.eq("times", 111));
+      }
     }
   }
 

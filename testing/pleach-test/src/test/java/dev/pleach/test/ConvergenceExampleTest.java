@@ -20,7 +20,7 @@ class ConvergenceExampleTest {
           TestDevice ann = network.device("ann");
           TestDevice bob = network.device("bob");
           stock(ann).insertOne(Document.of("_id", "spade", "count", 10));
-          stock(bob); // Bob joins the database.
+          bob.pleach().join(ann.pleach().database("shop").invite()).setName("shop");
           network.settle();
 
           network.partition(ann);
@@ -35,6 +35,6 @@ class ConvergenceExampleTest {
   }
 
   private static Collection stock(TestDevice device) {
-    return device.pleach().room("a secret for this test only").createCollection("stock");
+    return device.pleach().database("shop").createCollection("stock");
   }
 }
