@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Writes the changes to documents: new blocks, removals, releases of transactions and
+ * Writes the changes to documents: new blocks, removals, purges, releases of transactions and
  * reevaluations. For each change, the pipeline builds one atomic batch, writes the batch, and then
  * publishes the change.
  *
