@@ -1,0 +1,94 @@
+package dev.pleach.verification.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.pleach.build.browser.BrowserTab;
+import dev.pleach.build.browser.Chromium;
+import dev.pleach.build.manual.CodeBlocks;
+import dev.pleach.build.manual.Shell;
+import dev.pleach.build.manual.ShellJob;
+import dev.pleach.verification.Repository;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows the tutorial for web pages with Vite, which the test downloads, and two browsers. */
+@Tag("interop")
+@DisabledOnOs(OS.WINDOWS)
+class WebPageTutorialTest {
+  private static final String PAGE = "tutorial/web-page.md";
+
+  /** npm ignores later releases, so that a new release cannot fail an unchanged commit. */
+  private static final String LATEST_RELEASE_DATE = "2026-12-30";
+
+  private static final String TITLES =
+      "[...document.querySelectorAll('li')].map(item => item.textContent).sort().join()";
+
+  @TempDir private Path folder;
+
+  @Test
+  void tutorial_todosAddedOnlineAndOffline_appearInBothPages() throws Exception {
+    Path browser = Repository.root().resolve("browser");
+    assumeTrue(Files.exists(browser.resolve("target/npm/pleach.wasm")), "the page is not built");
+    Path modules = browser.resolve("src/test/js/node_modules");
+    assumeTrue(Files.exists(modules), "create-vite is missing: run .ci/interop-setup");
+    Files.createSymbolicLink(folder.resolve("browser"), browser);
+    Files.createSymbolicLink(folder.resolve("node_modules"), modules);
+    List<String> nodeCommands = CodeBlocks.read(PAGE, "Start a node");
+    String start = nodeCommands.get(0).replace("127.0.0.1:8001", "127.0.0.1:0");
+    try (Shell shell = new Shell(folder);
+        Chromium first = Chromium.start(Files.createDirectory(folder.resolve("first")));
+        Chromium second = Chromium.start(Files.createDirectory(folder.resolve("second")))) {
+      ShellJob node = shell.start(start.replace("8801", "0"));
+      shell.export("PLEACH_HTTP", node.awaitField("http"));
+      String nodePort = node.awaitMatch("/tcp/(\\d+)/ws");
+      createPage(shell, shell.start(nodeCommands.get(1)).awaitField("link"));
+      String url = shell.start("cd list && npm run dev").awaitMatch("(http://localhost:\\d+/)");
+      BrowserTab ann = open(first, url);
+      BrowserTab bob = open(second, url);
+
+      add(ann, "online");
+      bob.await(TITLES, "online");
+      assertThat(shell.run(CodeBlocks.read(PAGE, "Sync two pages").get(0))).contains("online");
+
+      node.stop();
+      add(ann, "ann offline");
+      add(bob, "bob offline");
+      shell.start(start.replace("8801", nodePort));
+
+      ann.await(TITLES, "ann offline,bob offline,online");
+      bob.await(TITLES, "ann offline,bob offline,online");
+    }
+  }
+
+  private void createPage(Shell shell, String link) throws IOException {
+    List<String> blocks = CodeBlocks.read(PAGE, "Create the page");
+    shell.prependToPath(Repository.root().resolve("target/interop/bin"));
+    shell.export("npm_config_before", LATEST_RELEASE_DATE);
+    shell.export("NO_COLOR", "1");
+    // Without a version, npm runs the installed create-vite instead of asking for a download.
+    shell.run(blocks.get(0).replace("vite@latest", "vite"));
+    Files.writeString(folder.resolve("list/index.html"), blocks.get(1));
+    Files.writeString(folder.resolve("list/src/main.js"), blocks.get(2).replace("pleach:…", link));
+  }
+
+  private static BrowserTab open(Chromium browser, String url) throws Exception {
+    BrowserTab tab = browser.open(url);
+    tab.awaitValue("document.querySelector('form')?.inert", "false");
+    return tab;
+  }
+
+  /** Submits the form, and waits until the page has stored the todo. */
+  private static void add(BrowserTab tab, String title) throws Exception {
+    tab.run("document.querySelector('input').value = '" + title + "'");
+    tab.run("document.querySelector('button').click()");
+    tab.await("document.querySelector('input').value", "");
+  }
+}
