@@ -69,6 +69,8 @@ final class DataGrowthScenarios {
       meter.measure(
           "find by _id", Growth.NONE, () -> requirePresent(notes.findById(meter.next() % size)));
       meter.measure("status", Growth.NONE, () -> replica.status().toCompletableFuture().join());
+      // The first computation reads all documents, and has its own row.
+      replica.roots().toCompletableFuture().join();
       meter.measure(
           "roots after an update",
           Growth.WITH_SIZE,
