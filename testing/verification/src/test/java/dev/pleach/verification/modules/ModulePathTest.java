@@ -143,8 +143,11 @@ class ModulePathTest {
   }
 
   private static boolean isPleachModule(Path path) {
-    return ModuleFinder.of(path).findAll().stream()
-        .anyMatch(reference -> PLEACH_MODULES.contains(reference.descriptor().name()));
+    // ModuleFinder throws for the jar of the S3 server, which is no valid module.
+    boolean isOwn = Files.isDirectory(path) || path.getFileName().toString().startsWith("pleach");
+    return isOwn
+        && ModuleFinder.of(path).findAll().stream()
+            .anyMatch(reference -> PLEACH_MODULES.contains(reference.descriptor().name()));
   }
 
   private static Set<String> publicPackages(ModuleReference reference) throws IOException {
