@@ -16,7 +16,6 @@ import java.util.stream.Stream;
  * Loads public third-party test vectors, which are not part of this repository.
  *
  * <p>The system property {@code pleach.vectors} or the variable PLEACH_VECTORS names the folder.
- * The default is ../shared/vectors, relative to the repository.
  */
 public final class Vectors {
   private Vectors() {}

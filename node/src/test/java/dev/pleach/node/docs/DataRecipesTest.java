@@ -104,6 +104,7 @@ class DataRecipesTest {
   private static void assertPersonIsErased(NodeProcess node) {
     assertThat(ids(node, "people")).containsExactly("lund");
     assertThat(ids(node, "orders")).containsExactly("b");
+    assertThat(history(node, "people", "lund")).isNotEmpty();
     assertThat(history(node, "people", "meier") + history(node, "orders", "c")).isEmpty();
   }
 

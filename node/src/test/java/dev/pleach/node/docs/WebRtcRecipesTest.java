@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the shell recipes of the WebRTC guide, with free ports and the host name localhost. */
 @Tag("integration")
 @Tag("long")
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "the printed commands need a POSIX shell")
 class WebRtcRecipesTest {
   private static final String PAGE = "how-to/operate/webrtc.md";
   private static final String FREE_PORT = "127.0.0.1:0";
@@ -68,7 +68,8 @@ class WebRtcRecipesTest {
       String start =
           commands.get(4).replace("7001", port).replace("…", token) + " --http " + FREE_PORT;
 
-      assertNodesSync(shell.start(start), shell.start(start.replace("erin", "frank")));
+      assertNodesSync(
+          shell.start(start), shell.start(start.replace("--data erin", "--data frank")));
     }
   }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Syncs two nodes that never run together, with the storage addresses that the manual prints. */
 @Tag("integration")
 @Tag("long")
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "the printed commands need a POSIX shell")
 class RemoteStorageRecipesTest {
   private static final String PAGE = "how-to/sync-folders.md";
   private static final String HTTP = " --http 127.0.0.1:0";

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the tutorial for web pages with Vite, which the test downloads, and two browsers. */
 @Tag("interop")
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "the printed commands need a POSIX shell")
 class WebPageTutorialTest {
   private static final String PAGE = "tutorial/web-page.md";
 
