@@ -97,10 +97,14 @@ public interface CollectionAccess {
     return findMatching(filter, sort, 1).findFirst().flatMap(Document::id);
   }
 
-  /** Returns the ids of all matching documents, without recording a read. */
+  /**
+   * Returns the distinct ids of all matching documents, without recording a read. An index scan
+   * repeats a document that a concurrent write moves ahead of the scan.
+   */
   default List<Value> ids(Filter filter) {
     return findMatching(filter, Sort.BY_ID, Long.MAX_VALUE)
         .flatMap(document -> document.id().stream())
+        .distinct()
         .toList();
   }
 
