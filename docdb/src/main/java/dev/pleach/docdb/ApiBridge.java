@@ -130,6 +130,11 @@ public final class ApiBridge {
     return find.explain(isSorted);
   }
 
+  /** Starts a write, and waits for the result through the scheduler, which may be simulated. */
+  public static <T> T awaitWrite(Collection collection, Supplier<CompletionStage<T>> write) {
+    return collection.executor().awaitWrite(write);
+  }
+
   public static boolean hasUncommittedWrites(Collection collection) {
     return collection.hasUncommittedWrites();
   }

@@ -1116,6 +1116,10 @@ public final class Collection {
     return new Collection(local, local.access().inTransaction(transaction), executor, collections);
   }
 
+  EngineInvoker executor() {
+    return executor;
+  }
+
   LocalCollection local() {
     return local;
   }

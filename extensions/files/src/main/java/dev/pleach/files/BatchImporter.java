@@ -2,6 +2,7 @@ package dev.pleach.files;
 
 import dev.pleach.crdt.EditException;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.DuplicateIdException;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -126,7 +128,26 @@ final class BatchImporter {
    * commit.
    */
   private void replace(List<Item> items) {
-    List<CompletionStage<UpdateResult>> pending =
+    if (items.isEmpty()) {
+      return;
+    }
+    List<CompletableFuture<UpdateResult>> results =
+        ApiBridge.awaitWrite(collection, () -> startReplacements(items));
+    for (int i = 0; i < results.size(); i++) {
+      try {
+        UpdateResult unused = results.get(i).join();
+        replaced++;
+      } catch (RuntimeException e) {
+        rethrowUnlessInvalidDocument(e);
+        refuse(items.get(i).index(), e);
+      }
+    }
+  }
+
+  /** Completes when every replacement has succeeded or failed. */
+  private CompletionStage<List<CompletableFuture<UpdateResult>>> startReplacements(
+      List<Item> items) {
+    List<CompletableFuture<UpdateResult>> pending =
         items.stream()
             .map(
                 item ->
@@ -134,16 +155,10 @@ final class BatchImporter {
                         Filter.eq(Document.ID, item.document().id().orElseThrow()),
                         item.document(),
                         UpdateOptions.upsert()))
+            .map(CompletionStage::toCompletableFuture)
             .toList();
-    for (int i = 0; i < pending.size(); i++) {
-      try {
-        UpdateResult unused = pending.get(i).toCompletableFuture().join();
-        replaced++;
-      } catch (RuntimeException e) {
-        rethrowUnlessInvalidDocument(e);
-        refuse(items.get(i).index(), e);
-      }
-    }
+    return CompletableFuture.allOf(pending.toArray(new CompletableFuture<?>[0]))
+        .handle((done, failure) -> pending);
   }
 
   /**
