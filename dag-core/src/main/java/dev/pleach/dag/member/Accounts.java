@@ -40,6 +40,11 @@ public final class Accounts {
     return Optional.ofNullable(state.devices().get(device)).map(row -> idOf(row.member()));
   }
 
+  /** Returns the primary or linked member whose decisions apply to an author key. */
+  public Optional<Cid> memberOf(AuthorId author) {
+    return state.memberOf(author);
+  }
+
   /**
    * Returns the primary member, followed by the linked members with an active device or an open
    * invite. Linked owners are always included, so that a final removal also covers their former
@@ -172,6 +177,11 @@ public final class Accounts {
                     && Objects.requireNonNull(state.memberRecords().get(row.member()))
                         .role()
                         .isPresent());
+  }
+
+  /** Returns true if an invite was created for an archive. */
+  public boolean isArchiveInvite(byte[] secret) {
+    return invites(secret).anyMatch(DeviceRecord::isReusable);
   }
 
   /** Returns true if a device has ever joined with an invite. */

@@ -7,6 +7,9 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.member.Accounts;
+import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.OpenDecision;
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
@@ -34,8 +37,8 @@ import java.util.function.Function;
 public final class RevokedWriteScan {
   private static final int PAGE_SIZE = 256;
 
-  /** A document, and the block that an admin must list to give the revoked content effect. */
-  public record Finding(DocumentId document, Cid block) {}
+  /** A document, and the tip that an admin must list to give the revoked content effect. */
+  public record Finding(DocumentId document, Tip tip) {}
 
   private final JobRunner jobs;
   private final LocalStore local;
@@ -76,6 +79,31 @@ public final class RevokedWriteScan {
                         .filter(member::equals)
                         .flatMap(any -> local.name(document))
                         .flatMap(name -> affectedDocument(name, tip))));
+  }
+
+  /**
+   * Returns the payloads of the extensions that give the findings effect. Peers apply an extension
+   * only to the member that the extension names, so each linked member of an account needs its own.
+   */
+  public static List<byte[]> encodeAcceptances(
+      MemberState state, Cid primary, Map<ScopeId, List<Tip>> tips) {
+    Accounts accounts = new Accounts(state);
+    Map<Cid, Map<ScopeId, List<Cid>>> byMember = new TreeMap<>();
+    // An entry is written even without findings, so that the log validates the role of the caller.
+    byMember.put(primary, new TreeMap<>());
+    tips.forEach(
+        (scope, ofScope) -> {
+          for (Tip tip : ofScope) {
+            byMember
+                .computeIfAbsent(
+                    accounts.memberOf(tip.author()).orElseThrow(), any -> new TreeMap<>())
+                .computeIfAbsent(scope, any -> new ArrayList<>())
+                .add(tip.cid());
+          }
+        });
+    List<byte[]> payloads = new ArrayList<>();
+    byMember.forEach((member, blocks) -> payloads.addAll(OpenDecision.accept(member, blocks)));
+    return payloads;
   }
 
   private Optional<DocumentId> affectedDocument(DocumentName name, Tip tip) {
@@ -142,7 +170,7 @@ public final class RevokedWriteScan {
                 affected ->
                     found
                         .computeIfAbsent(scope, any -> new ArrayList<>())
-                        .add(new Finding(affected, tip.cid())));
+                        .add(new Finding(affected, tip)));
       }
     }
     return Optional.of(page)

@@ -1,0 +1,42 @@
+package dev.pleach.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.member.Role;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AcceptWritesTest extends MemberFixture {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void acceptWrites_devicesAddedInEveryWay_restoresAllWrites(boolean removesMember) {
+    fill(owner.pleach().createPrivateDatabase("owner"));
+    TestDevice carol = add("carol", Role.WRITE);
+    TestDevice bob = add("bob", Role.WRITE);
+    List<TestDevice> devices =
+        List.of(
+            bob,
+            join(network.device("own"), members(bob).inviteOwnDevice(Optional.empty())),
+            join(network.device("phone"), members(owner).inviteDevice("bob", Optional.empty())),
+            join(network.device("tablet"), members(owner).inviteDevice("bob", Optional.empty())));
+    network.partition(owner);
+    devices.forEach(device -> insert(device, device.name()));
+    network.settle();
+    if (removesMember) {
+      members(owner).revoke("bob");
+    } else {
+      devices.forEach(device -> members(owner).removeDevice(device.peerId()));
+    }
+    heal();
+    assertNotes(owner, "first");
+
+    members(owner).acceptWrites("bob");
+    network.settle();
+
+    assertThat(members(owner).revokedWrites("bob")).isEmpty();
+    assertNotes(owner, "first", "bob", "own", "phone", "tablet");
+    assertNotes(carol, "first", "bob", "own", "phone", "tablet");
+  }
+}
