@@ -44,7 +44,7 @@ public final class MemberLogWriter {
    */
   public void acceptInvite(DatabaseId database, byte[] invite, String name) {
     LocalMemberLog log = scopes.logs().log(database);
-    if (log.role().isPresent() && !log.isJoined()) {
+    if (log.replacesUnconfirmedJoin(invite)) {
       DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
       removal.remove(log.name());
       removal.commit(true);
