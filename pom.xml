@@ -104,6 +104,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <mongodb-driver.version>5.6.1</mongodb-driver.version>
     <archunit.version>1.5.0</archunit.version>
+    <asm.version>9.10.1</asm.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
     <automerge.version>0.0.7</automerge.version>
@@ -455,6 +456,11 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm-tree</artifactId>
+        <version>${asm.version}</version>
       </dependency>
       <dependency>
         <groupId>com.code-intelligence</groupId>

@@ -16,6 +16,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +60,7 @@ public final class EphemeralValues implements AutoCloseable {
 
   private final Scheduler scheduler;
   private final Executor listenerExecutor;
+  private final Lock lock = new ReentrantLock();
 
   private final MessageTopic topic;
   private final Duration timeToLive;
@@ -118,16 +121,21 @@ public final class EphemeralValues implements AutoCloseable {
     change(values -> values.without(name));
   }
 
-  private synchronized void change(UnaryOperator<Document> change) {
-    Document values = change.apply(localValues);
-    int bytes = DagCbor.encode(values.toValue()).length;
-    if (bytes > VALUES_BYTES_MAX) {
-      throw new IllegalArgumentException(
-          "the values of a peer may have at most " + VALUES_BYTES_MAX + " bytes, got " + bytes);
-    }
-    if (!values.equals(localValues) && !closed) {
-      localValues = values;
-      broadcastSoon();
+  private void change(UnaryOperator<Document> change) {
+    lock.lock();
+    try {
+      Document values = change.apply(localValues);
+      int bytes = DagCbor.encode(values.toValue()).length;
+      if (bytes > VALUES_BYTES_MAX) {
+        throw new IllegalArgumentException(
+            "the values of a peer may have at most " + VALUES_BYTES_MAX + " bytes, got " + bytes);
+      }
+      if (!values.equals(localValues) && !closed) {
+        localValues = values;
+        broadcastSoon();
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -145,22 +153,32 @@ public final class EphemeralValues implements AutoCloseable {
     return () -> watchers.remove(watcher);
   }
 
-  private synchronized void broadcastSoon() {
-    if (!isBroadcastPending && !closed) {
-      isBroadcastPending = true;
-      if (nextBroadcast != null) {
-        nextBroadcast.cancel();
+  private void broadcastSoon() {
+    lock.lock();
+    try {
+      if (!isBroadcastPending && !closed) {
+        isBroadcastPending = true;
+        if (nextBroadcast != null) {
+          nextBroadcast.cancel();
+        }
+        nextBroadcast = scheduler.runAfter(BROADCAST_DELAY, this::broadcast);
       }
-      nextBroadcast = scheduler.runAfter(BROADCAST_DELAY, this::broadcast);
+    } finally {
+      lock.unlock();
     }
   }
 
-  private synchronized void broadcast() {
-    if (!closed) {
-      isBroadcastPending = false;
-      publish();
-      nextBroadcast =
-          scheduler.runAfter(Duration.ofMillis(timeToLive.toMillis() / 3), this::broadcast);
+  private void broadcast() {
+    lock.lock();
+    try {
+      if (!closed) {
+        isBroadcastPending = false;
+        publish();
+        nextBroadcast =
+            scheduler.runAfter(Duration.ofMillis(timeToLive.toMillis() / 3), this::broadcast);
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -250,16 +268,21 @@ public final class EphemeralValues implements AutoCloseable {
    * idempotent.
    */
   @Override
-  public synchronized void close() {
-    if (!closed) {
-      closed = true;
-      if (nextBroadcast != null) {
-        nextBroadcast.cancel();
+  public void close() {
+    lock.lock();
+    try {
+      if (!closed) {
+        closed = true;
+        if (nextBroadcast != null) {
+          nextBroadcast.cancel();
+        }
+        subscription.close();
+        watchers.clear();
+        localValues = Document.EMPTY;
+        publish();
       }
-      subscription.close();
-      watchers.clear();
-      localValues = Document.EMPTY;
-      publish();
+    } finally {
+      lock.unlock();
     }
   }
 }

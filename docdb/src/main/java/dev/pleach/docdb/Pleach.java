@@ -63,6 +63,8 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
@@ -91,6 +93,7 @@ public final class Pleach implements AutoCloseable {
   private final Runnable afterClose;
   private final Optional<EngineThread> thread;
   private final Scheduler listenerExecutor;
+  private final Lock hostLock = new ReentrantLock();
   private volatile boolean isShutDown;
   private final Replica replica;
   private final EngineInvoker executor;
@@ -723,22 +726,27 @@ public final class Pleach implements AutoCloseable {
    *
    * @throws IllegalStateException if this method has already been called
    */
-  public synchronized void hostFor(HostTerms terms) {
-    DatabaseHost newHost =
-        new DatabaseHost(
-            replica,
-            executor,
-            options.store(),
-            databases,
-            deleter,
-            attachmentPrefetcher,
-            options.roomForAttachments(),
-            terms);
-    if (host.isPresent()) {
-      throw new IllegalStateException("this node hosts databases already");
+  public void hostFor(HostTerms terms) {
+    hostLock.lock();
+    try {
+      DatabaseHost newHost =
+          new DatabaseHost(
+              replica,
+              executor,
+              options.store(),
+              databases,
+              deleter,
+              attachmentPrefetcher,
+              options.roomForAttachments(),
+              terms);
+      if (host.isPresent()) {
+        throw new IllegalStateException("this node hosts databases already");
+      }
+      host = Optional.of(newHost);
+      executor.await(() -> executor.call(newHost::start).thenCompose(started -> started));
+    } finally {
+      hostLock.unlock();
     }
-    host = Optional.of(newHost);
-    executor.await(() -> executor.call(newHost::start).thenCompose(started -> started));
   }
 
   /**

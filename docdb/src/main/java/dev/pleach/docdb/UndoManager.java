@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -58,7 +60,7 @@ public final class UndoManager implements AutoCloseable {
   private final UndoManagers.Listener listener = new WriteListener();
 
   /** Locked while a step is reverted. The engine thread never waits for this lock. */
-  private final Object revertLock = new Object();
+  private final Lock revertLock = new ReentrantLock();
 
   private final Map<DocumentName, Reversible.Copies> copies =
       new HashMap<>(); // Guarded by revertLock.
@@ -337,7 +339,8 @@ public final class UndoManager implements AutoCloseable {
   private UndoResult revertNewest(Deque<UndoStep> from, Deque<UndoStep> to) {
     executor.requireNotOnEngineThread();
     transactions.requireNoTransaction();
-    synchronized (revertLock) {
+    revertLock.lock();
+    try {
       endStep();
       Optional<UndoStep> step = newest(from);
       if (step.isEmpty()) {
@@ -360,6 +363,8 @@ public final class UndoManager implements AutoCloseable {
       }
       pushInverseStep(to, result.written(), next.isAllOrNone());
       return next.isComplete() ? result.outcome() : UndoResult.PARTLY_REVERTED;
+    } finally {
+      revertLock.unlock();
     }
   }
 

@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -151,6 +153,7 @@ public final class Admission implements ForwardingTransport {
     private final TransportListener listener;
     private final CompletableFuture<Boolean> isAdmitted = new CompletableFuture<>();
     private final List<byte[]> frames = new ArrayList<>();
+    private final Lock lock = new ReentrantLock();
     private Optional<ConnectionListener> admitted = Optional.empty();
     private boolean isDecided;
 
@@ -193,32 +196,47 @@ public final class Admission implements ForwardingTransport {
      * Records the decision. Returns false if the decision was already made or the connection has
      * ended.
      */
-    private synchronized boolean recordDecision(boolean isApproved) {
-      if (isDecided) {
-        return false;
-      }
-      isDecided = true;
-      if (isApproved) {
-        ConnectionListener next = listener.connected(connection);
-        admitted = Optional.of(next);
-        frames.forEach(next::frame);
-      }
-      frames.clear();
-      return true;
-    }
-
-    @Override
-    public synchronized void frame(byte[] frame) {
-      if (isDecided) {
-        admitted.ifPresent(next -> next.frame(frame));
-      } else {
-        frames.add(frame);
+    private boolean recordDecision(boolean isApproved) {
+      lock.lock();
+      try {
+        if (isDecided) {
+          return false;
+        }
+        isDecided = true;
+        if (isApproved) {
+          ConnectionListener next = listener.connected(connection);
+          admitted = Optional.of(next);
+          frames.forEach(next::frame);
+        }
+        frames.clear();
+        return true;
+      } finally {
+        lock.unlock();
       }
     }
 
     @Override
-    public synchronized void writable() {
-      admitted.ifPresent(ConnectionListener::writable);
+    public void frame(byte[] frame) {
+      lock.lock();
+      try {
+        if (isDecided) {
+          admitted.ifPresent(next -> next.frame(frame));
+        } else {
+          frames.add(frame);
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    @Override
+    public void writable() {
+      lock.lock();
+      try {
+        admitted.ifPresent(ConnectionListener::writable);
+      } finally {
+        lock.unlock();
+      }
     }
 
     @Override
@@ -227,8 +245,11 @@ public final class Admission implements ForwardingTransport {
       if (recordDecision(false)) {
         isAdmitted.complete(false);
       }
-      synchronized (this) {
+      lock.lock();
+      try {
         admitted.ifPresent(next -> next.closed(reason));
+      } finally {
+        lock.unlock();
       }
     }
   }

@@ -21,6 +21,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -53,7 +55,7 @@ final class MessengerEngine {
    * Guards {@link #sync} and the following fields. Application listeners are never called while
    * this lock is held.
    */
-  private final Object lock = new Object();
+  private final Lock lock = new ReentrantLock();
 
   private final Map<PeerId, PeerConnection> connections = new TreeMap<>();
   private Scheduler.Cancellation timer = () -> {};
@@ -78,26 +80,35 @@ final class MessengerEngine {
   }
 
   Set<PeerId> connected() {
-    synchronized (lock) {
+    lock.lock();
+    try {
       return Set.copyOf(connections.keySet());
+    } finally {
+      lock.unlock();
     }
   }
 
   void join(Digest group, Set<PeerId> members, Order order) {
-    synchronized (lock) {
+    lock.lock();
+    try {
       for (PeerId member : applyAndGet(now -> sync.join(group, members, order, now))) {
         // After reconnecting, the new member resends everything without waiting for its retry
         // timer.
         Optional.ofNullable(connections.get(member))
             .ifPresent(peerConnection -> peerConnection.connection.close("it has become a member"));
       }
+    } finally {
+      lock.unlock();
     }
   }
 
   Set<Digest> groups() {
-    synchronized (lock) {
+    lock.lock();
+    try {
       requireOpen();
       return sync.groups();
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -161,12 +172,15 @@ final class MessengerEngine {
   }
 
   private <T> T inGroup(Digest group, Supplier<T> call) {
-    synchronized (lock) {
+    lock.lock();
+    try {
       requireOpen();
       if (!sync.groups().contains(group)) {
         throw new IllegalStateException("the group " + group.hex() + " was left, or never joined");
       }
       return call.get();
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -178,7 +192,8 @@ final class MessengerEngine {
 
   /** Applies an event, commits the changes, and sends the payloads that are due. */
   private <T> T applyAndGet(Function<Now, T> event) {
-    synchronized (lock) {
+    lock.lock();
+    try {
       requireOpen();
       try {
         Now now = now();
@@ -194,6 +209,8 @@ final class MessengerEngine {
         end("the messenger was stopped by an error, open it again: " + e, e);
         throw e;
       }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -233,10 +250,13 @@ final class MessengerEngine {
 
   /** Runs a task of the serial executor, unless the messenger has stopped in the meantime. */
   private void runIfOpen(Runnable task) {
-    synchronized (lock) {
+    lock.lock();
+    try {
       if (end == null) {
         task.run();
       }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -246,7 +266,8 @@ final class MessengerEngine {
 
   /** Closes the transport and stops the messenger. Idempotent. */
   void end(String reason, @Nullable Throwable failure) {
-    synchronized (lock) {
+    lock.lock();
+    try {
       if (end != null) {
         return;
       }
@@ -255,6 +276,8 @@ final class MessengerEngine {
       timer.cancel();
       connections.clear();
       subscribers.forEach(Subscriber::close);
+    } finally {
+      lock.unlock();
     }
     ports.scheduler().run(dialler::close);
     ports.transport().close();

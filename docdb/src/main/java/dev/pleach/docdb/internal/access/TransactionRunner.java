@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -36,6 +38,7 @@ public final class TransactionRunner {
   private final Replica replica;
   private final EngineInvoker executor;
   private final UndoManagers undoManagers;
+  private final Lock lock = new ReentrantLock();
 
   private volatile @Nullable Thread transactionThread;
 
@@ -61,9 +64,10 @@ public final class TransactionRunner {
    * Runs one transaction at a time, so that retries cannot starve one of many transactions that
    * write the same document.
    */
-  private synchronized List<Cid> runSerialized(Consumer<OpenTransaction> function) {
-    transactionThread = Thread.currentThread();
+  private List<Cid> runSerialized(Consumer<OpenTransaction> function) {
+    lock.lock();
     try {
+      transactionThread = Thread.currentThread();
       for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
         OpenTransaction transaction = new OpenTransaction(replica, undoManagers);
         try {
@@ -80,6 +84,7 @@ public final class TransactionRunner {
       throw ApiBridge.newTransactionConflictException();
     } finally {
       transactionThread = null;
+      lock.unlock();
     }
   }
 

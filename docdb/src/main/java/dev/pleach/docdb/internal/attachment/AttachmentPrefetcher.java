@@ -35,6 +35,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -64,6 +66,7 @@ public final class AttachmentPrefetcher implements AutoCloseable {
   private final EngineInvoker executor;
   private final Attachments attachments;
   private final Scheduler worker;
+  private final Lock lock = new ReentrantLock();
   private volatile boolean isClosed;
 
   /** The scheduled fetch of each attachment, so that closing releases the worker's thread. */
@@ -84,7 +87,7 @@ public final class AttachmentPrefetcher implements AutoCloseable {
     final Set<DocumentId> documents = ConcurrentHashMap.newKeySet();
     final CompletableFuture<Void> finished = new CompletableFuture<>();
 
-    /** Completes after the next attempt that begins. Guarded by the prefetcher. */
+    /** Completes after the next attempt that begins. Guarded by the prefetcher's lock. */
     Optional<CompletableFuture<Void>> requested = Optional.empty();
 
     Missing(Attachment attachment, ScopeMembership scope) {
@@ -255,14 +258,19 @@ public final class AttachmentPrefetcher implements AutoCloseable {
         .forEach(this::fetchNow);
   }
 
-  private synchronized void fetchNow(Missing item) {
-    if (item.requested.isEmpty() && !isClosed) {
-      CompletableFuture<Void> attempted = new CompletableFuture<>();
-      item.requested = Optional.of(attempted);
-      markRunning(attempted, item.scope);
-      Optional.ofNullable(scheduled.remove(ApiBridge.chunk(item.attachment)))
-          .ifPresent(Scheduler.Cancellation::cancel);
-      worker.run(() -> fetch(item, RETRY_DELAY_MILLIS_MIN));
+  private void fetchNow(Missing item) {
+    lock.lock();
+    try {
+      if (item.requested.isEmpty() && !isClosed) {
+        CompletableFuture<Void> attempted = new CompletableFuture<>();
+        item.requested = Optional.of(attempted);
+        markRunning(attempted, item.scope);
+        Optional.ofNullable(scheduled.remove(ApiBridge.chunk(item.attachment)))
+            .ifPresent(Scheduler.Cancellation::cancel);
+        worker.run(() -> fetch(item, RETRY_DELAY_MILLIS_MIN));
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -292,21 +300,29 @@ public final class AttachmentPrefetcher implements AutoCloseable {
    *
    * @param retryMillis the delay before the next attempt if the attachment is not available
    */
-  private synchronized void fetchAfter(long millis, Missing item, long retryMillis) {
-    if (!isClosed && item.requested.isEmpty()) {
-      scheduled.put(
-          ApiBridge.chunk(item.attachment),
-          worker.runAfter(Duration.ofMillis(millis), () -> fetch(item, retryMillis)));
+  private void fetchAfter(long millis, Missing item, long retryMillis) {
+    lock.lock();
+    try {
+      if (!isClosed && item.requested.isEmpty()) {
+        scheduled.put(
+            ApiBridge.chunk(item.attachment),
+            worker.runAfter(Duration.ofMillis(millis), () -> fetch(item, retryMillis)));
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
   private void fetch(Missing item, long waitMillis) {
     Attachment attachment = item.attachment;
     Optional<CompletableFuture<Void>> attempted;
-    synchronized (this) {
+    lock.lock();
+    try {
       attempted = item.requested;
       item.requested = Optional.empty();
       scheduled.remove(ApiBridge.chunk(attachment));
+    } finally {
+      lock.unlock();
     }
     try {
 
@@ -329,9 +345,14 @@ public final class AttachmentPrefetcher implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
-    isClosed = true;
-    scheduled.values().forEach(Scheduler.Cancellation::cancel);
-    scheduled.clear();
+  public void close() {
+    lock.lock();
+    try {
+      isClosed = true;
+      scheduled.values().forEach(Scheduler.Cancellation::cancel);
+      scheduled.clear();
+    } finally {
+      lock.unlock();
+    }
   }
 }

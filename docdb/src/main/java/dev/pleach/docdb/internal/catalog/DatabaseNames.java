@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
@@ -25,6 +27,7 @@ public final class DatabaseNames {
   private final Replica replica;
   private final EngineInvoker executor;
   private final StateStore states;
+  private final Lock lock = new ReentrantLock();
 
   /** Counts the writes. The cached names are stale if they were read before the last write. */
   private final AtomicLong writes = new AtomicLong();
@@ -45,13 +48,16 @@ public final class DatabaseNames {
    */
   public DatabaseId findOrAssign(String name, Supplier<DatabaseId> newId) {
     executor.requireNotOnEngineThread();
-    synchronized (this) {
+    lock.lock();
+    try {
       Optional<DatabaseId> existing = MetadataRecords.databaseName(states, requireValidName(name));
       DatabaseId database = existing.orElseGet(newId);
       if (existing.isEmpty()) {
         put(MetadataRecords.databaseName(name, database));
       }
       return database;
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -61,7 +67,8 @@ public final class DatabaseNames {
 
   public void setName(DatabaseId database, String name) {
     executor.requireNotOnEngineThread();
-    synchronized (this) {
+    lock.lock();
+    try {
       Optional<DatabaseId> other =
           MetadataRecords.databaseName(states, requireValidName(name))
               .filter(named -> !named.equals(database));
@@ -81,6 +88,8 @@ public final class DatabaseNames {
           .filter(previousName -> !previousName.equals(name))
           .map(MetadataRecords::databaseNameRemoval)
           .forEach(this::put);
+    } finally {
+      lock.unlock();
     }
   }
 

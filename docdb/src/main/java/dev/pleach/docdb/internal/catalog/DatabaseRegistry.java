@@ -31,6 +31,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -64,6 +66,7 @@ public final class DatabaseRegistry {
   private final PleachOptions options;
   private final Set<DatabaseId> joinedIds = ConcurrentHashMap.newKeySet();
   private final Map<DatabaseId, LoadedDatabase> loaded = new ConcurrentHashMap<>();
+  private final Lock lock = new ReentrantLock();
 
   /**
    * The database of each scope, for public databases only. The scope of a private database
@@ -263,18 +266,28 @@ public final class DatabaseRegistry {
    *
    * @throws UnknownDatabaseException if this node has not joined the database
    */
-  public synchronized Lease acquire(DatabaseId id) {
-    if (!joinedIds.contains(id)) {
-      throw ApiBridge.newUnknownDatabaseException();
+  public Lease acquire(DatabaseId id) {
+    lock.lock();
+    try {
+      if (!joinedIds.contains(id)) {
+        throw ApiBridge.newUnknownDatabaseException();
+      }
+      LoadedDatabase entry = loaded.get(id);
+      LoadedDatabase leased = entry != null ? entry : load(id);
+      leased.leaseCount++;
+      return new Lease(leased.joined, () -> release(leased));
+    } finally {
+      lock.unlock();
     }
-    LoadedDatabase entry = loaded.get(id);
-    LoadedDatabase leased = entry != null ? entry : load(id);
-    leased.leaseCount++;
-    return new Lease(leased.joined, () -> release(leased));
   }
 
-  private synchronized void release(LoadedDatabase entry) {
-    entry.leaseCount--;
+  private void release(LoadedDatabase entry) {
+    lock.lock();
+    try {
+      entry.leaseCount--;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**
@@ -340,32 +353,37 @@ public final class DatabaseRegistry {
    * Removes a database, and runs the work that leaves its scopes. If the work fails, the database
    * is joined again.
    */
-  public synchronized <T> CompletionStage<T> remove(
+  public <T> CompletionStage<T> remove(
       DatabaseId id, Function<JoinedDatabase, CompletionStage<T>> leave) {
-    Lease lease = acquire(id);
-    joinedIds.remove(id);
-    LoadedDatabase entry = Objects.requireNonNull(loaded.remove(id));
-    databaseByScope.values().removeIf(id::equals);
-    return lease
-        .joined()
-        .thenCompose(
-            joined -> {
-              joined.preventOpening();
-              return leave.apply(joined);
-            })
-        .thenApply(
-            result -> {
-              executor.watchEnds().notifySourceClosed(id);
-              return result;
-            })
-        .handle(
-            (result, failure) ->
-                failure == null
-                    ? CompletableFuture.completedFuture(result)
-                    : executor
-                        .call(() -> restore(entry))
-                        .thenCompose(restored -> FutureBackports.<T>failedFuture(failure)))
-        .thenCompose(stage -> stage);
+    lock.lock();
+    try {
+      Lease lease = acquire(id);
+      joinedIds.remove(id);
+      LoadedDatabase entry = Objects.requireNonNull(loaded.remove(id));
+      databaseByScope.values().removeIf(id::equals);
+      return lease
+          .joined()
+          .thenCompose(
+              joined -> {
+                joined.preventOpening();
+                return leave.apply(joined);
+              })
+          .thenApply(
+              result -> {
+                executor.watchEnds().notifySourceClosed(id);
+                return result;
+              })
+          .handle(
+              (result, failure) ->
+                  failure == null
+                      ? CompletableFuture.completedFuture(result)
+                      : executor
+                          .call(() -> restore(entry))
+                          .thenCompose(restored -> FutureBackports.<T>failedFuture(failure)))
+          .thenCompose(stage -> stage);
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Releases a partly left database, and loads the database again as a restart would. */
@@ -411,15 +429,21 @@ public final class DatabaseRegistry {
     replica.scheduler().run(() -> unloadIdle(entries.subList(end, entries.size())));
   }
 
-  private synchronized boolean isUnchangedSinceLastCheck(LoadedDatabase entry) {
-    Optional<Sum128> before = entry.lastDigest;
-    entry.lastDigest = Optional.of(currentCheckpoint(entry.resources.scopes()).digest());
-    return entry.lastDigest.equals(before);
+  private boolean isUnchangedSinceLastCheck(LoadedDatabase entry) {
+    lock.lock();
+    try {
+      Optional<Sum128> before = entry.lastDigest;
+      entry.lastDigest = Optional.of(currentCheckpoint(entry.resources.scopes()).digest());
+      return entry.lastDigest.equals(before);
+    } finally {
+      lock.unlock();
+    }
   }
 
   private boolean unload(List<LoadedDatabase> entries) {
     List<StateRecord> records = new ArrayList<>();
-    synchronized (this) {
+    lock.lock();
+    try {
       for (LoadedDatabase entry : entries) {
         if (mayUnload()
             && entry.leaseCount == 0
@@ -430,6 +454,8 @@ public final class DatabaseRegistry {
           entry.resources.close();
         }
       }
+    } finally {
+      lock.unlock();
     }
     write(records);
     return true;

@@ -24,6 +24,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,7 @@ public final class JoinedDatabase {
   private final Replica replica;
   private final EngineInvoker executor;
   private final CompletableFuture<DatabaseCollections> collections = new CompletableFuture<>();
+  private final Lock broadcastersLock = new ReentrantLock();
 
   private final List<MembersBroadcaster> broadcasters = new ArrayList<>();
 
@@ -155,16 +158,21 @@ public final class JoinedDatabase {
   }
 
   /** Returns the broadcasters that carry messages between the readers of a private database. */
-  public synchronized List<MembersBroadcaster> broadcasters(TopicFactory topics) {
-    if (broadcasters.isEmpty()) {
-      hasTopics = true;
-      MembersHandle loaded = members.orElseThrow();
-      broadcasters.addAll(topics.broadcasters(loaded));
-      List<MembersBroadcaster> all = List.copyOf(broadcasters);
-      executor.await(() -> loaded.watch(state -> all.forEach(MembersBroadcaster::update)));
-      all.forEach(broadcaster -> executor.await(broadcaster::update));
+  public List<MembersBroadcaster> broadcasters(TopicFactory topics) {
+    broadcastersLock.lock();
+    try {
+      if (broadcasters.isEmpty()) {
+        hasTopics = true;
+        MembersHandle loaded = members.orElseThrow();
+        broadcasters.addAll(topics.broadcasters(loaded));
+        List<MembersBroadcaster> all = List.copyOf(broadcasters);
+        executor.await(() -> loaded.watch(state -> all.forEach(MembersBroadcaster::update)));
+        all.forEach(broadcaster -> executor.await(broadcaster::update));
+      }
+      return List.copyOf(broadcasters);
+    } finally {
+      broadcastersLock.unlock();
     }
-    return List.copyOf(broadcasters);
   }
 
   /**

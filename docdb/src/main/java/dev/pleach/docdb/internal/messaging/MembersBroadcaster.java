@@ -14,6 +14,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Encrypts broadcast messages so that only the current readers of a private database can read them.
@@ -30,6 +32,7 @@ public final class MembersBroadcaster implements Broadcaster {
   private final Broadcaster unencrypted;
   private final PeerId self;
   private final List<TopicSubscription> subscriptions = new ArrayList<>();
+  private final Lock lock = new ReentrantLock();
   private byte[] secret = {};
   private Optional<Broadcaster> encrypted = Optional.empty();
 
@@ -63,35 +66,48 @@ public final class MembersBroadcaster implements Broadcaster {
 
     @Override
     public void close() {
-      synchronized (MembersBroadcaster.this) {
+      lock.lock();
+      try {
         subscriptions.remove(this);
         delegate.ifPresent(Subscription::close);
+      } finally {
+        lock.unlock();
       }
     }
   }
 
-  private synchronized void setSecret(byte[] current) {
-    if (Arrays.equals(secret, current)) {
-      return;
-    }
-    secret = current.clone();
-    encrypted = Optional.of(new SealedBroadcaster(unencrypted, self, current, entropy));
-    List<Subscription> previous = new ArrayList<>();
-    for (TopicSubscription item : subscriptions) {
-      item.delegate.ifPresent(previous::add);
-      item.resubscribe();
-    }
-    if (!previous.isEmpty()) {
-      scheduler.runAfter(GRACE_PERIOD, () -> previous.forEach(Subscription::close));
+  private void setSecret(byte[] current) {
+    lock.lock();
+    try {
+      if (Arrays.equals(secret, current)) {
+        return;
+      }
+      secret = current.clone();
+      encrypted = Optional.of(new SealedBroadcaster(unencrypted, self, current, entropy));
+      List<Subscription> previous = new ArrayList<>();
+      for (TopicSubscription item : subscriptions) {
+        item.delegate.ifPresent(previous::add);
+        item.resubscribe();
+      }
+      if (!previous.isEmpty()) {
+        scheduler.runAfter(GRACE_PERIOD, () -> previous.forEach(Subscription::close));
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
   @Override
-  public synchronized Subscription subscribe(Topic topic, Listener listener) {
-    TopicSubscription item = new TopicSubscription(topic, listener);
-    subscriptions.add(item);
-    item.resubscribe();
-    return item;
+  public Subscription subscribe(Topic topic, Listener listener) {
+    lock.lock();
+    try {
+      TopicSubscription item = new TopicSubscription(topic, listener);
+      subscriptions.add(item);
+      item.resubscribe();
+      return item;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**
@@ -104,8 +120,13 @@ public final class MembersBroadcaster implements Broadcaster {
     var unused = update().thenAccept(done -> publishNow(topic, message));
   }
 
-  private synchronized void publishNow(Topic topic, byte[] message) {
-    encrypted.ifPresent(item -> item.publish(topic, message));
+  private void publishNow(Topic topic, byte[] message) {
+    lock.lock();
+    try {
+      encrypted.ifPresent(item -> item.publish(topic, message));
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**

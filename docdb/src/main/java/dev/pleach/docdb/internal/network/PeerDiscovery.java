@@ -10,6 +10,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Discovers the peers of a node's databases and stays connected to them, using one topic for each
@@ -24,21 +26,32 @@ public final class PeerDiscovery {
 
   private final Replica replica;
   private final Map<DatabaseId, ReplicationPool> pools = new HashMap<>();
+  private final Lock lock = new ReentrantLock();
 
   public PeerDiscovery(Replica replica) {
     this.replica = replica;
   }
 
-  public synchronized void join(DatabaseId database) {
-    if (pools.size() < DATABASES_MAX) {
-      pools.computeIfAbsent(database, id -> replica.discoverPeers(topic(id)));
+  public void join(DatabaseId database) {
+    lock.lock();
+    try {
+      if (pools.size() < DATABASES_MAX) {
+        pools.computeIfAbsent(database, id -> replica.discoverPeers(topic(id)));
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
-  public synchronized void leave(DatabaseId database) {
-    ReplicationPool pool = pools.remove(database);
-    if (pool != null) {
-      pool.close();
+  public void leave(DatabaseId database) {
+    lock.lock();
+    try {
+      ReplicationPool pool = pools.remove(database);
+      if (pool != null) {
+        pool.close();
+      }
+    } finally {
+      lock.unlock();
     }
   }
 

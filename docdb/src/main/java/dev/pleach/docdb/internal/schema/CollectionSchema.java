@@ -30,6 +30,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -46,6 +48,7 @@ public final class CollectionSchema {
   private final CollectionScope scope;
   private final Replica replica;
   private final Executor events;
+  private final Lock lock = new ReentrantLock();
   private CompletionStage<Void> lastChange = CompletableFuture.completedFuture(null);
 
   /** True from the start of a change until its success. */
@@ -121,27 +124,32 @@ public final class CollectionSchema {
   }
 
   /** Sets the schema and stores the schema durably. An empty schema allows every document. */
-  public synchronized CompletionStage<Void> set(Document source) {
-    scope.requireOpen();
-    DocumentSchema schema = compile(source);
-    int version = SchemaVersion.of(source);
-    StateRecord stored = MetadataRecords.schema(recordKey(), SchemaVersion.toStored(source));
-    // Changes run sequentially. Otherwise the schema that is stored last might differ from the
-    // schema that is in effect.
-    lastChange =
-        lastChange
-            .exceptionally(failure -> null)
-            .thenCompose(
-                done ->
-                    source.equals(source()) && !isInterrupted
-                        ? CompletableFuture.completedFuture(null)
-                        : change(source, schema, stored))
-            .thenCompose(
-                done ->
-                    version == 0
-                        ? CompletableFuture.completedFuture(null)
-                        : sharedVersion().announce(version));
-    return lastChange;
+  public CompletionStage<Void> set(Document source) {
+    lock.lock();
+    try {
+      scope.requireOpen();
+      DocumentSchema schema = compile(source);
+      int version = SchemaVersion.of(source);
+      StateRecord stored = MetadataRecords.schema(recordKey(), SchemaVersion.toStored(source));
+      // Changes run sequentially. Otherwise the schema that is stored last might differ from the
+      // schema that is in effect.
+      lastChange =
+          lastChange
+              .exceptionally(failure -> null)
+              .thenCompose(
+                  done ->
+                      source.equals(source()) && !isInterrupted
+                          ? CompletableFuture.completedFuture(null)
+                          : change(source, schema, stored))
+              .thenCompose(
+                  done ->
+                      version == 0
+                          ? CompletableFuture.completedFuture(null)
+                          : sharedVersion().announce(version));
+      return lastChange;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**
@@ -168,9 +176,14 @@ public final class CollectionSchema {
   }
 
   /** Stores the active schema again, because the caller was told that the change has failed. */
-  private synchronized void restoreIfInterrupted() {
-    if (isInterrupted && lastChange.toCompletableFuture().isDone()) {
-      var unused = set(source());
+  private void restoreIfInterrupted() {
+    lock.lock();
+    try {
+      if (isInterrupted && lastChange.toCompletableFuture().isDone()) {
+        var unused = set(source());
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -217,16 +230,22 @@ public final class CollectionSchema {
    * Returns the documents that violate the schema. The stage completes when all documents have been
    * validated.
    */
-  public synchronized CompletionStage<Stream<Misfit>> violations() {
-    scope.requireOpen();
-    if (lastChange.toCompletableFuture().isDone()) { // A running change opens the view itself.
-      active
-          .filter(current -> current.violations().toCompletableFuture().isCompletedExceptionally())
-          .ifPresent(failed -> activate(failed.source(), failed.schema()));
+  public CompletionStage<Stream<Misfit>> violations() {
+    lock.lock();
+    try {
+      scope.requireOpen();
+      if (lastChange.toCompletableFuture().isDone()) { // A running change opens the view itself.
+        active
+            .filter(
+                current -> current.violations().toCompletableFuture().isCompletedExceptionally())
+            .ifPresent(failed -> activate(failed.source(), failed.schema()));
+      }
+      return active
+          .map(current -> current.violations().thenApply(CollectionSchema::violations))
+          .orElseGet(() -> CompletableFuture.completedFuture(Stream.of()));
+    } finally {
+      lock.unlock();
     }
-    return active
-        .map(current -> current.violations().thenApply(CollectionSchema::violations))
-        .orElseGet(() -> CompletableFuture.completedFuture(Stream.of()));
   }
 
   private static Stream<Misfit> violations(CollectionView view) {

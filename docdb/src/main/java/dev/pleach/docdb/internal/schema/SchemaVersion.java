@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -180,6 +182,7 @@ public final class SchemaVersion {
 
   private final class VersionNotifier {
     private final IntConsumer listener;
+    private final Lock lock = new ReentrantLock();
     private int lastNotified;
     private volatile boolean isClosed;
 
@@ -187,10 +190,15 @@ public final class SchemaVersion {
       this.listener = listener;
     }
 
-    synchronized void onVersion(int version) {
-      if (version > Math.max(lastNotified, schema.version())) {
-        lastNotified = version;
-        events.execute(() -> notifyListener(version));
+    void onVersion(int version) {
+      lock.lock();
+      try {
+        if (version > Math.max(lastNotified, schema.version())) {
+          lastNotified = version;
+          events.execute(() -> notifyListener(version));
+        }
+      } finally {
+        lock.unlock();
       }
     }
 

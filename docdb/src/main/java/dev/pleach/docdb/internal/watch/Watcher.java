@@ -12,6 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +35,7 @@ final class Watcher {
   private final ChangeListener listener;
   private final Executor events;
   private final EvaluationBudget budget;
+  private final Lock lock = new ReentrantLock();
   private ArrayDeque<ChangeEvent> queue = new ArrayDeque<>();
   private int mergeThreshold = EVENTS_MAX;
   private boolean draining;
@@ -81,21 +84,26 @@ final class Watcher {
     closed = true;
   }
 
-  private synchronized void add(ChangeEvent event, boolean isUnfiltered) {
-    if (closed) {
-      return;
-    }
-    queue.add(event);
-    if (isUnfiltered) {
-      hasUnfilteredEvents = true;
-    }
-    if (queue.size() > mergeThreshold) {
-      queue = mergeByDocument(queue);
-      mergeThreshold = Math.max(EVENTS_MAX, 2 * queue.size());
-    }
-    if (!draining) {
-      draining = true;
-      events.execute(this::drain);
+  private void add(ChangeEvent event, boolean isUnfiltered) {
+    lock.lock();
+    try {
+      if (closed) {
+        return;
+      }
+      queue.add(event);
+      if (isUnfiltered) {
+        hasUnfilteredEvents = true;
+      }
+      if (queue.size() > mergeThreshold) {
+        queue = mergeByDocument(queue);
+        mergeThreshold = Math.max(EVENTS_MAX, 2 * queue.size());
+      }
+      if (!draining) {
+        draining = true;
+        events.execute(this::drain);
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -117,13 +125,18 @@ final class Watcher {
     }
   }
 
-  private synchronized @Nullable ChangeEvent next() {
-    ChangeEvent event = closed ? null : queue.poll();
-    draining = event != null;
-    if (!draining) {
-      hasUnfilteredEvents = false;
+  private @Nullable ChangeEvent next() {
+    lock.lock();
+    try {
+      ChangeEvent event = closed ? null : queue.poll();
+      draining = event != null;
+      if (!draining) {
+        hasUnfilteredEvents = false;
+      }
+      return event;
+    } finally {
+      lock.unlock();
     }
-    return event;
   }
 
   private void notifyListener(ChangeEvent event) {

@@ -10,6 +10,8 @@ import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +88,7 @@ public final class FairScheduler {
   private final PeerBudgets budgets = new PeerBudgets();
 
   /** Guards the contents of the inboxes and the next three fields. */
-  private final Object lock = new Object();
+  private final Lock lock = new ReentrantLock();
 
   private final Set<Inbox> ready = new LinkedHashSet<>();
 
@@ -116,7 +118,7 @@ public final class FairScheduler {
     pauseEndNanos = ticker.nanos();
   }
 
-  Object lock() {
+  Lock lock() {
     return lock;
   }
 
@@ -135,11 +137,14 @@ public final class FairScheduler {
    * thread.
    */
   void requestSlice() {
-    synchronized (lock) {
+    lock.lock();
+    try {
       if (isSliceRequested || (ready.isEmpty() && penalized.isEmpty())) {
         return;
       }
       isSliceRequested = true;
+    } finally {
+      lock.unlock();
     }
     scheduler.run(this::runNextSlice);
   }
@@ -173,9 +178,12 @@ public final class FairScheduler {
 
   private void runNextSlice() {
     Optional<TimeSlice> next;
-    synchronized (lock) {
+    lock.lock();
+    try {
       isSliceRequested = false;
       next = choose(ticker.nanos());
+    } finally {
+      lock.unlock();
     }
     try {
       next.ifPresent(this::runSlice);
@@ -276,10 +284,13 @@ public final class FairScheduler {
    * together get at most half of the time.
    */
   private int pauseFactor() {
-    synchronized (lock) {
+    lock.lock();
+    try {
       return hasManyPeers()
           ? Math.max(1, PENALTY_PAUSE_FACTOR / Math.max(1, penalized.size()))
           : PENALTY_PAUSE_FACTOR;
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -374,12 +385,15 @@ public final class FairScheduler {
   }
 
   private Optional<Inbox.Event> nextFrame(Inbox inbox) {
-    synchronized (lock) {
+    lock.lock();
+    try {
       Optional<Inbox.Event> next = inbox.takeFrame();
       if (next.isPresent() && inbox.isEmpty()) {
         unmarkReady(inbox);
       }
       return next;
+    } finally {
+      lock.unlock();
     }
   }
 }

@@ -94,13 +94,16 @@ public final class Inbox implements ConnectionListener {
   }
 
   private void add(Event event) {
-    synchronized (scheduler.lock()) {
+    scheduler.lock().lock();
+    try {
       if (isDiscarded && !event.isEnd()) {
         return;
       }
       isEnding |= event.isEnd();
       events.add(event);
       markReady();
+    } finally {
+      scheduler.lock().unlock();
     }
     scheduler.requestSlice();
   }
@@ -133,9 +136,12 @@ public final class Inbox implements ConnectionListener {
       connection.close("failure here"); // No handler would process the frames.
       throw e;
     } finally {
-      synchronized (scheduler.lock()) {
+      scheduler.lock().lock();
+      try {
         isOpen = true;
         markReady();
+      } finally {
+        scheduler.lock().unlock();
       }
       scheduler.requestSlice();
     }
@@ -146,13 +152,16 @@ public final class Inbox implements ConnectionListener {
    * connection.
    */
   public void discard() {
-    synchronized (scheduler.lock()) {
+    scheduler.lock().lock();
+    try {
       isDiscarded = true;
       dropFrames();
       if (events.isEmpty() && isQueued) {
         isQueued = false;
         scheduler.unmarkReady(this);
       }
+    } finally {
+      scheduler.lock().unlock();
     }
     unregister();
   }

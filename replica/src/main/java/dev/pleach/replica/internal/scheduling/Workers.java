@@ -7,6 +7,8 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +58,7 @@ public final class Workers {
   private static final class Pool implements Executor {
     private final Deque<Runnable> tasks = new ArrayDeque<>();
     private final Deque<Scheduler> idle = new ArrayDeque<>();
+    private final Lock lock = new ReentrantLock();
 
     Pool(Scheduler parent, int size) {
       for (int i = 0; i < size; i++) {
@@ -64,9 +67,14 @@ public final class Workers {
     }
 
     @Override
-    public synchronized void execute(Runnable task) {
-      Optional.ofNullable(idle.poll())
-          .ifPresentOrElse(worker -> start(worker, task), () -> tasks.add(task));
+    public void execute(Runnable task) {
+      lock.lock();
+      try {
+        Optional.ofNullable(idle.poll())
+            .ifPresentOrElse(worker -> start(worker, task), () -> tasks.add(task));
+      } finally {
+        lock.unlock();
+      }
     }
 
     private void start(Scheduler worker, Runnable task) {
@@ -80,9 +88,14 @@ public final class Workers {
           });
     }
 
-    private synchronized void release(Scheduler worker) {
-      Optional.ofNullable(tasks.poll())
-          .ifPresentOrElse(task -> start(worker, task), () -> idle.push(worker));
+    private void release(Scheduler worker) {
+      lock.lock();
+      try {
+        Optional.ofNullable(tasks.poll())
+            .ifPresentOrElse(task -> start(worker, task), () -> idle.push(worker));
+      } finally {
+        lock.unlock();
+      }
     }
   }
 }

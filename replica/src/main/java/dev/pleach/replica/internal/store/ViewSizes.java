@@ -13,6 +13,8 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,7 @@ public final class ViewSizes {
 
   private final IndexStore stored;
   private final Map<Value, Size> sizes = new HashMap<>();
+  private final Lock lock = new ReentrantLock();
 
   /** Odd during a commit, and after a failed commit, which may still reach the store. */
   private long version;
@@ -56,7 +59,8 @@ public final class ViewSizes {
     Size size;
     long start;
     long added;
-    synchronized (this) {
+    lock.lock();
+    try {
       if (sizes.size() > VIEWS_MAX) {
         sizes.clear();
       }
@@ -69,6 +73,8 @@ public final class ViewSizes {
       }
       start = version;
       added = size.added;
+    } finally {
+      lock.unlock();
     }
     // A scan reads a snapshot, so commits after its first row do not affect the count.
     long[] count = {0};
@@ -84,15 +90,23 @@ public final class ViewSizes {
           return true;
         });
     if (isStable[0]) {
-      synchronized (this) {
+      lock.lock();
+      try {
         size.initial = OptionalLong.of(count[0] - added);
+      } finally {
+        lock.unlock();
       }
     }
     return count[0];
   }
 
-  private synchronized boolean isIdleSince(long start) {
-    return start % 2 == 0 && version == start;
+  private boolean isIdleSince(long start) {
+    lock.lock();
+    try {
+      return start % 2 == 0 && version == start;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Writes a batch to the underlying store. */
@@ -113,11 +127,14 @@ public final class ViewSizes {
   }
 
   private Map<Size, Change> begin(Batch batch) {
-    synchronized (this) {
+    lock.lock();
+    try {
       version |= 1;
       if (sizes.isEmpty()) {
         return Map.of();
       }
+    } finally {
+      lock.unlock();
     }
     Map<Size, Change> changes = new HashMap<>();
     Set<Value> seen = new HashSet<>();
@@ -136,31 +153,49 @@ public final class ViewSizes {
         clear(); // A corrupt view must not block a write.
       }
     }
-    synchronized (this) {
+    lock.lock();
+    try {
       changes.forEach((size, change) -> size.running = change);
+    } finally {
+      lock.unlock();
     }
     return changes;
   }
 
-  private synchronized void end(Map<Size, Change> changes, boolean isCommitted) {
-    if (!isCommitted) {
-      clear();
-      return;
+  private void end(Map<Size, Change> changes, boolean isCommitted) {
+    lock.lock();
+    try {
+      if (!isCommitted) {
+        clear();
+        return;
+      }
+      version++;
+      changes.forEach(
+          (size, change) -> {
+            size.added += change.added;
+            size.running = null;
+          });
+    } finally {
+      lock.unlock();
     }
-    version++;
-    changes.forEach(
-        (size, change) -> {
-          size.added += change.added;
-          size.running = null;
-        });
   }
 
-  private synchronized void clear() {
-    sizes.clear();
+  private void clear() {
+    lock.lock();
+    try {
+      sizes.clear();
+    } finally {
+      lock.unlock();
+    }
   }
 
-  private synchronized @Nullable Size find(byte[] key) {
-    return sizes.get(Value.of(Arrays.copyOf(key, PREFIX_BYTES)));
+  private @Nullable Size find(byte[] key) {
+    lock.lock();
+    try {
+      return sizes.get(Value.of(Arrays.copyOf(key, PREFIX_BYTES)));
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Returns the change of the number of rows that a write would cause now. */

@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +62,7 @@ final class ConnectionPool {
   private final long reconnectTimeoutSeconds;
   private final Deque<Connection> idle = new ConcurrentLinkedDeque<>();
   private final CountDownLatch closed = new CountDownLatch(1);
+  private final Lock lock = new ReentrantLock();
   private volatile Optional<Outage> outage = Optional.empty();
 
   /** The time at which the most recent outage ended. */
@@ -133,10 +136,15 @@ final class ConnectionPool {
     }
   }
 
-  private synchronized void endOutage() {
-    outage.ifPresent(Outage::end);
-    outage = Optional.empty();
-    lastRecoveryNanos = System.nanoTime();
+  private void endOutage() {
+    lock.lock();
+    try {
+      outage.ifPresent(Outage::end);
+      outage = Optional.empty();
+      lastRecoveryNanos = System.nanoTime();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**
@@ -181,14 +189,19 @@ final class ConnectionPool {
    *
    * @param sinceNanos the start time of the call that got no response
    */
-  synchronized void reportConnectionLoss(SQLException cause, long sinceNanos) {
-    if (outage.isEmpty() && !isClosed()) {
-      discardIdle(); // the idle connections are broken too
-      Outage newOutage = new Outage(sinceNanos, cause);
-      Thread reconnectThread = new Thread(() -> reconnect(newOutage), "pleach-postgres");
-      reconnectThread.setDaemon(true);
-      reconnectThread.start();
-      outage = Optional.of(newOutage);
+  void reportConnectionLoss(SQLException cause, long sinceNanos) {
+    lock.lock();
+    try {
+      if (outage.isEmpty() && !isClosed()) {
+        discardIdle(); // the idle connections are broken too
+        Outage newOutage = new Outage(sinceNanos, cause);
+        Thread reconnectThread = new Thread(() -> reconnect(newOutage), "pleach-postgres");
+        reconnectThread.setDaemon(true);
+        reconnectThread.start();
+        outage = Optional.of(newOutage);
+      }
+    } finally {
+      lock.unlock();
     }
   }
 

@@ -4,6 +4,8 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.WallClock;
 import java.time.Duration;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +23,8 @@ final class Compactor {
   private final BatchWriter writer;
   private final Scheduler scheduler;
   private final WallClock clock;
-  private final Object compactionLock = new Object();
+  private final Lock compactionLock = new ReentrantLock();
+  private final Lock lock = new ReentrantLock();
 
   private Scheduler.Cancellation scheduledCheck = () -> {};
   private volatile boolean isCheckScheduled;
@@ -40,8 +43,11 @@ final class Compactor {
       throw new IllegalStateException(
           "a scan visitor cannot compact its store: compact after the scan");
     }
-    synchronized (compactionLock) {
+    compactionLock.lock();
+    try {
       var unused = engine.whileOpen(this::rewrite);
+    } finally {
+      compactionLock.unlock();
     }
   }
 
@@ -72,11 +78,16 @@ final class Compactor {
     }
   }
 
-  private synchronized void scheduleCheck(Duration delay) {
-    if (!isStopped) {
-      isCheckScheduled = true;
-      scheduledCheck.cancel();
-      scheduledCheck = scheduler.runAfter(delay, this::compactIfDue);
+  private void scheduleCheck(Duration delay) {
+    lock.lock();
+    try {
+      if (!isStopped) {
+        isCheckScheduled = true;
+        scheduledCheck.cancel();
+        scheduledCheck = scheduler.runAfter(delay, this::compactIfDue);
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -97,17 +108,27 @@ final class Compactor {
   }
 
   /** Disables automatic compaction. */
-  synchronized void stopAutoCompaction() {
-    isStopped = true;
-    scheduledCheck.cancel();
+  void stopAutoCompaction() {
+    lock.lock();
+    try {
+      isStopped = true;
+      scheduledCheck.cancel();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Cancels a running compaction. The garbage record remains for the next start. Idempotent. */
-  synchronized void close() {
-    if (!isClosed) {
-      isClosed = true;
-      stopAutoCompaction();
-      engine.rewriter().cancel();
+  void close() {
+    lock.lock();
+    try {
+      if (!isClosed) {
+        isClosed = true;
+        stopAutoCompaction();
+        engine.rewriter().cancel();
+      }
+    } finally {
+      lock.unlock();
     }
   }
 }

@@ -18,6 +18,8 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.OptionalLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +48,7 @@ public final class SqliteStore implements Store {
   private final Checkpointer checkpointer;
   private final StoreTables<Table> tables;
   private final BlockStore blocks;
+  private final Lock closeLock = new ReentrantLock();
 
   private SqliteStore(
       Path file, LockFile lock, SessionPool sessions, RowCodec codec, Checkpointer.Delays delays) {
@@ -233,16 +236,23 @@ public final class SqliteStore implements Store {
    * Waits for running calls, checkpoints the write-ahead log into the file, and closes the store.
    */
   @Override
-  public synchronized void close() {
-    checkpointer.stop();
-    writer.prepareClose();
-    if (sessions.close()) {
-      if (WalFile.pathOf(file).toFile().length() > 0) {
-        LOG.warn(
-            "{} is incomplete without {}: keep the two files together", file, WalFile.pathOf(file));
-      }
+  public void close() {
+    closeLock.lock();
+    try {
+      checkpointer.stop();
+      writer.prepareClose();
+      if (sessions.close()) {
+        if (WalFile.pathOf(file).toFile().length() > 0) {
+          LOG.warn(
+              "{} is incomplete without {}: keep the two files together",
+              file,
+              WalFile.pathOf(file));
+        }
 
-      release(lock, file);
+        release(lock, file);
+      }
+    } finally {
+      closeLock.unlock();
     }
   }
 

@@ -360,6 +360,27 @@ final class ArchitectureRules {
     return noClasses().should().accessTargetWhere(Sleeps.forbiddenAccess()).as("8. no test sleeps");
   }
 
+  /**
+   * Rule 9: the code that runs on an application's threads is safe for virtual threads. The network
+   * adapters wait only on their own threads.
+   */
+  ArchRule monitorsDoNotWait() {
+    return classes()
+        .should(
+            new MonitorWaits(
+                resideInAnyPackage(
+                    in("port"),
+                    in("replica"),
+                    in("docdb"),
+                    in("mvds"),
+                    in("files"),
+                    in("starter"),
+                    in("adapter.sqlite"),
+                    in("adapter.rocksdb"),
+                    in("adapter.jdbc"))))
+        .as("9. code that waits uses a ReentrantLock instead of synchronized");
+  }
+
   private String in(String module) {
     return root + "." + module + "..";
   }

@@ -57,6 +57,8 @@ class ArchitectureRulesTest {
         broken("staticmutable", ArchitectureRules::noStaticMutableTypes, "HasStaticMap"),
         broken("deserialise", ArchitectureRules::noPolymorphicDeserialisation, "ReadsObjects"),
         broken("testlibrary", ArchitectureRules::noTestLibraryInTheProduct, "UsesMockito"),
+        broken("monitor", ArchitectureRules::monitorsDoNotWait, "WaitsInMonitor.inMethod"),
+        broken("monitor", ArchitectureRules::monitorsDoNotWait, "WaitsInMonitor.inBlock"),
         broken("sleeps", ArchitectureRules::testsDoNotSleep, "CallsThreadSleep"),
         broken("sleeps", ArchitectureRules::testsDoNotSleep, "SleepsInOtherWays.callsTimeUnit"),
         broken("sleeps", ArchitectureRules::testsDoNotSleep, "SleepsInOtherWays.callsLockSupport"),

@@ -13,13 +13,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the production classes satisfy the architecture rules. */
-@Tag("long")
 class ArchitectureTest {
   /** Matches the build tools and the relocated classes of RE2/J. */
   private static final Pattern EXCLUDED_CLASSES = Pattern.compile(".*/dev/pleach/(build|re2j)/.*");
@@ -57,7 +55,8 @@ class ArchitectureTest {
         rules.noMutablePublicOrStaticFields(),
         rules.noStaticMutableTypes(),
         rules.noPolymorphicDeserialisation(),
-        rules.noTestLibraryInTheProduct());
+        rules.noTestLibraryInTheProduct(),
+        rules.monitorsDoNotWait());
   }
 
   @ParameterizedTest
