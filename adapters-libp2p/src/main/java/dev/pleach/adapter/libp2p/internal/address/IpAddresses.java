@@ -2,12 +2,7 @@ package dev.pleach.adapter.libp2p.internal.address;
 
 import java.net.InetAddress;
 import java.net.InterfaceAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.Enumeration;
-import java.util.List;
 
 /**
  * Classifies IP addresses as public, special-purpose or on a local network of this machine.
@@ -79,23 +74,7 @@ public final class IpAddresses {
    */
   public static boolean isOnLocalSubnet(InetAddress ip) {
     boolean isPrivate = ip.isSiteLocalAddress() || isInNetwork(ip, "fc00::/7");
-    try {
-      return isPrivate
-          && interfaces().stream()
-              .flatMap(each -> each.getInterfaceAddresses().stream())
-              .anyMatch(ours -> isOnSubnet(ip, ours));
-    } catch (SocketException e) {
-      return false;
-    }
-  }
-
-  /**
-   * Returns the network interfaces of this machine. Returns an empty list if Android returns null
-   * because no interface is visible.
-   */
-  public static List<NetworkInterface> interfaces() throws SocketException {
-    Enumeration<NetworkInterface> all = NetworkInterface.getNetworkInterfaces();
-    return all == null ? List.of() : Collections.list(all);
+    return isPrivate && LocalInterfaces.subnets().stream().anyMatch(ours -> isOnSubnet(ip, ours));
   }
 
   private static boolean isOnSubnet(InetAddress ip, InterfaceAddress ours) {

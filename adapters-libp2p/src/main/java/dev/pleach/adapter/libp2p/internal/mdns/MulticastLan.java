@@ -1,6 +1,7 @@
 package dev.pleach.adapter.libp2p.internal.mdns;
 
 import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
+import dev.pleach.adapter.libp2p.internal.address.LocalInterfaces;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import java.io.IOException;
@@ -52,7 +53,8 @@ final class MulticastLan implements Lan {
       try {
         group.join(networks(group));
         group.send(message);
-      } catch (IOException | UnsupportedOperationException e) {
+      } catch (IOException | RuntimeException e) {
+        // A missing IP version and some failures of Android's interfaces are unchecked.
         group.close();
         failure = Optional.of(e);
       }
@@ -126,7 +128,7 @@ final class MulticastLan implements Lan {
   public boolean contains(InetAddress ip) {
     return groups.stream()
         .flatMap(group -> group.networks().stream())
-        .flatMap(network -> network.getInterfaceAddresses().stream())
+        .flatMap(network -> LocalInterfaces.subnetsOf(network).stream())
         .anyMatch(
             ours ->
                 IpAddresses.haveSamePrefix(ours.getAddress(), ip, ours.getNetworkPrefixLength()));

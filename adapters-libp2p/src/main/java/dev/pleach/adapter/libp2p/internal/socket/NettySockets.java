@@ -2,7 +2,7 @@ package dev.pleach.adapter.libp2p.internal.socket;
 
 import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
-import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
+import dev.pleach.adapter.libp2p.internal.address.LocalInterfaces;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
@@ -18,14 +18,12 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -186,26 +184,19 @@ public final class NettySockets implements Sockets {
 
   /**
    * Returns the addresses at which a bound socket is reachable. For a wildcard address, these are
-   * the addresses of all interfaces.
+   * the addresses of all interfaces, or only loopback while the interfaces cannot be listed.
    */
   private static List<InetSocketAddress> reachable(InetSocketAddress bound) {
     if (!bound.getAddress().isAnyLocalAddress()) {
       return List.of(bound);
     }
-    List<InetSocketAddress> all = new ArrayList<>();
-    try {
-      for (NetworkInterface each : IpAddresses.interfaces()) {
-        for (InetAddress ip : Collections.list(each.getInetAddresses())) {
-          boolean sameFamily = ip.getAddress().length == bound.getAddress().getAddress().length;
-          if (sameFamily && !ip.isLinkLocalAddress()) {
-            all.add(new InetSocketAddress(ip, bound.getPort()));
-          }
-        }
-      }
-    } catch (SocketException e) {
-      throw new TransportException("the network interfaces cannot be listed", e);
-    }
-    return all;
+    int length = bound.getAddress().getAddress().length;
+    return LocalInterfaces.addresses()
+        .orElse(List.of(NetUtil.LOCALHOST4, NetUtil.LOCALHOST6))
+        .stream()
+        .filter(ip -> ip.getAddress().length == length && !ip.isLinkLocalAddress())
+        .map(ip -> new InetSocketAddress(ip, bound.getPort()))
+        .toList();
   }
 
   @Override
