@@ -711,7 +711,10 @@ export interface Pleach {
   /** Calls `next` for problems of sync, such as `dial_failed` and `store_failed`. Repetitions are counted. */
   observeProblems (next: (problem: { kind: string, message: string, peer: string | null, count: number }) => void,
     failed?: (error: PleachError) => void): Stop
-  /** Closes and suspends all connections, or resumes them. An engine that starts in another tab is online. */
+  /**
+   * Closes and suspends all connections, or resumes them. Every call with true dials the absent peers, relays and
+   * signalling servers at once. An engine that restarts, or starts in another tab, is online.
+   */
   setOnline (isOnline: boolean): Promise<void>
   /** Creates a backup of all databases, which `restore`, a node and a Java program can read. */
   backup (): Promise<Backup>

@@ -885,10 +885,10 @@ public final class Pleach implements AutoCloseable {
 
   /**
    * Turns the connections to peers off or on. An offline node closes and refuses connections, and
-   * stops the timers for dialling and discovery, to save battery. Reads and writes work as usual. A
-   * node that goes online dials its peers at once. Every node starts online. This method is
-   * idempotent, and does not affect {@linkplain #syncThrough remote storages}. See
-   * docs/how-to/monitor-sync.md.
+   * stops the timers for dialling and discovery, to save battery. Reads and writes work as usual.
+   * Every call with true dials the absent peers, relays and signalling servers at once, even if the
+   * node is already online. Every node starts online. This method does not affect {@linkplain
+   * #syncThrough remote storages}. See docs/how-to/monitor-sync.md.
    */
   public void setOnline(boolean isOnline) {
     executor.await(() -> replica.setOnline(isOnline));

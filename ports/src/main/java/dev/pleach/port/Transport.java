@@ -95,8 +95,9 @@ public interface Transport extends AutoCloseable {
   /**
    * Tells the transport whether the application wants to use the network. While offline, a
    * transport should close its connections and stop its periodic work. The default does nothing,
-   * which is correct, because the engine closes its connections and stops dialling. The method is
-   * idempotent.
+   * which is correct, because the engine closes its connections and stops dialling. The engine may
+   * repeat a value. After every call with true, a transport that waits to reconnect to a server
+   * should reconnect at once.
    */
   default void setOnline(boolean isOnline) {}
 

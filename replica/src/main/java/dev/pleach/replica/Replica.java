@@ -835,8 +835,8 @@ public final class Replica implements AutoCloseable {
 
   /**
    * Turns the connections to peers off or on. An offline replica closes and refuses connections,
-   * and neither dials nor discovers peers. The setting is not stored, and does not affect remote
-   * storages.
+   * and neither dials nor discovers peers. Every call with true dials the absent peers at once. The
+   * setting is not stored, and does not affect remote storages.
    */
   public CompletionStage<Void> setOnline(boolean isOnline) {
     return run(

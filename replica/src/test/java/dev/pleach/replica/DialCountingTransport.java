@@ -7,12 +7,15 @@ import dev.pleach.port.PeerDiscovery;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportListener;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Wraps a transport to count its dials and to simulate a change of network. */
 public final class DialCountingTransport implements ForwardingTransport {
   public int dials;
+  public final List<Boolean> onlineCalls = new ArrayList<>();
   private TransportListener listener = connection -> new NoOpConnectionListener();
   private final Transport transport;
 
@@ -37,6 +40,12 @@ public final class DialCountingTransport implements ForwardingTransport {
   public void start(TransportListener newListener) {
     listener = newListener;
     transport.start(newListener);
+  }
+
+  @Override
+  public void setOnline(boolean isOnline) {
+    onlineCalls.add(isOnline);
+    transport.setOnline(isOnline);
   }
 
   public void changeNetwork() {

@@ -574,6 +574,21 @@ class ReplicationPoolTest {
   }
 
   @Test
+  void setOnline_eitherPeerIsAlreadyOnline_redialsImmediately() {
+    List<Peer> two = peers(2);
+    for (Peer caller : two) {
+      network.cut(two.get(0).id(), two.get(1).id());
+      scheduler.advance(Duration.ofMinutes(10));
+      network.mend(two.get(0).id(), two.get(1).id());
+
+      scheduler.await(caller.replica.setOnline(true));
+      scheduler.advance(Duration.ofMillis(100));
+
+      assertThat(caller.connectionCount()).isEqualTo(1);
+    }
+  }
+
+  @Test
   void write_onEitherPeer_triggersImmediateRedial() {
     List<Peer> two = peers(2);
     for (Peer writer : two) {

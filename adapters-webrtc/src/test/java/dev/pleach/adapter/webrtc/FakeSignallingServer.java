@@ -183,6 +183,9 @@ final class FakeSignallingServer {
     }
 
     @Override
+    public void redialNow() {}
+
+    @Override
     public void leave(String room) {
       THREAD.execute(() -> removeFromRoom(room));
     }

@@ -52,8 +52,16 @@ final class CarrierDriver {
     this.worker = parent.newWorker("pleach-" + name + "-carrier", EventLoop::logFailure);
   }
 
+  /** Opens the carrier without waiting for a scheduled retry, unless the carrier is open. */
   void start(Listener listener) {
-    worker.run(() -> open(listener));
+    worker.run(
+        () -> {
+          if (current == null) {
+            retry.cancel();
+            retryMillis = RETRY_MILLIS_MIN;
+            open(listener);
+          }
+        });
   }
 
   /** Sends the queued packets, closes the carrier, and then runs the callback. */

@@ -58,10 +58,8 @@ final class Endpoint implements CarrierDriver.Listener {
   }
 
   void start() {
-    if (!isRunning) {
-      isRunning = true;
-      carrier.start(this);
-    }
+    isRunning = true;
+    carrier.start(this);
   }
 
   void stop(Runnable onStopped) {

@@ -198,6 +198,24 @@ class MessageTransportTest {
   }
 
   @Test
+  void setOnline_trueDuringBackoff_reopensTheCarrierAtOnce() {
+    broker.runSeconds(1);
+    broker.isAvailable = false;
+    broker.receivers.get(alice.transport.self()).fail(new IOException("reset"));
+    broker.runSeconds(60);
+    broker.isAvailable = true;
+
+    alice.transport.setOnline(true);
+    broker.advance(Duration.ofMillis(1));
+
+    MessageCarrier.Receiver reopened = broker.receivers.get(alice.transport.self());
+    assertThat(reopened).isNotNull();
+    alice.transport.setOnline(true);
+    broker.runSeconds(60);
+    assertThat(broker.receivers.get(alice.transport.self())).isSameAs(reopened);
+  }
+
+  @Test
   void invalidMessages_areIgnored() {
     connect(alice, bob);
     for (byte[] valid : List.copyOf(broker.messages)) {

@@ -56,6 +56,11 @@ public final class OneOffDialRetrier {
     }
   }
 
+  /** Starts the scheduled retries immediately. */
+  public void redialNow() {
+    List.copyOf(retries.values()).forEach(retry -> retry.redial.resetAndDial());
+  }
+
   /** Stops dialling a peer. */
   public void cancel(PeerId peer) {
     Retry retry = retries.remove(peer);

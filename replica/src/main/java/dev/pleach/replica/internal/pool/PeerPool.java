@@ -451,6 +451,11 @@ public final class PeerPool {
    */
   void expedite() {
     redials().forEach(RedialTimer::expedite);
+    dialAwaitedPeers();
+  }
+
+  /** Dials the absent peers that should normally dial this peer. */
+  void dialAwaitedPeers() {
     List<Member> awaited =
         members.values().stream().filter(one -> !one.connected && !one.isOverdue).toList();
     awaited.forEach(one -> one.isOverdue = true);

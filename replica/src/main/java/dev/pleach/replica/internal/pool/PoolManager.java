@@ -134,13 +134,23 @@ public final class PoolManager implements PoolLinks {
     return all;
   }
 
-  /** Closes all connections and stops dialling and discovery, or resumes both. Idempotent. */
+  /**
+   * Closes all connections and stops dialling and discovery, or resumes both. Every call with true
+   * redials, because the system may have blocked the network without any event.
+   */
   public void setOnline(boolean online) {
-    if (isOnline == online) {
-      return;
-    }
-    isOnline = online;
     ports.transports().forEach(transport -> transport.setOnline(online));
+    if (isOnline != online) {
+      changeOnlineState(online);
+    }
+    if (online) {
+      redialAll();
+      diallingPools().forEach(PeerPool::dialAwaitedPeers);
+    }
+  }
+
+  private void changeOnlineState(boolean online) {
+    isOnline = online;
     all().forEach(PeerPool::onOnlineChanged);
     if (!online) {
       oneOffDials.close();
@@ -148,9 +158,6 @@ public final class PoolManager implements PoolLinks {
     }
     replicators.setOnline(online);
     updateBackgroundPause();
-    if (online) {
-      redialAll();
-    }
   }
 
   @Override
@@ -172,6 +179,7 @@ public final class PoolManager implements PoolLinks {
   public void networkChanged() {
     all().forEach(PeerPool::networkChanged);
     knownPeerDialer.ifPresent(KnownPeerDialer::networkChanged);
+    oneOffDials.redialNow();
   }
 
   /** Dials absent peers sooner after a local write, because they may be back and lack the write. */
@@ -185,8 +193,13 @@ public final class PoolManager implements PoolLinks {
   private void expedite() {
     isExpediteScheduled = false;
     replicators.expedite();
-    (hasManyLinks() ? List.copyOf(pools) : all()).forEach(PeerPool::expedite);
+    diallingPools().forEach(PeerPool::expedite);
     knownPeerDialer.ifPresent(KnownPeerDialer::expedite);
+  }
+
+  /** Returns the pools whose absent peers are worth an additional dial. */
+  private List<PeerPool> diallingPools() {
+    return hasManyLinks() ? List.copyOf(pools) : all();
   }
 
   public void connected(PeerId peer) {

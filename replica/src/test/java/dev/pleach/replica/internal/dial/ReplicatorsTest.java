@@ -60,6 +60,23 @@ class ReplicatorsTest {
     assertThat(dials.dials).as("immediately after a network change").isEqualTo(before + 1);
   }
 
+  @Test
+  void setOnline_alreadyOnline_redialsAndNotifiesTheTransport() {
+    Transport full = transport(keys(9));
+    full.start(this::closeImmediately);
+    KeyStore keys = keys(1);
+    DialCountingTransport dials = new DialCountingTransport(transport(keys), true);
+    Replica replica = Replica.open(scheduler.ports(keys, 1, dials), ReplicaOptions.defaults());
+    scheduler.await(replica.addReplicator(full.listenAddresses().get(0)));
+    scheduler.advance(Duration.ofMinutes(10));
+    int before = dials.dials;
+
+    scheduler.await(replica.setOnline(true));
+
+    assertThat(dials.dials).isEqualTo(before + 1);
+    assertThat(dials.onlineCalls).containsExactly(true);
+  }
+
   /** Many short connections, as on an unreliable network, must not cause a long delay. */
   @Test
   void redial_peerWasRecentlyConnected_happensWithinSeconds() {

@@ -212,6 +212,13 @@ public final class DataChannelTransport
   }
 
   @Override
+  public void setOnline(boolean isOnline) {
+    if (isOnline) {
+      loop.execute(() -> servers.forEach(SignallingClient::redialNow));
+    }
+  }
+
+  @Override
   public void close() {
     isClosed = true;
     loop.execute(this::shutDown);

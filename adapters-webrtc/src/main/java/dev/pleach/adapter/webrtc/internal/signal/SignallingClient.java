@@ -64,6 +64,9 @@ public interface SignallingClient extends AutoCloseable {
    */
   void join(String room, Optional<String> token);
 
+  /** Resets the backoff, and connects immediately if the client is waiting to reconnect. */
+  void redialNow();
+
   /** Leaves a room. */
   void leave(String room);
 

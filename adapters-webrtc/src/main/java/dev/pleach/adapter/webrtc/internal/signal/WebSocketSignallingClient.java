@@ -42,7 +42,10 @@ public final class WebSocketSignallingClient implements SignallingClient {
   private @Nullable Listener listener;
   private @Nullable ServerConnection connection;
   private int failures;
-  private boolean redialling;
+
+  /** The lost connection whose reconnect delay is running. */
+  private @Nullable ServerConnection lost;
+
   private boolean closed;
 
   public WebSocketSignallingClient(
@@ -68,6 +71,13 @@ public final class WebSocketSignallingClient implements SignallingClient {
   public void join(String room, Optional<String> token) {
     rooms.put(room, token);
     withConnection(open -> open.sendJoin(room, token));
+    dialIfWanted();
+  }
+
+  @Override
+  public void redialNow() {
+    failures = 0;
+    lost = null;
     dialIfWanted();
   }
 
@@ -139,13 +149,13 @@ public final class WebSocketSignallingClient implements SignallingClient {
    * only when it has a room to join.
    */
   private void dialIfWanted() {
-    if (listener != null && connection == null && !redialling) {
+    if (listener != null && connection == null && lost == null) {
       dial();
     }
   }
 
   private void dial() {
-    redialling = false;
+    lost = null;
     if (closed || rooms.isEmpty()) {
       return;
     }
@@ -165,8 +175,15 @@ public final class WebSocketSignallingClient implements SignallingClient {
       failed.socket.close();
       connection = null;
       notifyListener(callbacks -> callbacks.down(reason));
-      redialling = true;
-      loop.after(Math.max(failed.reconnectMillis, backOff()), this::dial);
+      lost = failed;
+      loop.after(Math.max(failed.reconnectMillis, backOff()), () -> redialAfter(failed));
+    }
+  }
+
+  /** Ends a reconnect delay, unless {@link #redialNow} has already ended the delay. */
+  private void redialAfter(ServerConnection failed) {
+    if (lost == failed) {
+      dial();
     }
   }
 

@@ -111,6 +111,9 @@ class RoomTrackerTest implements RoomTracker.Listener {
     public void join(String room, Optional<String> token) {}
 
     @Override
+    public void redialNow() {}
+
+    @Override
     public void leave(String room) {}
 
     @Override
