@@ -6,12 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.adapter.webrtc.WebRtcTransports;
-import dev.pleach.node.Main;
+import dev.pleach.node.SignalProcess;
 import dev.pleach.node.internal.process.NodeProcess;
 import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.internal.text.Json;
-import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -23,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,55 +45,6 @@ class SignallingRoomTest {
   @TempDir private Path folder;
   private final List<AutoCloseable> resources = new ArrayList<>();
 
-  /** Runs {@code pleach signal} in a child process. */
-  private final class SignalProcess implements AutoCloseable {
-    private final Process process;
-    private final JsonNode first;
-    private final String url;
-
-    SignalProcess(String... options) throws IOException {
-      List<String> command =
-          new ArrayList<>(
-              List.of(
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                  "-XX:TieredStopAtLevel=1",
-                  "-XX:+UseSerialGC",
-                  "-cp",
-                  System.getProperty("java.class.path"),
-                  Main.class.getName(),
-                  "signal"));
-      command.addAll(List.of(options));
-      process =
-          new ProcessBuilder(command)
-              .redirectError(folder.resolve("signal.log").toFile())
-              .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
-              .start();
-      resources.add(this);
-      BufferedReader out = process.inputReader();
-      first = Json.parse("the first line", String.valueOf(out.readLine()));
-      url = first.path("url").asText();
-    }
-
-    int port() {
-      return Integer.parseInt(url.substring(url.lastIndexOf(':') + 1));
-    }
-
-    int stop() throws InterruptedException {
-      process.destroy();
-      assertThat(process.waitFor(60, TimeUnit.SECONDS)).as("ends on SIGTERM").isTrue();
-      return process.exitValue();
-    }
-
-    void kill() throws InterruptedException {
-      process.destroyForcibly().waitFor();
-    }
-
-    @Override
-    public void close() {
-      process.destroyForcibly();
-    }
-  }
-
   @BeforeEach
   void needsWebRtc() {
     Optional<String> missing = WebRtcTransports.missing();
@@ -108,6 +56,12 @@ class SignallingRoomTest {
     for (AutoCloseable resource : resources) {
       resource.close();
     }
+  }
+
+  private SignalProcess startSignal(String... options) throws IOException {
+    SignalProcess signal = new SignalProcess(folder.resolve("signal.log"), options);
+    resources.add(signal);
+    return signal;
   }
 
   private NodeProcess node(String name, String... options) {
@@ -175,8 +129,8 @@ class SignallingRoomTest {
   @Tag("long")
   void joinRoom_requiredTokenMissing_isLogged() throws Exception {
     Path key = Files.write(folder.resolve("signal.key"), new byte[32]);
-    SignalProcess signal = new SignalProcess("--key", key.toString());
-    inRoom("alice", signal.url);
+    SignalProcess signal = startSignal("--key", key.toString());
+    inRoom("alice", signal.url());
     await("the token error is logged")
         .atMost(TIMEOUT)
         .until(() -> log("alice").matches("(?s).*of --topic no. 1: [^\\n]*token.*"));
@@ -185,8 +139,8 @@ class SignallingRoomTest {
 
   @Test
   void metrics_urlInFirstLine_servesMetrics() throws Exception {
-    SignalProcess signal = new SignalProcess("--metrics", "127.0.0.1:0");
-    String counters = signal.first.path("metrics").asText();
+    SignalProcess signal = startSignal("--metrics", "127.0.0.1:0");
+    String counters = signal.firstLine().path("metrics").asText();
     try (InputStream text = URI.create(counters).toURL().openStream()) {
       assertThat(new String(text.readAllBytes(), StandardCharsets.UTF_8))
           .contains("pleach_signal_connections 0");
@@ -210,10 +164,10 @@ class SignallingRoomTest {
   @Tag("long")
   @Test
   void threeNodes_convergeBecomeIdleAndSurviveServerRestart() throws Exception {
-    SignalProcess first = new SignalProcess();
-    NodeProcess alice = inRoom("alice", first.url);
-    NodeProcess bob = inRoom("bob", first.url);
-    NodeProcess carol = inRoom("carol", first.url);
+    SignalProcess first = startSignal();
+    NodeProcess alice = inRoom("alice", first.url());
+    NodeProcess bob = inRoom("bob", first.url());
+    NodeProcess carol = inRoom("carol", first.url());
     join(create(alice), bob, carol);
     await("a full mesh").atMost(TIMEOUT).until(() -> connected(alice) == 2 && connected(bob) == 2);
     insert(alice, "a", "short");
@@ -233,8 +187,8 @@ class SignallingRoomTest {
     assertThat(alone.stop()).hasValue(0);
     insert(alice, "meanwhile", "a");
 
-    SignalProcess second = new SignalProcess("--listen", "127.0.0.1:" + first.port());
-    NodeProcess back = inRoom("carol", second.url);
+    SignalProcess second = startSignal("--listen", "127.0.0.1:" + first.port());
+    NodeProcess back = inRoom("carol", second.url());
     await("carol has found both again").atMost(TIMEOUT).until(() -> connected(back) == 2);
     awaitEqual(alice, bob, back);
     for (NodeProcess node : List.of(alice, bob, back)) {
@@ -247,11 +201,11 @@ class SignallingRoomTest {
   @Test
   @Tag("long")
   void ywebrtc43_severalSignallingServers_anyOneIsEnough() throws Exception {
-    SignalProcess dead = new SignalProcess();
+    SignalProcess dead = startSignal();
     dead.kill();
-    SignalProcess alive = new SignalProcess();
-    NodeProcess alice = inRoom("alice", dead.url, alive.url);
-    NodeProcess bob = inRoom("bob", alive.url, dead.url);
+    SignalProcess alive = startSignal();
+    NodeProcess alice = inRoom("alice", dead.url(), alive.url());
+    NodeProcess bob = inRoom("bob", alive.url(), dead.url());
     join(create(alice), bob);
     insert(alice, "a", "short");
     awaitEqual(alice, bob);
