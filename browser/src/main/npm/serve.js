@@ -2,6 +2,7 @@
 import { isReadOnly } from './calls.js'
 import { openEngine } from './engine.js'
 import { PleachError } from './error.js'
+import { watchHandles } from './handles.js'
 import { memoryFiles } from './memory.js'
 import { SendQueue, coalescing, skippingCancelled } from './queues.js'
 
@@ -43,9 +44,12 @@ export async function serve ({ channel, name, code, openFiles, signals, connecti
     output.send({ to: observation.slice(0, observation.indexOf(' ')), observation, result })
   }
   try {
-    const files = options.memory ? memoryFiles(FILES) : await openFiles()
+    let server
+    const opened = options.memory ? memoryFiles(FILES) : await openFiles()
+    const files = onStopped ? watchHandles(opened, () => server?.stop()) : opened
     const java = await openEngine(code, files, signals, connections, sendEvent, options)
-    await new Server({ channel, output, java, files, awaitEnd, onStopped, keyId: options.keyId }).start()
+    server = new Server({ channel, output, java, files, awaitEnd, onStopped, keyId: options.keyId })
+    await server.start()
     return java
   } catch (e) {
     throw openingError(name, e)
@@ -92,14 +96,15 @@ class Server {
   /** Stops this server if the browser has deleted the files. */
   #checkFiles = coalescing(async () => {
     try {
-      if (await this.#files.exists?.() === false) this.#stop({ cleared: this.#files.storeId })
+      if (await this.#files.exists?.() === false) this.stop({ cleared: this.#files.storeId })
     } catch (e) {
       console.error(e)
-      this.#stop() // The next engine either opens the files or reports the reason.
+      this.stop() // The next engine either opens the files or reports the reason.
     }
   })
 
-  #stop (lastMessage) {
+  /** Stops responding, and requests another engine. The clients resend their unanswered calls to that engine. */
+  stop (lastMessage) {
     if (this.#output.isClosed) return
     this.#output.close()
     if (lastMessage) this.#channel.postMessage(lastMessage)
@@ -142,7 +147,7 @@ class Server {
     let check = this.#checkFiles()
     if (kind === 'RestartRequired') {
       this.#hasFailed = true
-      check = check.then(() => this.#stop({ to, id, failure: { kind: 'Store', message } }))
+      check = check.then(() => this.stop({ to, id, failure: { kind: 'Store', message } }))
     }
     this.#output.send({ to, id, failure: { kind, message } }, check)
   }

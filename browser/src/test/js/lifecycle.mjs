@@ -1,5 +1,6 @@
 // Tests close() and the change of the engine under Node: node lifecycle.mjs FOLDER. FOLDER is an empty folder.
 import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import { test } from 'node:test'
 import { Client } from '../../../target/npm/client.js'
@@ -135,6 +136,60 @@ test('a failed flush rejects the write, and the next engine runs the later write
   await assert.rejects(failed, { kind: 'Store', message: /was not saved.*the disk fails/ })
   await later
   assert.deepEqual(await todos.distinct('_id'), [1, 3])
+})
+
+/** Makes the files fail like closed handles after a number of further accesses. Returns a test for that state. */
+function closeAfter (accesses, files) {
+  for (const file of files) {
+    for (const method of ['getSize', 'read', 'write', 'truncate', 'flush']) {
+      file[method] = (...args) => {
+        if (--accesses < 0) throw new DOMException('the handle is closed', 'InvalidStateError')
+        return TestFile.prototype[method].apply(file, args)
+      }
+    }
+  }
+  return () => accesses < 0
+}
+
+/** Adds documents that the engine has not cached, and returns the file that stores the documents. */
+async function addUncached (site) {
+  await site.todos.insertMany(Array.from({ length: 50 }, (_, i) => ({ _id: 2 + i, n: 0, title: randomBytes(4000).toString('hex') })))
+  await site.pleach.compact()
+  await site.restart()
+  await site.todos.findOne({ _id: 1 })
+  return site.files[1 + FILES.indexOf('segments')]
+}
+
+test('writes are applied once, whichever access finds the handles closed', async t => {
+  const site = await connect(t)
+  const increment = async () => (await site.todos.updateOne({ _id: 1 }, { $inc: { n: 1 } })).modifiedCount
+  for (let accesses = 0; ; accesses++) {
+    const wereClosed = closeAfter(accesses, site.files)
+    assert.deepEqual(await Promise.all([increment(), increment()]), [1, 1])
+    assert.deepEqual(await site.todos.find(), [{ _id: 1, n: 2 * (accesses + 1) }])
+    if (!wereClosed()) return assert.ok(accesses >= 4, 'each increment writes and flushes')
+  }
+})
+
+for (const [name, call, expected] of [
+  ['a read', todos => todos.find({ n: 0 }).then(found => found.length), 51],
+  ['a write', todos => todos.updateMany({}, { $inc: { n: 1 } }).then(() => todos.distinct('n')), [1]]
+]) {
+  test(`${name} succeeds if only the handle with its documents is closed`, async t => {
+    const site = await connect(t)
+    const wasClosed = closeAfter(0, [await addUncached(site)])
+    assert.deepEqual(await call(site.todos), expected)
+    assert.ok(wasClosed())
+  })
+}
+
+test('a failed read from an open handle rejects the call with the kind Store', async t => {
+  const site = await connect(t)
+  const segments = await addUncached(site)
+  segments.read = () => { throw new Error('the disk fails') }
+  await assert.rejects(async () => site.todos.find(), { kind: 'Store', message: /the disk fails/ })
+  delete segments.read
+  assert.equal((await site.todos.find()).length, 51)
 })
 
 test('no receipt contains an erased document after a compaction', async t => {

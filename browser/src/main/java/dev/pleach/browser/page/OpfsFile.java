@@ -66,7 +66,24 @@ public final class OpfsFile implements DiskFile {
 
   @Override
   public long size() {
-    return (long) size(handle);
+    try {
+      return (long) size(handle);
+    } catch (RuntimeException e) {
+      throw readFailure(e);
+    }
+  }
+
+  private int readPart(Int8Array into, long position) {
+    try {
+      return read(handle, into, position);
+    } catch (RuntimeException e) {
+      throw readFailure(e);
+    }
+  }
+
+  /** Converts a JavaScript error, which TeaVM has wrapped in an exception of an internal class. */
+  private static StoreException readFailure(RuntimeException e) {
+    return new StoreException("the page's files cannot be read: " + e.getMessage(), e);
   }
 
   @Override
@@ -74,7 +91,7 @@ public final class OpfsFile implements DiskFile {
     int done = 0;
     while (done < length) {
       Int8Array part = PageBytes.sharedView(Math.min(PageBytes.SHARED_BYTES, length - done));
-      int count = read(handle, part, position + done);
+      int count = readPart(part, position + done);
       if (count == 0) {
         break;
       }

@@ -145,6 +145,32 @@ abstract class TabLifecycleContract<T extends ScriptRunner> {
   }
 
   @Test
+  void handlesCloseDuringWrite_engineRestartsAndAppliesWriteOnce() throws Exception {
+    appendToWorker(
+        """
+        const control = new BroadcastChannel('test')
+        control.onmessage = () => {
+          const { flush } = FileSystemSyncAccessHandle.prototype
+          FileSystemSyncAccessHandle.prototype.flush = function () {
+            this.close()
+            flush.call(this)
+          }
+          control.postMessage('armed')
+        }
+        """);
+    T tab = openPeer(emptyTab());
+    tab.run(
+        """
+        const control = new BroadcastChannel('test')
+        control.postMessage('arm')
+        await new Promise(resolve => { control.onmessage = resolve })
+        """);
+
+    assertThat(tab.run("return (await " + INCREMENT + ").modifiedCount")).isEqualTo("1");
+    assertThat(tab.run("return " + COUNTER)).isEqualTo("1");
+  }
+
+  @Test
   void open_filesCannotLoad_namesFile() throws Exception {
     T tab = emptyTab();
     for (String file : List.of("pleach.wasm", "worker.js")) {
