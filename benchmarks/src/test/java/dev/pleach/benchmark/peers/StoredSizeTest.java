@@ -7,11 +7,11 @@ import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.benchmark.peers.History.Patch;
 import dev.pleach.benchmark.peers.History.Transaction;
 import dev.pleach.benchmark.support.BenchmarkReplica;
+import dev.pleach.benchmark.support.StoreMeter;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.DocumentEditor;
 import dev.pleach.crdt.Path;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.Signature;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Json;
@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,8 +33,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the stored size of an idle document, as a percentage of its input in UTF-8 or JSON. One
- * bound covers the signed history, and the other also includes the materialized state. Each bound
- * is a tenth above the usual value.
+ * bound covers the signed history, a second adds the materialized state, and a third covers every
+ * table of the store. Each bound is a tenth above the usual value.
  */
 @Tag("long")
 class StoredSizeTest {
@@ -42,7 +43,8 @@ class StoredSizeTest {
   private static final int EDITS = 20_000;
   private static final int EDITS_PER_BLOCK = 64;
 
-  private final Store store = InMemStore.create();
+  private final StoreMeter meter = new StoreMeter();
+  private final Store store = meter.wrap(InMemStore.create());
   private final Random random = new Random(1);
   private final Map<Integer, KeyStore> keys = new HashMap<>();
   private int writer;
@@ -56,15 +58,16 @@ class StoredSizeTest {
 
   @ParameterizedTest
   @CsvSource({
-    "PROSE, 65, 95",
-    "CODE, 40, 55",
-    "PASTED, 36, 70",
-    "MOVED, 13, 21",
-    "REPLACED, 13, 19",
-    "SCRIPTS, 39, 67",
-    "YEARS, 68, 115"
+    "PROSE, 65, 95, 198",
+    "CODE, 40, 55, 119",
+    "PASTED, 36, 70, 115",
+    "MOVED, 13, 21, 36",
+    "REPLACED, 13, 19, 33",
+    "SCRIPTS, 39, 67, 138",
+    "YEARS, 68, 115, 233"
   })
-  void storedSize_text_isWithinBounds(HistoryShape shape, int historyPercent, int totalPercent) {
+  void storedSize_text_isWithinBounds(
+      HistoryShape shape, int historyPercent, int withStatePercent, int totalPercent) {
     History history = shape.history(EDITS);
     edit(editor -> editor.make(TEXT, ContainerType.TEXT));
     List<Patch> patches = new ArrayList<>();
@@ -81,7 +84,7 @@ class StoredSizeTest {
                 .get()
                 .text(TEXT))
         .contains(history.text());
-    assertStoredWithin(historyPercent, totalPercent);
+    assertStoredWithin(historyPercent, withStatePercent, totalPercent);
   }
 
   /**
@@ -115,7 +118,7 @@ class StoredSizeTest {
         count--;
       }
     }
-    assertStoredWithin(47, 90);
+    assertStoredWithin(47, 90, 358);
   }
 
   private Value stroke() {
@@ -149,7 +152,7 @@ class StoredSizeTest {
         set(row + ".count", Value.of(random.nextInt(1_000)));
       }
     }
-    assertStoredWithin(37, 58);
+    assertStoredWithin(37, 58, 181);
   }
 
   private void set(String name, Value value) {
@@ -198,32 +201,24 @@ class StoredSizeTest {
         benchmarkReplica.replica().edit(DOCUMENT, (editor, now) -> edit.accept(editor)));
   }
 
-  private void assertStoredWithin(int historyPercent, int totalPercent) {
+  private void assertStoredWithin(int historyPercent, int withStatePercent, int totalPercent) {
     benchmarkReplica.close();
-    long[] records = {0};
-    store.blocks().forEach(block -> records[0] += block.bytes().length + Signature.BYTES);
-    long history = records[0] + bytes("pack") + bytes("seq");
-    long all = history + bytes("tip") + bytes("doc") + bytes("shown");
+    Map<String, Long> bytes = meter.bytesByTable(store);
+    long history = sum(bytes, StoreMeter.BLOCKS, "pack", "seq");
+    long withState = history + sum(bytes, "tip", "doc", "shown");
+    long all = bytes.values().stream().mapToLong(Long::longValue).sum();
     assertThat(100 * history / inputBytes)
         .as("history size for %d input bytes", inputBytes)
         .isLessThan(historyPercent);
+    assertThat(100 * withState / inputBytes)
+        .as("size of the history and the state for %d input bytes", inputBytes)
+        .isLessThan(withStatePercent);
     assertThat(100 * all / inputBytes)
-        .as("total size for %d input bytes", inputBytes)
+        .as("total size of %s for %d input bytes", bytes, inputBytes)
         .isLessThan(totalPercent);
   }
 
-  private long bytes(String table) {
-    long[] bytes = {0};
-    store
-        .indexes()
-        .scan(
-            table,
-            new byte[0],
-            new byte[0],
-            (key, value) -> {
-              bytes[0] += key.length + value.length;
-              return true;
-            });
-    return bytes[0];
+  private static long sum(Map<String, Long> bytes, String... tables) {
+    return Stream.of(tables).mapToLong(table -> bytes.getOrDefault(table, 0L)).sum();
   }
 }
