@@ -6,6 +6,7 @@ import dev.pleach.benchmark.support.Arguments;
 import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.ScratchDirectory;
+import dev.pleach.benchmark.support.StoreMeter;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.dag.sync.Sum128;
@@ -15,7 +16,6 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.docdb.WriteResult;
-import dev.pleach.replica.Thresholds;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,6 +47,7 @@ public final class AgedFigures {
   private static final int ROUNDS = 5;
 
   private final InMemNetwork network = InMemNetwork.create();
+  private final StoreMeter meter = new StoreMeter();
   private final Path folder;
   private final AgedShape shape;
   private final Device source;
@@ -87,7 +88,9 @@ public final class AgedFigures {
 
   private void run(int edits, boolean isPrivate) throws InterruptedException {
     try (source;
-        Device device = Device.onNetwork(network, folder.resolve("new"), Device::sqlite)) {
+        Device device =
+            Device.onNetwork(
+                network, folder.resolve("new"), path -> meter.wrap(Device.sqlite(path)))) {
       Database database =
           isPrivate
               ? source.pleach().createPrivateDatabase("owner")
@@ -103,7 +106,7 @@ public final class AgedFigures {
       }
       notes(source).insertOne(notes(source).findById("old0").orElseThrow().with("_id", "young"));
       join(device);
-      Thread.sleep(Thresholds.DEFAULT.compactionDelay().multipliedBy(3).dividedBy(2).toMillis());
+      Compaction.await(meter, edits);
       compare(
           "first received edit after a restart",
           device,

@@ -6,6 +6,7 @@ import dev.pleach.benchmark.support.Command;
 import dev.pleach.benchmark.support.CpuClock;
 import dev.pleach.benchmark.support.Device;
 import dev.pleach.benchmark.support.ScratchDirectory;
+import dev.pleach.benchmark.support.StoreMeter;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
@@ -31,7 +32,8 @@ import java.util.concurrent.CompletionStage;
  * Measures one document with a long history in SQLite: writing it, editing it after a restart,
  * syncing it to a new device, purging it, and erasing it. Both devices share the heap of this
  * process, so {@code -Xmx} shows how much memory these steps need. The program prints the processor
- * time, the live heap and the size of the blocks after each step, and then restarts the device.
+ * time, the live heap and the size of the blocks after each step. Between two steps, the device
+ * finishes its packs and checkpoints, and restarts.
  *
  * <p>Each save writes a new random text with the given number of characters, and a number.
  */
@@ -51,11 +53,14 @@ public final class LongHistoryFigures {
   private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(30);
 
   private final InMemNetwork network = InMemNetwork.create();
+  private final StoreMeter meter = new StoreMeter();
+  private final int saves;
   private final Path folder;
   private final Device phone;
   private final DatabaseId database;
 
-  private LongHistoryFigures(Path folder, boolean isPrivate) {
+  private LongHistoryFigures(Path folder, int saves, boolean isPrivate) {
+    this.saves = saves;
     this.folder = folder;
     this.phone = device("phone");
     Database created =
@@ -73,13 +78,13 @@ public final class LongHistoryFigures {
     int saves = arguments.count("SAVES");
     int characters = arguments.count("CHARACTERS");
     try (ScratchDirectory scratch = ScratchDirectory.create()) {
-      new LongHistoryFigures(scratch.path(), arguments.has("private")).run(saves, characters);
+      new LongHistoryFigures(scratch.path(), saves, arguments.has("private")).run(characters);
     }
   }
 
-  private void run(int saves, int characters) throws Exception {
+  private void run(int characters) throws Exception {
     try (phone) {
-      measure("writing", phone, () -> write(saves, characters));
+      measure("writing", phone, () -> write(characters));
       measure(
           "editing after a restart",
           phone,
@@ -103,7 +108,7 @@ public final class LongHistoryFigures {
   }
 
   private Device device(String name) {
-    return Device.onNetwork(network, folder.resolve(name), Device::sqlite);
+    return Device.onNetwork(network, folder.resolve(name), path -> meter.wrap(Device.sqlite(path)));
   }
 
   private static void restart(Device device) {
@@ -115,7 +120,7 @@ public final class LongHistoryFigures {
     return device.pleach().database(database).collection(NOTES);
   }
 
-  private void write(int saves, int characters) {
+  private void write(int characters) {
     Collection notes = notes(phone);
     Random random = new Random(1);
     int inFlight = Math.max(1, Math.min(SAVES_IN_FLIGHT, BYTES_IN_FLIGHT / characters));
@@ -170,18 +175,23 @@ public final class LongHistoryFigures {
     void run() throws Exception;
   }
 
-  private static void measure(String label, Device device, Step step) throws Exception {
+  private void measure(String label, Device device, Step step) throws Exception {
     long startNanos = CpuClock.processNow();
     step.run();
     double seconds = (CpuClock.processNow() - startNanos) / 1e9;
     System.gc();
     long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
-    restart(device); // Closing packs the newest blocks.
+    long compactionStartNanos = CpuClock.processNow();
+    Compaction.await(meter, saves);
+    double compactionSeconds = (CpuClock.processNow() - compactionStartNanos) / 1e9;
+    restart(device);
     System.out.printf(
         Locale.ROOT,
-        "%s: %.1f s of processor time, %.0f MB of heap, %,d bytes of blocks%n",
+        "%s: %.1f s of processor time, %.1f s of later compaction, %.0f MB of heap,"
+            + " %,d bytes of blocks%n",
         label,
         seconds,
+        compactionSeconds,
         heap / 1e6,
         blockBytes(device));
   }
