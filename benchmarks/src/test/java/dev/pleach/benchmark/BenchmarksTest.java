@@ -112,6 +112,14 @@ class BenchmarksTest {
   }
 
   @Test
+  void growthFigures_rootHashes_comparesReads() throws Exception {
+    Output output = execute(List.of("GrowthFigures", "documents: roots=20"));
+
+    assertThat(output.out()).containsPattern("roots after an update( +\\d+ reads in \\S+ ms){2}");
+    assertThat(output.status()).as(output.err()).isZero();
+  }
+
+  @Test
   void runs_coverEveryCommand() {
     assertThat(runs().stream().map(run -> run.line().split(" ", 2)[0]))
         .containsExactlyElementsOf(Benchmarks.COMMANDS.stream().map(Command::name).toList());
@@ -187,8 +195,13 @@ class BenchmarksTest {
   }
 
   private Output execute(String line) throws Exception {
-    List<String> arguments =
-        Stream.of(line.split(" ")).map(word -> word.replace("@", folder + File.separator)).toList();
+    return execute(
+        Stream.of(line.split(" "))
+            .map(word -> word.replace("@", folder + File.separator))
+            .toList());
+  }
+
+  private static Output execute(List<String> arguments) throws Exception {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     PrintStream originalOut = System.out;

@@ -71,13 +71,13 @@ final class DataGrowthScenarios {
       meter.measure("status", Growth.NONE, () -> replica.status().toCompletableFuture().join());
       // The first computation reads all documents, and has its own row.
       replica.roots().toCompletableFuture().join();
-      meter.measure(
+      // Only the smaller collection fits into the cache of document headers. The time per document
+      // therefore rises once between the sizes, although the work is linear.
+      meter.measureReads(
           "roots after an update",
           Growth.WITH_SIZE,
-          () -> {
-            meter.untimed(() -> edit(notes, 1, i -> meter.next() % size));
-            replica.roots().toCompletableFuture().join();
-          });
+          () -> edit(notes, 1, i -> meter.next() % size),
+          () -> replica.roots().toCompletableFuture().join());
       measureSync(database.invite(), notes, Growth.NONE, meter);
       meter.measure(
           "update all in one call",

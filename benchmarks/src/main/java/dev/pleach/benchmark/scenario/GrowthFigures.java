@@ -32,8 +32,8 @@ public final class GrowthFigures {
                   + " (default: all rows)")
           .details(
               """
-        The exit status is 1 if a time grows more than 15 times, or more than 2 times for an
-        operation that should not depend on the size.
+        The exit status is 1 if a time grows by more than the factor in the last column. A row
+        that shows reads of the store compares the reads instead of the time.
         """)
           .build(GrowthFigures::execute);
 
@@ -101,21 +101,24 @@ public final class GrowthFigures {
       }
     }
 
-    private void add(String name, Figure small, Figure large, TextTable table, List<String> slow)
+    private void add(
+        String name, Figure firstSmall, Figure firstLarge, TextTable table, List<String> slow)
         throws Exception {
+      Figure small = firstSmall;
+      Figure large = firstLarge;
       Growth growth = small.growth();
-      double factor = large.nanos() / small.nanos();
-      for (int i = 1; i < ATTEMPTS && factor > growth.factorMax; i++) {
-        Figure retry = figureNamed(measure(size * SIZE_FACTOR, name), name);
-        factor = Math.min(factor, retry.nanos() / figureNamed(measure(size, name), name).nanos());
+      for (int i = 1; i < ATTEMPTS && large.cost() / small.cost() > growth.factorMax; i++) {
+        large = figureNamed(measure(size * SIZE_FACTOR, name), name);
+        small = figureNamed(measure(size, name), name);
       }
+      double factor = large.cost() / small.cost();
       if (factor > growth.factorMax) {
         slow.add(name);
       }
       table.add(
           name,
-          formatMillis(small),
-          formatMillis(large),
+          format(small),
+          format(large),
           String.format(Locale.ROOT, "%.1f", factor),
           String.format(Locale.ROOT, "%.0f", growth.factorMax));
     }
@@ -140,10 +143,13 @@ public final class GrowthFigures {
       return Objects.requireNonNull(figures.get(name), name);
     }
 
-    private static String formatMillis(Figure figure) {
+    private static String format(Figure figure) {
       double millis = figure.nanos() / 1e6;
       int decimals = millis >= 100 ? 0 : millis >= 10 ? 1 : millis >= 1 ? 2 : 3;
-      return String.format(Locale.ROOT, "%,." + decimals + "f ms", millis);
+      String time = String.format(Locale.ROOT, "%,." + decimals + "f ms", millis);
+      return figure.reads().isPresent()
+          ? String.format(Locale.ROOT, "%,d reads in %s", figure.reads().getAsLong(), time)
+          : time;
     }
   }
 }

@@ -3,9 +3,12 @@ package dev.pleach.benchmark.scenario;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.benchmark.support.CpuClock;
 import dev.pleach.benchmark.support.Device;
+import dev.pleach.benchmark.support.StoreMeter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -22,6 +25,7 @@ final class GrowthMeter {
   private final Predicate<String> isWanted;
   private final InMemNetwork network = InMemNetwork.create();
   private final Map<String, Figure> figures = new LinkedHashMap<>();
+  private final StoreMeter stores = new StoreMeter();
   private int nextNumber;
   private long untimedNanos;
 
@@ -41,7 +45,12 @@ final class GrowthMeter {
     /** The operation does not depend on the size. */
     NONE(2),
     /** The operation processes all the data. */
-    WITH_SIZE(15);
+    WITH_SIZE(15),
+    /**
+     * The operation uses every connection between devices that discover each other. Five devices
+     * have 10 connections, and 41 devices have about 210.
+     */
+    WITH_CONNECTIONS(30);
 
     final double factorMax;
 
@@ -54,8 +63,18 @@ final class GrowthMeter {
    * The result for one operation.
    *
    * @param nanos the processor time
+   * @param reads the reads of the store, if they are compared instead of the time
    */
-  record Figure(Growth growth, double nanos) {}
+  record Figure(Growth growth, double nanos, OptionalLong reads) {
+    Figure(Growth growth, double nanos) {
+      this(growth, nanos, OptionalLong.empty());
+    }
+
+    /** Returns the cost whose growth is limited. */
+    double cost() {
+      return reads.isPresent() ? (double) reads.getAsLong() : nanos;
+    }
+  }
 
   /** A user operation to measure. */
   interface Operation {
@@ -84,7 +103,16 @@ final class GrowthMeter {
 
   /** Starts a device on the network that all devices of this meter share. */
   Device newDevice() {
-    return Device.onNetwork(network, newFolder());
+    return newDevice(true);
+  }
+
+  /** Starts such a device with or without the discovery of peers. */
+  Device newDevice(boolean findsPeers) {
+    return Device.onNetwork(
+        network,
+        newFolder(),
+        path -> stores.wrap(Device.rocksDb(path)),
+        options -> options.findsPeers(findsPeers));
   }
 
   /** Measures an operation that can be repeated. */
@@ -105,6 +133,27 @@ final class GrowthMeter {
       totalNanos += nanos;
     }
     figures.put(name, new Figure(growth, lowest));
+  }
+
+  /**
+   * Measures an operation that can be repeated, and whose reads are compared instead of its time.
+   *
+   * @param preparation runs before each repetition, and is neither timed nor counted
+   */
+  void measureReads(String name, Growth growth, Operation preparation, Operation operation)
+      throws Exception {
+    LongSummaryStatistics reads = new LongSummaryStatistics();
+    measure(
+        name,
+        growth,
+        () -> {
+          untimed(preparation);
+          long before = stores.reads();
+          operation.run();
+          reads.accept(stores.reads() - before);
+        });
+    figures.computeIfPresent(
+        name, (any, timed) -> new Figure(growth, timed.nanos(), OptionalLong.of(reads.getMin())));
   }
 
   /** Runs an operation once, even if it is not selected, and records its time if it is selected. */

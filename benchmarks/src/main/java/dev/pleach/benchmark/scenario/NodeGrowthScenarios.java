@@ -102,19 +102,26 @@ final class NodeGrowthScenarios {
   }
 
   static void peers(int size, GrowthMeter meter) throws Exception {
+    measureDelivery(size, false, meter);
+    measureDelivery(size, true, meter);
+  }
+
+  /** Without discovery, each peer is connected only to the device that writes. */
+  private static void measureDelivery(int size, boolean findsPeers, GrowthMeter meter)
+      throws Exception {
     List<Device> others = new ArrayList<>();
-    try (Device device = meter.newDevice()) {
+    try (Device device = meter.newDevice(findsPeers)) {
       Database database = device.pleach().createDatabase();
       Collection notes = database.createCollection(DataGrowthScenarios.NOTES);
       Invite invite = database.invite();
       List<Collection> peerCollections = new ArrayList<>();
       for (int i = 0; i < size; i++) {
-        others.add(meter.newDevice());
+        others.add(meter.newDevice(findsPeers));
         peerCollections.add(DataGrowthScenarios.join(others.get(i), invite));
       }
       meter.measure(
-          "insert one, until all have it",
-          Growth.WITH_SIZE,
+          "insert one, until all have it, " + (findsPeers ? "with discovery" : "without discovery"),
+          findsPeers ? Growth.WITH_CONNECTIONS : Growth.WITH_SIZE,
           () -> {
             int number = meter.next();
             DataGrowthScenarios.insert(notes, number, 1);

@@ -66,7 +66,16 @@ public final class Device implements AutoCloseable {
    * Opens a device on an in-memory network, with the store that {@code stores} opens in the folder.
    */
   public static Device onNetwork(InMemNetwork network, Path folder, Function<Path, Store> stores) {
-    return new Device(folder, key -> Optional.of(network.transport(key)), stores, options -> {});
+    return onNetwork(network, folder, stores, options -> {});
+  }
+
+  /** Opens a device like {@link #onNetwork(InMemNetwork, Path, Function)}, with further options. */
+  public static Device onNetwork(
+      InMemNetwork network,
+      Path folder,
+      Function<Path, Store> stores,
+      Consumer<PleachOptions.Builder> customizer) {
+    return new Device(folder, key -> Optional.of(network.transport(key)), stores, customizer);
   }
 
   /** Starts a device that connects to other devices over libp2p on loopback. */
