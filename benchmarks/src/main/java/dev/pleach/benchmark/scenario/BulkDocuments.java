@@ -12,12 +12,13 @@ import java.util.stream.IntStream;
  * Generates documents of about 200 bytes of JSON, which are the same in every run. Word frequencies
  * are as skewed as in a natural language.
  */
-final class BulkDocuments {
+public final class BulkDocuments {
   private static final List<String> WORDS = words();
 
   private BulkDocuments() {}
 
-  static String id(int number) {
+  /** Returns the id of the document with a number. */
+  public static String id(int number) {
     return "person" + number;
   }
 
@@ -26,8 +27,18 @@ final class BulkDocuments {
    *
    * @param hasManyShapes whether field names and list lengths differ between the documents
    */
-  static List<Document> generate(int count, boolean hasManyShapes) {
+  public static List<Document> generate(int count, boolean hasManyShapes) {
     return IntStream.range(0, count).mapToObj(number -> person(number, hasManyShapes)).toList();
+  }
+
+  /** Generates a text with the given number of characters. */
+  public static String prose(int length, int seed) {
+    Random random = new Random(seed * 0x9e3779b97f4a7c15L);
+    StringBuilder text = new StringBuilder();
+    while (text.length() < length) {
+      text.append(word(random.nextDouble())).append(' ');
+    }
+    return text.substring(0, length);
   }
 
   static long jsonBytes(List<Document> documents) {
@@ -36,8 +47,7 @@ final class BulkDocuments {
 
   private static Document person(int number, boolean hasManyShapes) {
     Random random = new Random(number * 0x9e3779b97f4a7c15L);
-    List<String> words =
-        random.doubles(11).mapToObj(u -> WORDS.get((int) Math.pow(WORDS.size(), u) - 1)).toList();
+    List<String> words = random.doubles(11).mapToObj(BulkDocuments::word).toList();
     int tagsEnd = 2 + (hasManyShapes ? random.nextInt(6) : 2);
     List<Value> tags = words.subList(2, tagsEnd).stream().<Value>map(Value::of).toList();
     return Document.of("_id", id(number))
@@ -48,6 +58,10 @@ final class BulkDocuments {
         .with(hasManyShapes ? "has_" + words.get(10) : "active", random.nextBoolean())
         .with("tags", Value.of(tags))
         .with("note", String.join(" ", words.subList(tagsEnd, words.size())));
+  }
+
+  private static String word(double quantile) {
+    return WORDS.get((int) Math.pow(WORDS.size(), quantile) - 1);
   }
 
   private static List<String> words() {

@@ -1,0 +1,102 @@
+package dev.pleach.benchmark.cost;
+
+import static com.google.common.base.Verify.verify;
+
+import com.sun.management.ThreadMXBean;
+import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.benchmark.support.StoreMeter;
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.PleachOptions;
+import dev.pleach.port.Store;
+import dev.pleach.simulator.SeededRandom;
+import dev.pleach.simulator.SimulatedKeys;
+import dev.pleach.simulator.SimulatedProcess;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.Map;
+
+/** A device of a {@link MeteredNetwork}, whose store survives a restart. Not thread-safe. */
+final class MeteredDevice {
+  private static final String COLLECTION = "items";
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+  private final Store store = InMemStore.create();
+  private final StoreMeter meter = new StoreMeter();
+  private final MeteredNetwork network;
+  private final SeededRandom random;
+  private final SimulatedKeys keys;
+  private SimulatedProcess process;
+  private Pleach pleach;
+
+  /** The work of an operation. The allocation includes the other devices of the network. */
+  record Work(long reads, long writtenRows, long allocatedBytes) {}
+
+  MeteredDevice(MeteredNetwork network, SeededRandom random) {
+    this.network = network;
+    this.random = random;
+    this.keys = SimulatedKeys.draw(random);
+    start();
+  }
+
+  void start() {
+    process = network.newProcess(keys.peer());
+    pleach = network.open(process, PleachOptions.builder(meter.wrap(store), keys).entropy(random));
+  }
+
+  void close() {
+    pleach.close();
+    process.kill();
+  }
+
+  void kill() {
+    process.kill();
+  }
+
+  Pleach pleach() {
+    return pleach;
+  }
+
+  /** Creates a private database with one empty collection. */
+  Database createDatabase() {
+    Database database = pleach.createPrivateDatabase("owner");
+    database.createCollection(COLLECTION);
+    return database;
+  }
+
+  /** Returns the collection of the first database. */
+  Collection collection() {
+    return pleach.databases().get(0).collection(COLLECTION);
+  }
+
+  /** Joins a database of another device, and waits for the documents of its collection. */
+  void join(Database database) {
+    Database joined = pleach.join(database.members().invite(InviteTerms.of(Role.WRITE)));
+    joined.awaitCollection(COLLECTION, TIMEOUT);
+    verify(joined.awaitInitialSync(COLLECTION, TIMEOUT), "the first sync has not completed");
+  }
+
+  /** Measures an operation and the background work that follows, but no earlier work. */
+  Work measure(Runnable operation) {
+    network.settle();
+    long reads = meter.reads();
+    long writtenRows = meter.writtenRows();
+    long allocatedBytes = THREADS.getCurrentThreadAllocatedBytes();
+    operation.run();
+    network.settle();
+    return new Work(
+        meter.reads() - reads,
+        meter.writtenRows() - writtenRows,
+        THREADS.getCurrentThreadAllocatedBytes() - allocatedBytes);
+  }
+
+  /** Returns the size of every table after the pending background work. */
+  Map<String, Long> bytesByTable() {
+    network.settle();
+    return meter.bytesByTable(store);
+  }
+}
