@@ -159,6 +159,8 @@
     <!-- The classes that the coverage report of a module includes. -->
     <pleach.coverage.includes>dev.pleach.*</pleach.coverage.includes>
 
+    <!-- Surefire's usual names, and those of the classes of properties. -->
+    <surefire.includes>**/Test*.java,**/*Test.java,**/*Tests.java,**/*Properties.java</surefire.includes>
     <!-- The tags of the tests that run; docs/contributing/tests.md explains the tags. -->
     <pleach.test.groups/>
     <pleach.test.excludedGroups>integration &amp; !smoke,interop,long,soak,fuzz</pleach.test.excludedGroups>
@@ -637,13 +639,6 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>@{argLine} ${pleach.test.jvmArgs}</argLine>
-            <!-- Surefire's usual names, and those of the classes of properties. -->
-            <includes>
-              <include>**/Test*.java</include>
-              <include>**/*Test.java</include>
-              <include>**/*Tests.java</include>
-              <include>**/*Properties.java</include>
-            </includes>
             <forkCount>${pleach.test.forks}</forkCount>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>

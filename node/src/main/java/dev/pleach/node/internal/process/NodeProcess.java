@@ -16,7 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Runs a node in a child process that uses the class path of this program. */
+/**
+ * Runs a node in a child process that uses the class path of this program. The system property
+ * {@code pleach.node.argumentFile} can name a file of JVM arguments that replace the class path,
+ * for example to add a class data sharing archive.
+ */
 public final class NodeProcess implements AutoCloseable {
   private static final String MAIN = "dev.pleach.node.Main";
   private static final long STOP_TIMEOUT_SECONDS = 10;
@@ -85,7 +89,11 @@ public final class NodeProcess implements AutoCloseable {
     if (Runtime.version().feature() >= 24) {
       command.add("--enable-native-access=ALL-UNNAMED");
     }
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    String argumentFile = System.getProperty("pleach.node.argumentFile");
+    command.addAll(
+        argumentFile == null
+            ? List.of("-cp", System.getProperty("java.class.path"))
+            : List.of("@" + argumentFile));
     command.addAll(List.of(MAIN, kind, "--data", data.toString()));
     command.addAll(List.of("--http", "127.0.0.1:0"));
     command.addAll(options);

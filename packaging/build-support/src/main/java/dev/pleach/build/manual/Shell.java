@@ -13,15 +13,17 @@ import java.util.Map;
 
 /**
  * Runs commands with {@code sh} in a folder. The commands {@code pleach} and {@code ./pleach} run
- * the node from the class path of the test. Closing the shell stops all jobs. Not thread-safe.
+ * the node from the class path of the test, or with the JVM arguments in the file that the system
+ * property {@code pleach.node.argumentFile} names. Closing the shell stops all jobs. Not
+ * thread-safe.
  */
 public final class Shell implements AutoCloseable {
   private static final String LAUNCHER =
       """
       #!/bin/sh
-      exec '%s/bin/java' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s' dev.pleach.node.Main "$@"
+      exec '%s/bin/java' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC %s dev.pleach.node.Main "$@"
       """
-          .formatted(System.getProperty("java.home"), System.getProperty("java.class.path"));
+          .formatted(System.getProperty("java.home"), classPathArguments());
 
   private final Path folder;
   private final Map<String, String> environment = new HashMap<>();
@@ -34,6 +36,13 @@ public final class Shell implements AutoCloseable {
         Files.writeString(folder.resolve("pleach"), LAUNCHER),
         PosixFilePermissions.fromString("rwx------"));
     prependToPath(folder);
+  }
+
+  private static String classPathArguments() {
+    String argumentFile = System.getProperty("pleach.node.argumentFile");
+    return argumentFile == null
+        ? "-cp '" + System.getProperty("java.class.path") + "'"
+        : "'@" + argumentFile + "'";
   }
 
   /** Sets an environment variable for the later commands. */
