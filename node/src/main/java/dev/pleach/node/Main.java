@@ -24,6 +24,7 @@ import dev.pleach.node.internal.cli.options.SettingsFile;
 import dev.pleach.node.internal.cli.options.StandardNamesHelp;
 import dev.pleach.node.internal.runtime.Version;
 import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.node.internal.text.TextDecoder;
 import dev.pleach.port.WebOrigin;
 import java.io.PrintStream;
@@ -83,7 +84,14 @@ public final class Main implements Runnable {
       String[] arguments = JsonArguments.escapeFileArguments(TextDecoder.arguments(args));
       TextDecoder.requireDecodableArgumentFiles(arguments);
       String[] all = SettingsFile.addTo(arguments, Main::commandLine);
-      return commandLine(all).execute(all);
+      int exitCode = commandLine(all).execute(all);
+      if (exitCode == 0) {
+        StandardOutput
+            .flush(); // picocli prints the help and the version without checking for errors.
+      }
+      return exitCode;
+    } catch (Failures.FailedException e) {
+      return Failures.failed(e);
     } catch (Failures.BadInputException e) {
       return Failures.badInput(e);
     }
@@ -120,7 +128,7 @@ public final class Main implements Runnable {
         .registerConverter(Long.class, Main::parseInteger)
         .registerConverter(WebOrigin.class, Main::webOrigin)
         .setParameterExceptionHandler(new UsageErrors(() -> commandLine("--help")))
-        .setExecutionExceptionHandler(Failures::failed);
+        .setExecutionExceptionHandler((failure, command, parsed) -> Failures.failed(failure));
   }
 
   /**

@@ -22,6 +22,7 @@ import dev.pleach.node.internal.runtime.Version;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.HostPort;
 import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Topic;
 import java.nio.file.Files;
@@ -349,6 +350,6 @@ abstract class AbstractStartCommand implements Callable<Integer> {
         .serverRelay(node.peerKey())
         .map(relay -> relay.text() + "/host-token/" + hosting.serverToken(node.peerKey()))
         .ifPresent(server -> startup.put("server", server));
-    Json.print(startup);
+    StandardOutput.printStartupLine(startup);
   }
 }

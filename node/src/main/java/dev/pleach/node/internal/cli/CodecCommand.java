@@ -4,6 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.node.internal.text.TextDecoder;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -30,7 +31,7 @@ public final class CodecCommand {
 
     @Override
     public Integer call() throws IOException {
-      PrintStream out = Json.out();
+      PrintStream out = StandardOutput.stream();
       BufferedReader lines = TextDecoder.lines(System.in);
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         out.println(validate(line.strip()));

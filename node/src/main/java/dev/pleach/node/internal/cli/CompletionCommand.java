@@ -1,5 +1,6 @@
 package dev.pleach.node.internal.cli;
 
+import dev.pleach.node.internal.text.StandardOutput;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
@@ -22,7 +23,6 @@ public final class CompletionCommand implements Runnable {
   @Override
   public void run() {
     CommandSpec root = Objects.requireNonNull(spec).root();
-    System.out.print(AutoComplete.bash(root.name(), root.commandLine()));
-    System.out.flush();
+    StandardOutput.stream().print(AutoComplete.bash(root.name(), root.commandLine()));
   }
 }

@@ -9,6 +9,7 @@ import dev.pleach.node.internal.demo.WebDemo;
 import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.node.web.TodoPage;
 import dev.pleach.replica.ReplicaClosedException;
 import java.io.IOException;
@@ -162,7 +163,7 @@ public final class DemoCommand implements Callable<Integer> {
         System.err.println("joining the list; this may take a moment");
         demo.join("guest", invite);
       }
-      PrintStream out = Json.out();
+      PrintStream out = StandardOutput.stream();
       for (TodoPage page : demo.pages()) {
         out.println(Json.object("name", page.name(), "page", page.link()));
       }
@@ -186,7 +187,7 @@ public final class DemoCommand implements Callable<Integer> {
         .addShutdownHook(
             new Thread(() -> shutDown(demo::close, stopRequested, closed), "pleach-shutdown"));
     try (demo) {
-      PrintStream out = Json.out();
+      PrintStream out = StandardOutput.stream();
       out.println(Json.object("page", demo.link()));
       out.flush();
       stopRequested.await();

@@ -10,6 +10,7 @@ import dev.pleach.node.internal.cli.options.PasswordOptions;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.runtime.NamedDatabases;
 import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.port.Store;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -72,11 +73,11 @@ public final class ExportCommand implements Callable<Integer> {
         Pleach pleach = Pleach.open(PleachOptions.builder(store, opened.keys()).build())) {
       BackupResult result =
           output == null
-              ? write(pleach, System.out)
+              ? write(pleach, StandardOutput.stream())
               : WholeFile.write(output, true, out -> write(pleach, out));
       result.warnings().forEach(warning -> System.err.println("pleach: " + warning));
       String line = Json.object("blocks", result.blocks(), "documents", result.documents());
-      (output == null ? System.err : System.out).println(line);
+      (output == null ? System.err : StandardOutput.stream()).println(line);
       return 0;
     }
   }

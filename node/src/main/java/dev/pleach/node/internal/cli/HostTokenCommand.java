@@ -1,6 +1,7 @@
 package dev.pleach.node.internal.cli;
 
 import dev.pleach.node.internal.runtime.HostTokens;
+import dev.pleach.node.internal.text.StandardOutput;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,6 +31,6 @@ public final class HostTokenCommand implements Runnable {
 
   @Override
   public void run() {
-    System.out.println(new HostTokens(List.of(secret)).issue(user));
+    StandardOutput.stream().println(new HostTokens(List.of(secret)).issue(user));
   }
 }

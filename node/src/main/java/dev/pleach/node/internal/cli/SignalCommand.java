@@ -5,6 +5,7 @@ import dev.pleach.dag.Multibase;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.HostPort;
 import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.node.signal.SignalOptions;
 import dev.pleach.node.signal.SignalServer;
 import dev.pleach.node.signal.TokenKey;
@@ -110,7 +111,7 @@ public final class SignalCommand implements Callable<Integer> {
                   Runtime.getRuntime().halt(0); // exit code 0: the shutdown was orderly
                 },
                 "pleach-shutdown"));
-    Json.print(firstLine(server));
+    StandardOutput.printStartupLine(firstLine(server));
     try (server) {
       stopRequested.await();
       System.err.println("pleach: stopping");

@@ -1,7 +1,7 @@
 package dev.pleach.node.internal.cli;
 
 import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.simulator.CaseConditions;
 import dev.pleach.simulator.CaseReport;
 import dev.pleach.simulator.CaseResult;
@@ -182,7 +182,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
     CaseConditions conditions =
         new CaseConditions(Duration.ofMillis(rttMillis), loss, duplicate, warm);
-    PrintStream out = Json.out();
+    PrintStream out = StandardOutput.stream();
     if (summary && scenario == Case.NETWORK) {
       throw new Failures.BadInputException(
           "--summary works only with --case document and collection");

@@ -6,6 +6,7 @@ import dev.pleach.node.internal.process.NodeProcess;
 import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +22,7 @@ final class DemoRunner implements AutoCloseable {
   private static final List<String> ONLINE = List.of("--listen", "/ip4/127.0.0.1/tcp/0");
 
   private final Path folder;
-  private final PrintStream out = Json.out();
+  private final PrintStream out = StandardOutput.stream();
   private final long started = System.nanoTime();
   private final Map<NodeProcess, String> processes = new LinkedHashMap<>();
   private int step;

@@ -21,7 +21,6 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
-import picocli.CommandLine;
 
 /** Converts a failure into a one-line error message and the matching exit code. */
 public final class Failures {
@@ -61,7 +60,7 @@ public final class Failures {
     return BAD_USAGE;
   }
 
-  public static int failed(Exception e, CommandLine command, CommandLine.ParseResult parsed) {
+  public static int failed(Exception e) {
     Throwable cause = e;
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();

@@ -1,7 +1,9 @@
 package dev.pleach.node.internal.text;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,7 +11,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.files.JsonFault;
-import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
@@ -18,8 +20,16 @@ import java.util.Optional;
  * own JSON encoding.
  */
 public final class Json {
+  /**
+   * By default, Jackson keeps up to 128 KiB for each thread, and each HTTP follower has a thread.
+   */
+  private static final int BUFFER_POOL_SIZE = 16;
+
   public static final ObjectMapper MAPPER =
-      JsonMapper.builder()
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .recyclerPool(JsonRecyclerPools.newBoundedPool(BUFFER_POOL_SIZE))
+                  .build())
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           // Numbers are passed on as written, because 1.0 and 1 are different values and 1e400 is
@@ -33,19 +43,18 @@ public final class Json {
 
   private Json() {}
 
-  /**
-   * Returns standard output as a UTF-8 stream, regardless of the platform encoding. The caller must
-   * flush the stream.
-   */
-  public static PrintStream out() {
-    return new PrintStream(System.out, false, StandardCharsets.UTF_8);
+  /** Prints one line to {@link StandardOutput}. */
+  public static void print(Object line) {
+    StandardOutput.stream().println(line);
   }
 
-  /** Prints one line and flushes standard output. */
-  public static void print(Object line) {
-    PrintStream out = out();
-    out.println(line);
-    out.flush();
+  /** Returns a value as one line in UTF-8, without a line break. */
+  public static byte[] encode(JsonNode value) {
+    try {
+      return MAPPER.writeValueAsString(value).getBytes(StandardCharsets.UTF_8);
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns a one-line JSON object that is built from alternating names and values. */

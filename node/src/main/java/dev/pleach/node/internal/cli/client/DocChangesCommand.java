@@ -64,9 +64,6 @@ final class DocChangesCommand extends NodeCommand implements Runnable {
 
   private void print(JsonNode entry) {
     Json.print(entry);
-    if (System.out.checkError()) {
-      throw new Failures.FailedException("the output was closed or cannot be written");
-    }
     position = entry.path("position").asText();
     printed++;
   }

@@ -10,6 +10,7 @@ import dev.pleach.files.ExportOptions;
 import dev.pleach.files.ExportResult;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.node.internal.text.TextDecoder;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -88,11 +89,11 @@ final class DocExportCommand extends NodeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (file == null || file.equals("-")) {
-      write(System.out);
+      write(StandardOutput.stream());
       return 0;
     }
     long count = WholeFile.write(TextDecoder.path(file), true, this::write);
-    System.out.println(Json.object("documents", count));
+    StandardOutput.stream().println(Json.object("documents", count));
     return 0;
   }
 

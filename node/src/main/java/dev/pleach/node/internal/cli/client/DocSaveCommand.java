@@ -7,6 +7,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.WholeFile;
 import dev.pleach.node.internal.cli.console.ByteProgress;
 import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.StandardOutput;
 import dev.pleach.node.internal.text.Terminal;
 import dev.pleach.node.internal.text.TextDecoder;
 import java.io.IOException;
@@ -76,7 +77,7 @@ final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
     if (file.isPresent()) {
       return WholeFile.write(file.get(), isForced, out -> write(node, value, out));
     }
-    return write(node, value, System.out);
+    return write(node, value, StandardOutput.stream());
   }
 
   private void requireWritableTarget(Path file) {
@@ -128,9 +129,6 @@ final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
     byte[] buffer = new byte[BUFFER_BYTES];
     for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
       out.write(buffer, 0, read);
-      if (out == System.out && System.out.checkError()) {
-        throw new Failures.FailedException("cannot write to standard output");
-      }
       progress.add(read);
     }
   }
