@@ -62,6 +62,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -1112,6 +1113,17 @@ public final class Pleach implements AutoCloseable {
   @InternalApi
   public Watch attachWatch(Watch subscription) {
     return executor.watchEnds().attach(subscription, this, closed::get);
+  }
+
+  /**
+   * Returns the serial executor that calls the listeners. A task runs after the events that are
+   * already queued, or never if the node is closed.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Executor listenerExecutor() {
+    return this::dispatchToListener;
   }
 
   /** Closes the transports and threads. A transport that fails to close does not stop the rest. */

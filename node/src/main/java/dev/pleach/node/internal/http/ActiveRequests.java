@@ -19,6 +19,8 @@ final class ActiveRequests {
    */
   private static final long NEXT_REQUEST_NANOS = 250_000_000;
 
+  private static final long WARNING_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+
   /** The threads that are handling a request. */
   private final Set<Thread> active = new HashSet<>();
 
@@ -26,6 +28,7 @@ final class ActiveRequests {
   private final Set<Thread> endless = new HashSet<>();
 
   private boolean isShuttingDown;
+  private long lastWarningNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
   private long lastResponseNanos = System.nanoTime() - NEXT_REQUEST_NANOS;
 
   /**
@@ -60,14 +63,31 @@ final class ActiveRequests {
     notifyAll();
   }
 
+  synchronized int count() {
+    return active.size();
+  }
+
+  /** Returns true at most once a minute, so that rejected requests cannot fill the log. */
+  synchronized boolean isOverloadWarningDue() {
+    boolean isDue = System.nanoTime() - lastWarningNanos >= WARNING_INTERVAL_NANOS;
+    if (isDue) {
+      lastWarningNanos = System.nanoTime();
+    }
+    return isDue;
+  }
+
   synchronized boolean isShuttingDown() {
     return isShuttingDown;
   }
 
-  /** Rejects new requests, interrupts the endless responses, and waits for the other responses. */
-  synchronized void shutDown(Duration timeout) throws InterruptedException {
+  /**
+   * Rejects new requests, interrupts the endless responses and the waiting requests, and waits for
+   * the other responses.
+   */
+  synchronized void shutDown(RequestLimiter limiter, Duration timeout) throws InterruptedException {
     isShuttingDown = true;
     endless.forEach(Thread::interrupt);
+    limiter.interruptWaits();
     long deadline = System.nanoTime() + timeout.toNanos();
     while (!active.isEmpty() && awaitChange(deadline)) {
       // A request has completed. Check again.

@@ -70,7 +70,8 @@ public final class AdminApi {
     Map<String, AdminServer.Handler> handlers = new HashMap<>(documents.handlers());
     handlers.putAll(
         new DocumentApi(DocumentFiles.of(node.pleach()), documents::collection).handlers());
-    handlers.putAll(new FeedApi(documents::collection).handlers());
+    handlers.putAll(new FeedApi(documents).handlers());
+    handlers.putAll(new WatchApi(documents, node.pleach().listenerExecutor()).handlers());
     handlers.putAll(new SchemaApi(documents::collection).handlers());
     handlers.putAll(new IndexApi(documents::collection).handlers());
     handlers.putAll(new CollectionApi(node, documents::database).handlers());

@@ -17,11 +17,11 @@ import java.io.Writer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -71,16 +71,21 @@ public final class AdminServer implements AutoCloseable {
   /** The maximum number of bytes of a rejected body that are read before the response is sent. */
   private static final long DISCARDED_BYTES_MAX = 4L * BODY_BYTES_MAX;
 
-  /**
-   * The maximum total size of the request bodies in memory. A request that would exceed the limit
-   * is asked to retry later.
-   */
-  static final int TOTAL_BODY_BYTES_MAX = 64 << 20;
+  /** The maximum number of running requests for one route. Further requests wait. */
+  static final int RUNNING_MAX = 128;
 
   /**
-   * The maximum number of concurrent requests, including streams. Further requests are rejected.
+   * The maximum number of waiting requests: 5 per MiB of heap, because each has about 40 KB of
+   * buffers.
    */
-  static final int REQUESTS_MAX = 128;
+  static final int WAITING_MAX =
+      (int) Math.min(2_048, 5 * (Runtime.getRuntime().maxMemory() >> 20));
+
+  /** The maximum number of requests in any state. */
+  private static final int REQUESTS_MAX = WAITING_MAX + 4 * RUNNING_MAX;
+
+  /** The threads beyond {@link #REQUESTS_MAX} send status 503. */
+  private static final int THREADS_MAX = REQUESTS_MAX + 64;
 
   /**
    * The timeout for receiving a request without a binary body, and for each read of a binary body.
@@ -102,11 +107,17 @@ public final class AdminServer implements AutoCloseable {
     // The JDK's server reads this property once. Without the property, every response waits 40 ms
     // for the client's TCP acknowledgement.
     System.setProperty("sun.net.httpserver.nodelay", "true");
+    // By default, the server closes a connection without notice if 200 others are idle, and the
+    // next
+    // request on that connection is reset. One write can make the connections of all followers
+    // idle.
+    System.getProperties()
+        .putIfAbsent("sun.net.httpserver.maxIdleConnections", Integer.toString(REQUESTS_MAX));
   }
 
-  private final Semaphore bodyBytes = new Semaphore(TOTAL_BODY_BYTES_MAX);
-
-  private final RequestExecutor workers = new RequestExecutor(REQUESTS_MAX, READ_TIMEOUT);
+  private final RequestLimiter limiter =
+      new RequestLimiter(RUNNING_MAX, WAITING_MAX, RequestLimiter.TIMEOUT);
+  private final RequestExecutor workers = new RequestExecutor(THREADS_MAX, READ_TIMEOUT);
   private final StoppingExecutor executor;
   private final ActiveRequests requests = new ActiveRequests();
   private final Map<String, Handler> handlers;
@@ -151,6 +162,9 @@ public final class AdminServer implements AutoCloseable {
   interface ResponseWriter {
     /** Sends one value as a line. */
     void send(JsonNode value) throws IOException;
+
+    /** Sends values that are already encoded as JSON, each as a line. */
+    void sendEncoded(List<byte[]> values) throws IOException;
 
     /** Sends one line of any length without building the line in memory. */
     void sendLine(Line line) throws IOException;
@@ -247,7 +261,7 @@ public final class AdminServer implements AutoCloseable {
    */
   static HttpServer bind(String option, HostPort address) {
     try {
-      return HttpServer.create(address.resolve(), 64);
+      return HttpServer.create(address.resolve(), REQUESTS_MAX);
     } catch (IOException e) {
       throw new Failures.FailedException(
           "cannot listen on " + option + " " + address + ": " + e.getMessage());
@@ -266,7 +280,7 @@ public final class AdminServer implements AutoCloseable {
   /** Stops the server, and aborts the responses that do not complete within the given time. */
   public void close(Duration timeout) {
     try {
-      requests.shutDown(timeout);
+      requests.shutDown(limiter, timeout);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -303,20 +317,28 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  private void handleActiveRequest(HttpExchange exchange) {
+  /**
+   * Passes an {@link IOException} on, because the JDK's server otherwise keeps the buffers of the
+   * closed connection forever.
+   */
+  private void handleActiveRequest(HttpExchange exchange) throws IOException {
     try (exchange) {
       Optional<Rejection> rejection = checkRequest(exchange);
       if (rejection.isPresent()) {
         error(exchange, rejection.get().status(), rejection.get().message());
-        return;
-      }
-      if (isStaticFileRequest(exchange)) {
+      } else if (requests.count() > REQUESTS_MAX) {
+        discardBody(exchange);
+        responseWriter(exchange)
+            .fail(new OverloadException(REQUESTS_MAX + " requests are already open"));
+      } else if (isStaticFileRequest(exchange)) {
         StaticPage.send(exchange);
       } else {
         dispatch(exchange);
       }
+      exchange.getResponseBody().close(); // Closing the exchange would hide a failure.
     } catch (IOException e) {
       LOG.debug("a client disconnected: {}", e.getMessage());
+      throw e;
     } catch (RuntimeException e) {
       LOG.error("handling the request {} failed", exchange.getRequestURI(), e);
     }
@@ -418,26 +440,24 @@ public final class AdminServer implements AutoCloseable {
       error(exchange, 404, "unknown path '" + exchange.getRequestURI().getPath() + "'" + remedy);
       return;
     }
-    int bytes = declaredBytes(exchange);
-    if (bytes > BODY_BYTES_MAX) {
-      discardBody(exchange);
-      error(exchange, 413, "a request must not exceed " + BODY_BYTES_MAX + " bytes");
-    } else if (!bodyBytes.tryAcquire(bytes)) {
-      discardBody(exchange);
-      error(exchange, 503, "too many requests at the same time: try again");
+    if (declaresOversizedBody(exchange)) {
+      rejectOversizedBody(exchange);
     } else {
-      try {
-        dispatch(exchange, handler.get());
-      } finally {
-        bodyBytes.release(bytes);
-      }
+      dispatch(exchange, handler.get());
     }
+  }
+
+  private void rejectOversizedBody(HttpExchange exchange) throws IOException {
+    discardBody(exchange);
+    error(exchange, 413, "a request must not exceed " + BODY_BYTES_MAX + " bytes");
   }
 
   private void handleUpload(HttpExchange exchange, UploadHandler uploadHandler) throws IOException {
     ExchangeResponseWriter response = responseWriter(exchange);
     InputStream body = workers.withReadTimeout(exchange.getRequestBody());
-    try {
+    try (RequestLimiter.Request request =
+        limiter.open(routeName(exchange).orElseThrow(), response.connection())) {
+      request.acquireRoutePermit();
       uploadHandler.handleUpload(MediaTypes.mediaType(exchange), body, response);
       response.end();
     } catch (RuntimeException e) {
@@ -461,18 +481,12 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the declared length of the body, or the maximum length if the request declares no
-   * length.
-   */
-  private static int declaredBytes(HttpExchange exchange) {
+  private static boolean declaresOversizedBody(HttpExchange exchange) {
     String length = exchange.getRequestHeaders().getFirst("Content-Length");
     try {
-      return length == null
-          ? BODY_BYTES_MAX
-          : (int) Math.min(Long.parseLong(length), BODY_BYTES_MAX + 1L);
+      return length != null && Long.parseLong(length) > BODY_BYTES_MAX;
     } catch (NumberFormatException e) {
-      return BODY_BYTES_MAX + 1;
+      return true;
     }
   }
 
@@ -480,16 +494,19 @@ public final class AdminServer implements AutoCloseable {
     ExchangeResponseWriter response = responseWriter(exchange);
     RequestDatabases.beginRequest();
     boolean isReceived = false;
-    try (RequestMemory memory = response.memory()) {
+    String name = routeName(exchange).orElseThrow();
+    try (RequestMemory memory = response.memory();
+        RequestLimiter.Request request = limiter.open(name, response.connection())) {
       Optional<String> text =
           RequestBody.read(exchange.getRequestBody(), BODY_BYTES_MAX, charset(exchange), memory);
       if (text.isEmpty()) {
-        error(exchange, 413, "a request must not exceed " + BODY_BYTES_MAX + " bytes");
+        rejectOversizedBody(exchange);
         return;
       }
       isReceived = true;
       workers.markReceived();
-      JsonNode arguments = RequestBody.parse(routeName(exchange).orElseThrow(), text.get(), memory);
+      request.acquireRoutePermit();
+      JsonNode arguments = RequestBody.parse(name, text.get(), memory);
       jsonRoute(exchange)
           .ifPresent(
               route -> new RequestValidator(ApiDescription.INSTANCE).validate(route, arguments));

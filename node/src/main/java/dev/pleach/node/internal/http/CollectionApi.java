@@ -59,7 +59,7 @@ final class CollectionApi {
     }
     if (!in.path("partial").asBoolean()
         && database.isRequested(name)
-        && !database.awaitInitialSync(name, Duration.ofSeconds(seconds))) {
+        && !awaitInitialSync(database, name, Duration.ofSeconds(seconds))) {
       throw new Failures.FailedException(
           ("collection '%s' was requested but has not arrived within %d s: no peer or"
                   + " storage has delivered the complete collection yet. Try again, increase"
@@ -68,6 +68,14 @@ final class CollectionApi {
               .formatted(name, seconds));
     }
     return database.collection(name);
+  }
+
+  /** Waits without the permit of the route, which the requests for other collections need. */
+  private static boolean awaitInitialSync(Database database, String name, Duration timeout) {
+    RequestLimiter.Request request = RequestLimiter.current();
+    boolean hasArrived = request.await(() -> database.awaitInitialSync(name, timeout));
+    request.acquireRoutePermit();
+    return hasArrived;
   }
 
   static int waitSeconds(JsonNode in) {

@@ -7,7 +7,6 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.ChangeEvent;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Conflict;
 import dev.pleach.docdb.Database;
@@ -24,8 +23,6 @@ import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.RevertResult;
 import dev.pleach.docdb.Revision;
 import dev.pleach.docdb.UnsentChanges;
-import dev.pleach.docdb.Watch;
-import dev.pleach.docdb.WatchStart;
 import dev.pleach.node.internal.runtime.NamedDatabases;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.runtime.RequestDatabases;
@@ -41,26 +38,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Implements the HTTP endpoints for managing databases, creating and watching collections, and
- * reading the history of documents.
+ * Implements the HTTP endpoints for managing databases, creating collections, and reading the
+ * history of documents.
  */
 final class DatabaseApi {
-  /**
-   * The maximum number of changes that are queued for a slow watcher. One more change ends the
-   * response.
-   */
-  private static final int WATCH_QUEUE_MAX = 65_536;
-
-  private static final long HEARTBEAT_SECONDS = 15;
-
   /**
    * The request field for the local name of a database. The field "name" is the name of a member.
    */
@@ -104,8 +90,7 @@ final class DatabaseApi {
             (in, out) ->
                 out.sendEach(
                     collection(in).spans(id(in), AdminApi.requiredString(in, "path")),
-                    DatabaseApi::json)),
-        Map.entry("watch", this::watch));
+                    DatabaseApi::json)));
   }
 
   private ObjectNode databaseJson(Database database) {
@@ -284,6 +269,11 @@ final class DatabaseApi {
 
   private static ScopeId scopeOf(Database database, String collection) {
     return database.scope(collection).scopeId();
+  }
+
+  /** Returns the scope of the collection that a request specifies. */
+  ScopeId scope(JsonNode in) {
+    return scopeOf(database(in), AdminApi.requiredString(in, "collection"));
   }
 
   Collection collection(JsonNode in) {
@@ -491,52 +481,5 @@ final class DatabaseApi {
       found = at.isEmpty() ? found : collection.restorableAt(id, at);
     }
     return found;
-  }
-
-  /**
-   * Streams each change as it occurs. A periodic empty object detects a client that has
-   * disconnected.
-   */
-  private void watch(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    BlockingQueue<ChangeEvent> changes = new LinkedBlockingQueue<>(WATCH_QUEUE_MAX);
-    boolean[] overflow = {false};
-    Collection collection = collection(in);
-    Watch watch =
-        collection.watch(
-            Filter.all(), WatchStart.NOW, change -> overflow[0] |= !changes.offer(change));
-    try (watch) {
-      out.markEndless();
-      out.send(Json.node("watching", AdminApi.requiredString(in, "collection")));
-      if (in.path("existing").asBoolean()) {
-        try (Stream<Document> all = collection.find().stream()) {
-          out.sendEach(all::iterator, DatabaseApi::existing);
-        }
-      }
-      while (!overflow[0]) {
-        ChangeEvent change = changes.poll(HEARTBEAT_SECONDS, TimeUnit.SECONDS);
-        out.send(change == null ? Json.node() : json(change));
-      }
-      throw new IllegalStateException(
-          "the client reads too slowly and changes were lost; run find again, then watch");
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private static ObjectNode existing(Document document) {
-    ObjectNode node = Json.node("change", "added", "local", false);
-    node.set("id", json(document.id().orElseThrow()));
-    node.set("after", json(document));
-    return node;
-  }
-
-  private static ObjectNode json(ChangeEvent change) {
-    ObjectNode node =
-        Json.node(
-            "change", change.kind().name().toLowerCase(Locale.ROOT), "local", change.isLocal());
-    node.set("id", json(change.id()));
-    change.before().ifPresent(document -> node.set("before", json(document)));
-    change.after().ifPresent(document -> node.set("after", json(document)));
-    return node;
   }
 }

@@ -21,6 +21,7 @@ import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
@@ -34,6 +35,7 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
   private final HttpExchange exchange;
+  private final ClientConnection connection;
   private final ActiveRequests requests;
   private final Counters counters;
   private final ResponseEncoder encoder;
@@ -52,6 +54,7 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
       ActiveRequests requests,
       Counters counters) {
     this.exchange = exchange;
+    this.connection = new ClientConnection(exchange, Ticker.system());
     this.requests = requests;
     this.counters = counters;
     this.encoder =
@@ -62,8 +65,16 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
 
   @Override
   public void send(JsonNode value) throws IOException {
-    encoder.beginValue().write(utf8(value.toString()));
-    encoder.endValue();
+    sendEncoded(List.of(Json.encode(value)));
+  }
+
+  @Override
+  public void sendEncoded(List<byte[]> values) throws IOException {
+    for (byte[] value : values) {
+      encoder.beginValue().write(value);
+      encoder.endValue();
+    }
+    encoder.flush();
   }
 
   @Override
@@ -79,6 +90,11 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
     }
     out.flush();
     encoder.endValue();
+    encoder.flush();
+  }
+
+  ClientConnection connection() {
+    return connection;
   }
 
   @Override
@@ -88,11 +104,10 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
 
   @Override
   public void runQueries(Handler handler, JsonNode arguments) throws IOException {
-    ClientConnection connection = new ClientConnection(exchange, Ticker.system());
     try {
       var unused =
           memory.runQueries(
-              () -> requireConnected(connection),
+              this::requireConnected,
               () -> {
                 try {
                   handler.handle(arguments, this);
@@ -110,7 +125,7 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
    * A client that has closed only its output still reads, so only a failed write proves a
    * disconnection. JSON allows the spaces that such a client receives.
    */
-  private void requireConnected(ClientConnection connection) {
+  private void requireConnected() {
     try {
       if (connection.pollEndOfInput()) {
         encoder.sendSpace();
@@ -139,6 +154,7 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
           "an endless response cannot be one JSON value: send this request to "
               + AdminServer.PREFIX);
     }
+    RequestLimiter.current().acquireWaitingPermit();
     exchange.getResponseHeaders().set("X-Accel-Buffering", "no"); // nginx would buffer the stream
     interruptAtShutdown();
   }
@@ -168,7 +184,12 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();
     }
-    if (!hasStarted && requests.isShuttingDown() && Thread.interrupted()) {
+    if (requests.isShuttingDown()
+        && (Thread.interrupted() || cause.getCause() instanceof InterruptedException)) {
+      if (hasStarted) {
+        Thread.currentThread().interrupt(); // The next write closes the connection.
+        throw new IOException("the node is stopping", cause);
+      }
       error(503, "the node is stopping; repeat the request after its restart");
       return;
     }
@@ -179,7 +200,11 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
       cause = partial.failures().values().iterator().next();
     }
     boolean isInput = Failures.isUserError(cause);
-    if (!isInput) {
+    if (cause instanceof OverloadException) {
+      if (requests.isOverloadWarningDue()) {
+        LOG.warn("requests are rejected, such as {}: {}", exchange.getRequestURI(), message);
+      }
+    } else if (!isInput) {
       LOG.warn("{}: {}", exchange.getRequestURI(), message);
       LOG.debug("stack trace of the failure", cause);
       counters.add(Count.CALL_ERRORS, hasStarted ? 1 : 0); // else counted by its status
@@ -192,7 +217,8 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
     }
     if (hasStarted) {
       encoder.fail(message);
-    } else if (cause instanceof QueryMemoryException exceeded && exceeded.isRetryable()) {
+    } else if (cause instanceof OverloadException
+        || (cause instanceof QueryMemoryException exceeded && exceeded.isRetryable())) {
       error(503, body);
     } else {
       error(Failures.isPermissionDenied(cause) ? 403 : isInput ? 400 : 500, body);

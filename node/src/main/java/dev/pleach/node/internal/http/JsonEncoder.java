@@ -41,7 +41,10 @@ final class JsonEncoder implements ResponseEncoder {
   }
 
   @Override
-  public void endValue() throws IOException {
+  public void endValue() {}
+
+  @Override
+  public void flush() throws IOException {
     if (isStreaming) {
       body.open(AdminServer.JSON).flush();
     }

@@ -17,7 +17,7 @@ import java.util.Optional;
 public final class MetricsServer implements AutoCloseable {
   private static final String TEXT = "text/plain; charset=utf-8";
 
-  /** The maximum number of concurrent requests. Further requests are rejected. */
+  /** The maximum number of concurrent requests. Further requests are queued. */
   private static final int REQUESTS_MAX = 32;
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);

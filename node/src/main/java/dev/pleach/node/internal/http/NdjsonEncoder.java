@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Encodes a response of {@code /v1/}: each value is a line, and is sent at once. */
+/** Encodes a response of {@code /v1/}: each value is a line. */
 final class NdjsonEncoder implements ResponseEncoder {
   private static final String MEDIA_TYPE = "application/x-ndjson";
 
@@ -22,7 +22,12 @@ final class NdjsonEncoder implements ResponseEncoder {
 
   @Override
   public void endValue() throws IOException {
-    send("\n");
+    body.open(MEDIA_TYPE).write('\n');
+  }
+
+  @Override
+  public void flush() throws IOException {
+    body.open(MEDIA_TYPE).flush();
   }
 
   @Override

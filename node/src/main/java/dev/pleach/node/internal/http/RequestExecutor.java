@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.SynchronousQueue;
@@ -30,20 +31,29 @@ final class RequestExecutor extends ThreadPoolExecutor {
   private final ScheduledExecutorService watchdog;
 
   /**
+   * Queues the requests for which the pool has no thread. The core thread ensures that the queue
+   * drains.
+   */
+  private final ExecutorService overflow =
+      Executors.newSingleThreadExecutor(new DefaultThreadFactory("pleach-http-queue", true));
+
+  /**
    * Creates the pool. Worker threads are created on demand.
    *
-   * @param requestsMax the maximum number of concurrent requests; further requests are rejected
+   * @param requestsMax the maximum number of concurrent requests; further requests are queued,
+   *     because the JDK's server would reset the connection of a rejected request
    * @param timeout the timeout for receiving a request without a binary body, and for each read of
    *     a binary body
    */
   RequestExecutor(int requestsMax, Duration timeout) {
     super(
-        0,
+        1,
         requestsMax,
         30,
         TimeUnit.SECONDS,
         new SynchronousQueue<>(),
         new DefaultThreadFactory("pleach-http", true));
+    setRejectedExecutionHandler((request, pool) -> overflow.execute(() -> handOver(request)));
     this.timeoutNanos = timeout.toNanos();
     this.watchdog =
         Executors.newSingleThreadScheduledExecutor(
@@ -52,6 +62,14 @@ final class RequestExecutor extends ThreadPoolExecutor {
     var unused =
         watchdog.scheduleWithFixedDelay(
             this::interruptTimedOut, period, period, TimeUnit.MILLISECONDS);
+  }
+
+  private void handOver(Runnable request) {
+    try {
+      getQueue().put(request);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // The server has stopped, and has closed the connection.
+    }
   }
 
   @Override
@@ -67,6 +85,7 @@ final class RequestExecutor extends ThreadPoolExecutor {
   @Override
   protected void terminated() {
     watchdog.shutdownNow();
+    overflow.shutdownNow();
   }
 
   private void interruptTimedOut() {

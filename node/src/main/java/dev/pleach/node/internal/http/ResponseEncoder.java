@@ -18,6 +18,9 @@ interface ResponseEncoder {
   /** Ends the current value. */
   void endValue() throws IOException;
 
+  /** Sends the ended values, unless the encoder still buffers the start of the body. */
+  void flush() throws IOException;
+
   /** Sends a space between two values at once, which tests the connection. */
   void sendSpace() throws IOException;
 

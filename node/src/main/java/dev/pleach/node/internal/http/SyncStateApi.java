@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +32,7 @@ import java.util.stream.Collectors;
 final class SyncStateApi {
   private static final long HEARTBEAT_SECONDS = 15;
 
+  private final SharedStateWatch<SyncState> states = new SharedStateWatch<>();
   private final Pleach pleach;
   private final Function<JsonNode, Database> databases;
 
@@ -54,22 +56,23 @@ final class SyncStateApi {
   /** Streams the current state and each change. A slow client receives only the latest state. */
   private void watch(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     BlockingQueue<SyncState> latest = new LinkedBlockingQueue<>();
+    Database database = databases.apply(in);
     Watch watch =
-        databases
-            .apply(in)
-            .watchSyncState(
-                state -> {
-                  latest.clear();
-                  latest.add(state);
-                });
+        states.watch(
+            database.id(),
+            database::watchSyncState,
+            state -> {
+              latest.clear();
+              latest.add(state);
+            });
     try (watch) {
       out.markEndless();
       while (true) {
-        SyncState state = latest.poll(HEARTBEAT_SECONDS, TimeUnit.SECONDS);
-        out.send(state == null ? Json.node() : toJson(state));
+        Optional<SyncState> state =
+            RequestLimiter.current()
+                .await(() -> Optional.ofNullable(latest.poll(HEARTBEAT_SECONDS, TimeUnit.SECONDS)));
+        out.send(state.map(SyncStateApi::toJson).orElseGet(Json::node));
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 

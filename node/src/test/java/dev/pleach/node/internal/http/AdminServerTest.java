@@ -302,15 +302,17 @@ class AdminServerTest {
   }
 
   @Test
-  void request_totalBodyLimitReached_returns503() throws IOException {
-    int length = AdminServer.BODY_BYTES_MAX;
+  void request_besideDeclaredButUnsentBodies_returns200() throws IOException {
     List<Socket> slow = new ArrayList<>();
     try {
-      for (int i = 0; i < AdminServer.TOTAL_BODY_BYTES_MAX / length; i++) {
-        slow.add(sendIncompleteRequest(length));
+      for (int i = 0; i < 2 * AdminServer.RUNNING_MAX; i++) {
+        slow.add(
+            sendHeaders(
+                i % 2 == 0
+                    ? "Content-Length: " + AdminServer.BODY_BYTES_MAX
+                    : "Transfer-Encoding: chunked"));
       }
-      String response = post("echo", HOST + TYPE, " ".repeat(1_000));
-      assertStatus(response, 503);
+      assertStatus(post("echo", HOST + TYPE, "{}"), 200);
     } finally {
       for (Socket socket : slow) {
         socket.close();
@@ -318,16 +320,17 @@ class AdminServerTest {
     }
   }
 
-  /**
-   * Sends a request except for its last byte. The server has started to handle the request when
-   * this method returns.
-   */
-  private Socket sendIncompleteRequest(int length) throws IOException {
+  /** Sends a request without its body, and waits until the server has read the headers. */
+  private Socket sendHeaders(String lengthHeader) throws IOException {
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.address().port());
     String head =
-        "POST /v1/echo HTTP/1.1\r\nContent-Length: " + length + "\r\n" + HOST + TYPE + "\r\n";
+        "POST /v1/echo HTTP/1.1\r\nExpect: 100-continue\r\n"
+            + HOST
+            + TYPE
+            + lengthHeader
+            + "\r\n\r\n";
     socket.getOutputStream().write(head.getBytes(StandardCharsets.UTF_8));
-    socket.getOutputStream().write(new byte[length - 1]);
+    assertStatus(new String(socket.getInputStream().readNBytes(13), StandardCharsets.UTF_8), 100);
     return socket;
   }
 

@@ -50,6 +50,17 @@ class RequestExecutorTest {
   }
 
   @Test
+  void execute_allThreadsBusy_runsTheRequestLater() {
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    CompletableFuture<Boolean> queued = new CompletableFuture<>();
+    executor.execute(released::join);
+    executor.execute(released::join);
+    executor.execute(() -> queued.complete(released.isDone()));
+    released.complete(true);
+    assertThat(queued.join()).isTrue();
+  }
+
+  @Test
   void withReadTimeout_interruptsOnlyWhenDataStops() {
     CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
     InputStream body =

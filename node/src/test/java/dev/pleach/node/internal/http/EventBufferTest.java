@@ -1,0 +1,88 @@
+package dev.pleach.node.internal.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pleach.node.internal.text.Json;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** Tests the sharing and the limits of {@link EventBuffer}. */
+class EventBufferTest {
+  private final EventBuffer buffer = new EventBuffer(3, 10_000);
+  private final List<Consumer<Supplier<JsonNode>>> sources = new ArrayList<>();
+
+  private EventBuffer.Reader open(String key) {
+    return buffer.open(
+        key,
+        listener -> {
+          sources.add(listener);
+          return () -> sources.remove(listener);
+        });
+  }
+
+  private void publish(int source, String... events) {
+    for (String event : events) {
+      sources.get(source).accept(() -> Json.MAPPER.getNodeFactory().textNode(event));
+    }
+  }
+
+  private static List<String> read(EventBuffer.Reader reader) throws InterruptedException {
+    EventBuffer.Batch batch = reader.read(Duration.ZERO);
+    List<String> all = new ArrayList<>(batch.isAfterGap() ? List.of("gap") : List.of());
+    batch
+        .events()
+        .forEach(json -> all.add(new String(json, 1, json.length - 2, StandardCharsets.UTF_8)));
+    return all;
+  }
+
+  @Test
+  void open_sameKey_sharesTheSourceUntilTheLastReaderCloses() throws InterruptedException {
+    try (var first = open("a")) {
+      publish(0, "1");
+      try (var second = open("a")) {
+        publish(0, "2");
+        assertThat(read(second)).containsExactly("2");
+        assertThat(sources).hasSize(1);
+      }
+      publish(0, "3");
+      assertThat(read(first)).containsExactly("1", "2", "3");
+    }
+    assertThat(sources).isEmpty();
+  }
+
+  @Test
+  void read_beyondALimit_reportsAGapOnlyToTheSlowReader() throws InterruptedException {
+    try (var slow = open("a");
+        var fast = open("a");
+        var other = open("b")) {
+      for (String event : List.of("1", "2", "3", "4")) {
+        publish(0, event);
+        assertThat(read(fast)).containsExactly(event);
+      }
+      assertThat(read(slow)).containsExactly("gap", "2", "3", "4");
+
+      String large = "x".repeat(6_000);
+      publish(0, large);
+      assertThat(read(fast)).containsExactly(large);
+      publish(1, large);
+      assertThat(read(slow)).containsExactly("gap");
+      assertThat(read(other)).containsExactly(large);
+    }
+  }
+
+  @Test
+  void read_eventCouldNotBeEncoded_reportsAGap() throws InterruptedException {
+    try (var reader = open("a")) {
+      assertThatThrownBy(() -> sources.get(0).accept(() -> Json.parse("an event", "{")))
+          .hasMessageContaining("not JSON");
+      assertThat(read(reader)).containsExactly("gap");
+    }
+  }
+}

@@ -1,0 +1,223 @@
+package dev.pleach.node.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.node.internal.process.NodeProcess;
+import dev.pleach.node.internal.text.HostPort;
+import dev.pleach.node.internal.text.Json;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests that waiting and abandoned clients do not hinder other clients of a node with a small
+ * amount of heap.
+ */
+@Tag("integration")
+@Tag("long")
+class ManyFollowersTest {
+  private static final int FOLLOWERS = 1_000;
+
+  /** This heap allows about 460 waiting requests, so a test reaches the limits sooner. */
+  private static final String TINY_HEAP = "96m";
+
+  private final List<Connection> connections = new ArrayList<>();
+  @TempDir private Path folder;
+  private NodeProcess node;
+
+  /** Sends raw requests, and reads the responses without decoding their chunks. */
+  private final class Connection {
+    private final Socket socket;
+    private final BufferedReader in;
+
+    Connection() throws IOException {
+      socket = new Socket(InetAddress.getLoopbackAddress(), HostPort.parse(node.http()).port());
+      socket.setSoTimeout(120_000);
+      in =
+          new BufferedReader(
+              new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+      connections.add(this);
+    }
+
+    void sendHead(String path, String rest) throws IOException {
+      String head =
+          "POST " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\n";
+      socket.getOutputStream().write((head + rest).getBytes(StandardCharsets.UTF_8));
+    }
+
+    void send(String path, String body, boolean isChunked) throws IOException {
+      String format =
+          isChunked
+              ? "Transfer-Encoding: chunked\r\n\r\n%x\r\n%s\r\n0\r\n\r\n"
+              : "Content-Length: %d\r\n\r\n%s";
+      sendHead(path, format.formatted(body.length(), body));
+    }
+
+    String nextLineWith(String text) {
+      return in.lines().filter(line -> line.contains(text)).findFirst().orElseThrow();
+    }
+  }
+
+  private void start(String heap) {
+    node =
+        NodeProcess.start(
+            List.of("-Xmx" + heap, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
+            folder.resolve("data"),
+            folder.resolve("log"),
+            List.of("--no-p2p"));
+    node.client().call("database/create", Json.node());
+  }
+
+  private void disconnect() throws IOException {
+    for (Connection connection : connections) {
+      connection.socket.close();
+    }
+    connections.clear();
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    node.kill();
+    disconnect();
+  }
+
+  private void create(String collection) {
+    node.client().call("collection/create", Json.node("collection", collection));
+  }
+
+  private void insert(String collection, Object documents) {
+    node.client().call("doc/insert", Json.node("collection", collection, "document", documents));
+  }
+
+  private Connection post(String path, String body, boolean isChunked) throws IOException {
+    Connection connection = new Connection();
+    connection.send(path, body, isChunked);
+    return connection;
+  }
+
+  /** Starts a watch, and returns the first line of the body. */
+  private String tryWatch(String collection) throws IOException {
+    return post("/v1/watch", Json.object("collection", collection, "partial", true), false)
+        .nextLineWith("{");
+  }
+
+  /** Starts a watch. The node may not have noticed yet that earlier clients have disconnected. */
+  private Connection watch(String collection) throws IOException {
+    if (!tryWatch(collection).contains("watching")) {
+      Awaitility.await().until(() -> tryWatch(collection).contains("watching"));
+    }
+    return connections.get(connections.size() - 1);
+  }
+
+  private void startPolls(String collection, int count) throws IOException {
+    String body = Json.object("collection", collection, "maxAwaitTimeMS", 60_000);
+    for (int i = 0; i < count; i++) {
+      post(i % 2 == 0 ? "/v1/doc/changes" : "/v2/doc/changes", body, i % 4 < 2);
+    }
+  }
+
+  private void assertStatusWorks() {
+    assertThat(node.client().call("status", Json.node("roots", false)).path("peerId").asText())
+        .isEqualTo(node.peerId());
+  }
+
+  @Test
+  void changes_oneWriteWakesAllPolls_answersAllAndKeepsTheirConnections() throws IOException {
+    start("256m");
+    create("polled");
+    startPolls("polled", FOLLOWERS);
+    assertStatusWorks();
+    insert("polled", Json.node("_id", "news"));
+    for (Connection poll : connections) {
+      assertThat(poll.nextLineWith("{")).contains("news");
+    }
+    for (Connection poll : connections) {
+      poll.send("/v1/p2p/info", "{}", false);
+      assertThat(poll.nextLineWith("HTTP/1.1")).contains("200");
+    }
+  }
+
+  @Test
+  void watch_largeWriteBesideClientsThatDoNotRead_reachesTheReadingClient() throws IOException {
+    start("256m");
+    create("watched");
+    Connection reading = watch("watched");
+    for (int i = 1; i < FOLLOWERS; i++) {
+      watch("watched");
+    }
+    insert("watched", IntStream.range(0, 1_000).mapToObj(i -> Json.node("_id", i)).toList());
+    assertStatusWorks();
+    assertThat(
+            reading
+                .in
+                .lines()
+                .flatMapToInt(String::chars)
+                .filter(c -> c == '{')
+                .limit(2_000)
+                .count())
+        .as("the objects of 1,000 events and their documents")
+        .isEqualTo(2_000);
+  }
+
+  @Test
+  void watch_beyondTheLimit_gets503UntilOthersDisconnect() throws IOException {
+    start(TINY_HEAP);
+    create("quiet");
+    create("busy");
+    startPolls("quiet", 400);
+    String line;
+    do {
+      line = tryWatch("quiet");
+    } while (line.contains("watching") && connections.size() < 2 * FOLLOWERS);
+    assertThat(line).contains("requests are already waiting: try again");
+    assertStatusWorks();
+    insert("busy", Json.node("_id", "before"));
+
+    disconnect();
+    Connection follower = watch("busy");
+    insert("busy", Json.node("_id", "after"));
+    assertThat(follower.nextLineWith("added")).contains("after");
+  }
+
+  @Test
+  void watch_collectionCreatedAgainBesideAnOlderWatch_getsTheNewChanges() throws IOException {
+    start(TINY_HEAP);
+    create("again");
+    watch("again");
+    node.client().call("collection/drop", Json.node("collection", "again", "discardUnsent", true));
+    create("again");
+    Connection follower = watch("again");
+    insert("again", Json.node("_id", "news"));
+    assertThat(follower.nextLineWith("{")).contains("news");
+  }
+
+  @Test
+  void request_tooManyOpenRequests_gets503() throws IOException {
+    start(TINY_HEAP);
+    Connection probe = new Connection();
+    String status;
+    do {
+      for (int i = 0; i < 32; i++) {
+        Connection unfinished = new Connection();
+        unfinished.sendHead("/v1/status", "Expect: 100-continue\r\nContent-Length: 2\r\n\r\n");
+        unfinished.nextLineWith("100");
+      }
+      probe.send("/v1/p2p/info", "{}", false);
+      status = probe.nextLineWith("HTTP/1.1");
+    } while (status.contains("200") && connections.size() < 3 * FOLLOWERS);
+    assertThat(status).contains("503");
+    assertThat(probe.nextLineWith("{")).contains("requests are already open: try again");
+  }
+}
