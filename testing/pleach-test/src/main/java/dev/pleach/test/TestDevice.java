@@ -103,8 +103,8 @@ public final class TestDevice {
 
   /**
    * Returns true if a block, an index or a record on the device's disk contains a string as UTF-8.
-   * Use this method to check an erasure. The blocks of a private database are encrypted, and so do
-   * not match.
+   * Use this method to check an erasure. Compressed data is searched too. Attachments and the
+   * blocks of a private database are encrypted, and so do not match.
    */
   public boolean diskContains(String text) {
     return disk.contains(text.getBytes(StandardCharsets.UTF_8));

@@ -10,8 +10,8 @@ import dev.pleach.port.HeadMove;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
-import dev.pleach.replica.Purges;
 import dev.pleach.simulator.internal.storage.DiskContents;
+import dev.pleach.simulator.internal.storage.DiskSearch;
 import dev.pleach.simulator.internal.storage.DiskUnavailableException;
 import dev.pleach.simulator.internal.storage.PowerCutException;
 import dev.pleach.simulator.internal.storage.SimulatedStore;
@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -161,19 +160,10 @@ public final class SimulatedDisk {
 
   /**
    * Returns true if a block, an unencrypted purge record, an index row or a state record contains a
-   * sequence of bytes.
+   * sequence of bytes. Packs, checkpoints and cached states are decompressed for the search.
    */
   public boolean contains(byte[] part) {
-    String wanted = new String(part, StandardCharsets.ISO_8859_1);
-    Stream<byte[]> blocks =
-        contents.allBlocks.values().stream()
-            .map(SignedBlock::block)
-            .flatMap(block -> Stream.of(block.bytes(), Purges.plainContentsOf(block)));
-    Stream<byte[]> rows =
-        Stream.concat(contents.indexes.values().stream(), Stream.of(contents.states))
-            .flatMap(table -> Stream.concat(table.keySet().stream(), table.values().stream()));
-    return Stream.concat(blocks, rows)
-        .anyMatch(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains(wanted));
+    return DiskSearch.contains(contents, part);
   }
 
   /** Returns the durable heads, ordered by document id. */

@@ -1,0 +1,110 @@
+package dev.pleach.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Update;
+import dev.pleach.port.Batch;
+import dev.pleach.port.IndexRow;
+import dev.pleach.replica.internal.store.StoreSchema.Tables;
+import dev.pleach.simulator.SeededRandom;
+import dev.pleach.simulator.SimulatedDisk;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that the search of a disk finds a value that remains only in compressed rows. */
+class DiskContainsTest {
+  private static final Filter ID = Filter.eq("_id", "x");
+
+  private final TestNetwork network = TestNetwork.of(1);
+  private TestDevice ann;
+  private String secret;
+
+  /** The secret is so long that its compressed form needs several rows. */
+  @BeforeEach
+  void writeLongHistory() {
+    byte[] random = new byte[IndexRow.VALUE_BYTES_MAX];
+    SeededRandom.of(1).fill(random);
+    secret = HexFormat.of().formatHex(random);
+    NetworkInspector.useSmallThresholds(network);
+    ann = network.device("ann");
+    ann.pleach()
+        .createDatabase()
+        .createCollection("notes")
+        .insertOne(Document.of("_id", "x", "memo", secret));
+    for (int i = 0; i < 10; i++) {
+      notes().updateOne(ID, Update.inc("count", 1));
+    }
+    network.pass(Duration.ofMinutes(1));
+    ann.restart();
+  }
+
+  @AfterEach
+  void close() {
+    network.close();
+  }
+
+  private Collection notes() {
+    return ann.pleach().databases().get(0).collection("notes");
+  }
+
+  private List<IndexRow> rows(String table) {
+    List<IndexRow> rows = new ArrayList<>();
+    ann.disk()
+        .copy()
+        .open()
+        .indexes()
+        .scan(
+            table,
+            new byte[0],
+            new byte[0],
+            (key, value) -> rows.add(IndexRow.put(table, key, value)));
+    assertThat(rows).hasSizeGreaterThan(1);
+    return rows;
+  }
+
+  private void eraseAllBut(List<IndexRow> rows) {
+    notes().erase(ID);
+    assertThat(ann.diskContains(secret.substring(0, 40))).isFalse();
+    ann.stop();
+    ann.disk().open().commit(new Batch(List.of(), List.of(), rows, List.of()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {Tables.PACKS, Tables.CHECKPOINTS, Tables.SNAPSHOTS})
+  void diskContains_valueOnlyInCompressedRows_isTrue(String table) {
+    eraseAllBut(rows(table));
+
+    assertThat(ann.diskContains(secret)).isTrue();
+  }
+
+  @Test
+  void diskContains_onlyTheFirstRowRemains_findsTheStart() {
+    eraseAllBut(rows(Tables.SNAPSHOTS).subList(0, 1));
+
+    assertThat(ann.diskContains(secret.substring(0, 40))).isTrue();
+  }
+
+  @Test
+  void contains_droppedBlockRemainsInAPack_isTrue() {
+    SimulatedDisk disk = SimulatedDisk.empty();
+    try (var store = disk.open()) {
+      store.commit(new Batch(List.of(), List.of(), rows(Tables.PACKS), List.of()));
+      store.commit(
+          new Batch(
+              List.of(), List.of(), List.of(), List.of(), List.copyOf(disk.blocks().keySet())));
+    }
+
+    assertThat(disk.contains(secret.getBytes(StandardCharsets.UTF_8))).isTrue();
+  }
+}
