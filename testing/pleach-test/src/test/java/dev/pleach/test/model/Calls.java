@@ -83,7 +83,7 @@ final class Calls {
             run.check(
                 intent.target().isPresent()
                     || edits.stream().anyMatch(edit -> edit.document.equals(view.document()))
-                    || Exemption.WAITING.covers(view.isWaiting()),
+                    || Exemption.WAITING.covers(view.isWaiting() && !view.expected().exists()),
                 Invariant.DURABILITY,
                 () -> "the call has returned, but " + view + " has no new commit on the disk"));
     run.sequential.apply(before, edits);

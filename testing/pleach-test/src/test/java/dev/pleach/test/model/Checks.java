@@ -8,6 +8,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Member;
 import dev.pleach.replica.Replica;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Provides the conditions and the formatting that several checks share. */
@@ -36,13 +37,19 @@ final class Checks {
   }
 
   /**
-   * Returns true if a device may show another state of a document than its peers and its backups
-   * do.
+   * Returns true if a device may show another state of a document than its restored backup does.
    */
-  static boolean hasLocalState(Run run, Peer peer, String collection, Document document) {
+  static boolean hasLocalState(
+      Run run, Peer peer, String collection, Document document, List<Document> restored) {
     Value id = document.id().orElseThrow();
+    DocumentId stored = peer.database().collection(collection).documentId(id);
+    Optional<Document> inBackup =
+        restored.stream().filter(one -> one.id().equals(document.id())).findFirst();
     return Exemption.WAITING.covers(
-            isWaiting(run, peer, peer.database().collection(collection).documentId(id)))
+            isWaiting(run, peer, stored)
+                && inBackup
+                    .map(run.model::writesIn)
+                    .equals(DocumentView.merge(run, peer, stored, id).map(run.model::writesIn)))
         || Exemption.REVOKED.covers(
             run.rights.wasDemoted(peer.name())
                 && peer.database()

@@ -21,7 +21,9 @@ final class Claims {
     Set<Cid> blocks = run.ledger.blocksOn(device);
     return run.ledger.initial.stream()
         .filter(
-            edit -> edit.location().collection().equals(collection) && run.copies.mustExist(edit))
+            edit ->
+                edit.location().collection().equals(collection)
+                    && run.copies.mustExistOn(device, edit))
         .allMatch(edit -> blocks.contains(edit.cid));
   }
 
@@ -88,7 +90,7 @@ final class Claims {
   void checkInSync(Peer peer, Peer other, Set<Edit> before, String call) {
     for (Edit edit : before) {
       String name = edit.location().collection();
-      if (run.copies.mustExist(edit)
+      if (Stream.of(peer, other).allMatch(one -> run.copies.mustExistOn(one.device, edit))
           && Stream.of(peer, other).noneMatch(one -> one.mayLack(name))
           && !Stream.of(peer, other)
               .allMatch(one -> run.ledger.blocksOn(one.device).contains(edit.cid))) {

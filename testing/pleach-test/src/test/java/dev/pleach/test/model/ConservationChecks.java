@@ -19,7 +19,10 @@ final class ConservationChecks {
   /** The state of each device at its last check. */
   private final Map<Peer, List<Object>> checked = new HashMap<>();
 
-  /** The transactions that some device had a reason to show in part. Its peers then follow. */
+  /**
+   * The transactions that some device had a reason to show in part. Its peers then follow, each
+   * until the other parts arrive.
+   */
   private final Set<List<Edit>> split = new HashSet<>();
 
   ConservationChecks(Run run) {
@@ -133,7 +136,7 @@ final class ConservationChecks {
     return run.rights.hasDecisions()
         && view.location().equals(edit.location())
         && !view.document().equals(edit.document)
-        && run.model.mayBeErased(view.document())
+        && run.erasures.wasErased(view.document())
         && run.ledger.editsOn(view.peer().device).contains(edit);
   }
 
@@ -149,25 +152,46 @@ final class ConservationChecks {
     for (Edit part : merged) {
       for (Edit other : part.call) {
         if (!merged.contains(other)
-            && views.stream().noneMatch(view -> showsInEarlierState(view, other))
-            && !Exemption.REVOKED_PURGE.covers(
-                views.stream()
-                    .anyMatch(
-                        view ->
-                            view.expected().revoked.contains(other)
-                                && run.rights.isInRevokedPurge(view, other)))
-            && !Exemption.SPLIT.covers(
-                split.contains(part.call)
-                    || wasSentWithout(part, other)
-                    || run.model.mayBeErased(other.document))
-            && !Exemption.AFTER_ERASURE.covers(
-                views.stream().anyMatch(view -> followsRevokedErasure(view, other)))) {
-
-          run.fail(
-              Invariant.ATOMICITY, Optional.empty(), peer + " shows " + part + " without " + other);
+            && views.stream().noneMatch(view -> showsInEarlierState(view, other))) {
+          checkMissingPart(peer, views, part, other);
         }
       }
     }
+  }
+
+  /** Checks a device that shows one part of a transaction without another part. */
+  private void checkMissingPart(Peer peer, List<DocumentView> views, Edit part, Edit other) {
+    String message = peer + " shows " + part + " without " + other;
+    boolean cannotWait =
+        split.contains(part.call)
+            || wasSentWithout(part, other)
+            || run.erasures.hasReached(peer.device, other.document);
+    Optional<DocumentView> revoking =
+        views.stream().filter(view -> view.expected().revoked.contains(other)).findFirst();
+    if (revoking.isPresent()) {
+      run.fail(
+          Invariant.ATOMICITY,
+          Cause.REVOKED_PURGE
+              .when(run.rights.isInRevokedPurge(revoking.orElseThrow(), other))
+              .or(
+                  () ->
+                      Cause.SEPARATE_DECISIONS.when(
+                          cannotWait && run.rights.isDecidedSeparately(other)))
+              .or(() -> Cause.REVOKED_PART.when(cannotWait)),
+          message);
+    } else if (views.stream().anyMatch(view -> awaitsRebase(view, other))) {
+      run.fail(Invariant.ATOMICITY, Optional.of(Cause.EDIT_AFTER_REVOKED_ERASURE), message);
+    } else if (!Exemption.SPLIT.covers(cannotWait)
+        && views.stream().noneMatch(view -> followsRevokedErasure(view, other))) {
+      run.fail(Invariant.ATOMICITY, Optional.empty(), message);
+    }
+  }
+
+  private boolean awaitsRebase(DocumentView view, Edit edit) {
+    return followsRevokedErasure(view, edit)
+        && edit.write
+            .filter(run.model.writesIn(view.shown().orElse(Document.EMPTY))::contains)
+            .isEmpty();
   }
 
   /**

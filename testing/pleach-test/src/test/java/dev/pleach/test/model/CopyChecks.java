@@ -1,7 +1,9 @@
 package dev.pleach.test.model;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.docdb.Document;
 import dev.pleach.test.NetworkInspector;
+import dev.pleach.test.TestDevice;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,7 +18,9 @@ import java.util.function.Predicate;
  */
 final class CopyChecks {
   private final Run run;
-  private final Map<Peer, Set<Edit>> stored = new HashMap<>();
+
+  /** The blocks of each device at the last check. */
+  private final Map<TestDevice, Set<Cid>> stored = new HashMap<>();
 
   /**
    * For each device, the edits that the user has discarded by a restore or with {@code DISCARD}.
@@ -24,6 +28,12 @@ final class CopyChecks {
   private final Map<Peer, Set<Edit>> discarded = new HashMap<>();
 
   private final Set<Edit> lost = new HashSet<>();
+
+  /** The lost edits whose last copy an erasure has deleted. */
+  private final Set<Edit> erased = new HashSet<>();
+
+  /** The edits that have left the device of their author at some time. */
+  private final Set<Edit> deletedByAuthor = new HashSet<>();
 
   CopyChecks(Run run) {
     this.run = run;
@@ -36,37 +46,64 @@ final class CopyChecks {
         .addAll(Ledger.select(run.ledger.editsOn(peer.device), filter));
   }
 
-  /** Returns true if an edit was neither erased nor lost in an earlier step. */
+  /** Returns true if an edit was neither erased on any device nor lost in an earlier step. */
   boolean mustExist(Edit edit) {
-    return !lost.contains(edit) && !Exemption.ERASED.covers(run.model.mayBeErased(edit.document));
+    return run.network.devices().stream().allMatch(device -> mustExistOn(device, edit));
+  }
+
+  /** Returns true if an edit was neither erased on one device nor lost in an earlier step. */
+  boolean mustExistOn(TestDevice device, Edit edit) {
+    return !lost.contains(edit)
+        && !Exemption.ERASED.covers(run.erasures.hasReached(device, edit.document));
   }
 
   void check() {
     Set<Edit> droppedOnPurpose = new HashSet<>();
     for (Peer peer : run.peers) {
-      Set<Edit> now = run.ledger.editsOn(peer.device);
+      Set<Cid> before = stored.getOrDefault(peer.device, Set.of());
+      Set<Cid> now = run.ledger.blocksOn(peer.device);
       for (Edit edit :
-          Ledger.select(stored.getOrDefault(peer, Set.of()), one -> !now.contains(one))) {
+          run.ledger.edits(one -> before.contains(one.cid) && !now.contains(one.cid))) {
+        if (edit.author.equals(peer.name())) {
+          deletedByAuthor.add(edit);
+        }
         if (discarded.containsKey(peer) && discarded.get(peer).remove(edit)) {
           droppedOnPurpose.add(edit);
         } else {
           run.check(
-              !mustExist(edit) || peer.mayLack(edit.location().collection()),
+              lost.contains(edit)
+                  || peer.mayLack(edit.location().collection())
+                  || Exemption.ERASED.covers(
+                      run.erasures.mayApply(peer.device, edit.document, before)),
               Invariant.DURABILITY,
               () -> peer + " has deleted " + edit + " without a reason");
         }
       }
-      stored.put(peer, now);
     }
-    for (Edit edit : run.ledger.edits(one -> mustExist(one) && !hasCopy(one))) {
+    for (Edit edit : run.ledger.edits(one -> !lost.contains(one) && !hasCopy(one))) {
       lost.add(edit);
-      if (!Exemption.ONLY_COPY.covers(droppedOnPurpose.contains(edit))) {
+      if (Exemption.ONLY_COPY.covers(droppedOnPurpose.contains(edit))) {
+        continue;
+      }
+      if (Exemption.ERASED.covers(mayBeErasedSinceLastCheck(edit))) {
+        erased.add(edit);
+      } else {
         run.fail(
             Invariant.SAFE_TO_DELETE,
             Optional.empty(),
             "the last copy of " + edit + " was deleted");
       }
     }
+    run.network.devices().forEach(device -> stored.put(device, run.ledger.blocksOn(device)));
+  }
+
+  /** Any device counts, because a device may evict an edit that its peer ignores as erased. */
+  private boolean mayBeErasedSinceLastCheck(Edit edit) {
+    return run.network.devices().stream()
+        .anyMatch(
+            device ->
+                run.erasures.mayApply(
+                    device, edit.document, stored.getOrDefault(device, Set.of())));
   }
 
   private boolean hasCopy(Edit edit) {
@@ -90,31 +127,41 @@ final class CopyChecks {
         location ->
             received.addAll(
                 DocumentView.read(run, run.owner(), location).orElseThrow().expected().edits));
+    TestDevice owner = run.owner().device;
     for (Peer author : authors) {
       for (Edit edit :
-          run.ledger.edits(
-              one ->
-                  one.author.equals(author.name()) && mustExist(one) && !received.contains(one))) {
-        boolean isOnAuthor = run.ledger.blocksOn(author.device).contains(edit.cid);
+          run.ledger.edits(one -> one.author.equals(author.name()) && !received.contains(one))) {
         if (run.ledger.track(run.owner(), edit.location()).orElseThrow().equals(edit.document)) {
-          boolean isOnRemovedMember =
-              !isOnAuthor
-                  && run.peers.stream()
-                      .anyMatch(
-                          peer ->
-                              !authors.contains(peer)
-                                  && run.ledger.blocksOn(peer.device).contains(edit.cid));
-          if (!Exemption.ONLY_COPY.covers(
-              isOnRemovedMember && run.model.restored.contains(author.name()))) {
-            run.fail(
-                Invariant.DURABILITY,
-                Cause.EVICTED_TO_REMOVED_MEMBER.when(isOnRemovedMember),
-                edit + " has not reached the owner");
-          }
-        } else if (!Exemption.AFTER_ERASURE.covers(!isOnAuthor)) {
+          reportUndelivered(edit, author, authors);
+        } else if (!lost.contains(edit)
+            && !Exemption.ERASED.covers(
+                run.erasures.mayApply(owner, edit.document, run.ledger.blocksOn(owner)))) {
           checkRebased(edit, author);
         }
       }
+    }
+  }
+
+  /** Reports an edit that the owner lacks, although no erasure of its document is in effect. */
+  private void reportUndelivered(Edit edit, Peer author, List<Peer> members) {
+    boolean isOnRemovedMember =
+        !run.ledger.blocksOn(author.device).contains(edit.cid)
+            && run.peers.stream()
+                .anyMatch(
+                    peer ->
+                        !members.contains(peer)
+                            && run.ledger.blocksOn(peer.device).contains(edit.cid));
+    boolean isErased =
+        erased.contains(edit)
+            || (isOnRemovedMember && run.erasures.hasReached(author.device, edit.document));
+    String message = edit + " has not reached the owner";
+    if (isErased && run.erasures.wasErasedByFormerAdmin(edit.document)) {
+      run.fail(Invariant.DURABILITY, Optional.of(Cause.ERASED_BEFORE_REVOCATION), message);
+    } else if (!lost.contains(edit)
+        && !Exemption.ONLY_COPY.covers(
+            isOnRemovedMember && run.model.restored.contains(author.name()))) {
+      run.fail(
+          Invariant.DURABILITY, Cause.EVICTED_TO_REMOVED_MEMBER.when(isOnRemovedMember), message);
     }
   }
 
@@ -123,18 +170,24 @@ final class CopyChecks {
    * returned.
    */
   private void checkRebased(Edit edit, Peer author) {
+    Set<Cid> onAuthor = run.ledger.blocksOn(author.device);
+    boolean isOnAuthor = onAuthor.contains(edit.cid);
     Expectation hidden =
         new Expectation(
-            Ledger.select(
-                run.ledger.editsOn(author.device), one -> one.document.equals(edit.document)),
+            run.ledger.edits(
+                one ->
+                    one.document.equals(edit.document)
+                        && (!isOnAuthor || onAuthor.contains(one.cid))),
             Set.of());
     Document shown = run.owner().read(edit.location()).orElse(Document.EMPTY);
-    run.check(
-        !hidden.isInEffect(edit)
-            || Exemption.ERASED.covers(isRebaseErased(edit))
-            || edit.write.stream().allMatch(run.model.writesIn(shown)::contains),
-        Invariant.DURABILITY,
-        () -> edit + " followed a revoked erasure, and is missing in " + shown);
+    if (hidden.isInEffect(edit)
+        && !Exemption.ERASED.covers(isRebaseErased(edit))
+        && !edit.write.stream().allMatch(run.model.writesIn(shown)::contains)) {
+      run.fail(
+          Invariant.DURABILITY,
+          Cause.EDIT_AFTER_REVOKED_ERASURE.when(!isOnAuthor || deletedByAuthor.contains(edit)),
+          edit + " followed a revoked erasure, and is missing in " + shown);
+    }
   }
 
   /**
@@ -150,6 +203,6 @@ final class CopyChecks {
                     && one.author.equals(edit.author)
                     && one.location().equals(edit.location())
                     && !one.document.equals(current)
-                    && run.model.mayBeErased(one.document));
+                    && run.erasures.wasErased(one.document));
   }
 }

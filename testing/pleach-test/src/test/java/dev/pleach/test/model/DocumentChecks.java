@@ -24,20 +24,17 @@ final class DocumentChecks {
     this.run = run;
     this.model = run.model;
     this.view = view;
-    this.expected = view.expected();
+    this.expected = run.visibility.expectationOf(view);
     this.causes = new MergeCauses(expected, run);
-    Optional<Document> twin = run.twin.readIfIncomplete(view.peer(), view.location());
+    Optional<Document> twin = run.twin.readIfIncomplete(view, expected);
     this.lacksPurgedValue = Exemption.PURGED.covers(twin.isPresent());
     this.document = twin.or(view::shown).orElse(Document.EMPTY);
     this.shown = model.writesIn(document);
   }
 
   void check() {
-    if (Exemption.WAITING.covers(view.isWaiting())) {
-      run.check(
-          expected.edits.stream().anyMatch(edit -> edit.call.size() > 1),
-          Invariant.TRUTHFUL_STATUS,
-          () -> view + " waits without a transaction");
+    run.visibility.checkWait(view, expected.edits);
+    if (Visibility.isEvictedAndWaiting(view)) {
       return;
     }
     run.check(
@@ -55,7 +52,7 @@ final class DocumentChecks {
     }
     for (Write write : shown) {
       if (expected.edits.stream().noneMatch(edit -> edit.write.equals(Optional.of(write)))
-          && !isRebased()) {
+          && !isRebased(write)) {
         fail(Invariant.STAYS_REMOVED, Optional.empty(), write + " has no commit, but is visible");
       }
     }
@@ -64,10 +61,18 @@ final class DocumentChecks {
     }
   }
 
-  private boolean isRebased() {
-    return Exemption.AFTER_ERASURE.covers(
-        model.mayBeErased(view.document())
-            && expected.ofKind(Edit.Kind.BACKGROUND).findAny().isPresent());
+  /**
+   * Returns true if an author may have copied a write from the document after a revoked erasure.
+   */
+  private boolean isRebased(Write write) {
+    return run.erasures.wasErased(view.document())
+        && expected.ofKind(Edit.Kind.BACKGROUND).findAny().isPresent()
+        && run.ledger.edits().stream()
+            .anyMatch(
+                edit ->
+                    edit.write.equals(Optional.of(write))
+                        && edit.location().equals(view.location())
+                        && !edit.document.equals(view.document()));
   }
 
   private void checkSum() {
@@ -84,7 +89,7 @@ final class DocumentChecks {
     if (count > 1) {
       fail(Invariant.EXACTLY_ONCE, causes.of(edit), write + " is there " + count + " times");
     } else if (count == 0 && isExpected) {
-      fail(Invariant.DURABILITY, causes.of(edit), write + " is missing");
+      fail(Invariant.DURABILITY, causes.ofMissing(edit), write + " is missing");
     } else if (count == 1 && !isExpected) {
       fail(Invariant.STAYS_REMOVED, causes.of(edit), write + " was removed, but is visible");
     } else if (count == 1) {
@@ -120,7 +125,7 @@ final class DocumentChecks {
             one ->
                 one.write
                     .map(model.deleted::get)
-                    .filter(item -> isCharacter ? item.equals(added) : item.length() > 1)
+                    .filter(items -> items.contains(added))
                     .isPresent());
     boolean isDeleted = deleters.stream().anyMatch(one -> shown.contains(one.write.orElseThrow()));
     Optional<Cause> cause =
@@ -130,9 +135,12 @@ final class DocumentChecks {
     if (content.indexOf(added) != content.lastIndexOf(added)) {
       fail(Invariant.EXACTLY_ONCE, cause, added + " of " + write + " is there twice");
     } else if (!content.contains(added)) {
-      if (!(isCharacter ? isDeleted : Exemption.TREE_NODE.covers(!deleters.isEmpty()))
+      if (!(isCharacter ? isDeleted : Exemption.TREE_NODE.covers(isDeleted))
           && !hasConflictWith(field, added)) {
-        fail(Invariant.DURABILITY, cause, added + " of " + write + " is missing");
+        fail(
+            Invariant.DURABILITY,
+            isCharacter ? cause.or(() -> causes.ofMissingCharacter(edit)) : cause,
+            added + " of " + write + " is missing");
       }
     } else if (isCharacter && isDeleted) {
       fail(
@@ -146,8 +154,11 @@ final class DocumentChecks {
     }
   }
 
+  /** Searches the values that have lost a conflict, which follow the visible value. */
   private boolean hasConflictWith(String field, String added) {
-    return view.collection().conflicts(view.location().id(), field).toString().contains(added);
+    return view.collection().conflicts(view.location().id(), field).stream()
+        .skip(1)
+        .anyMatch(value -> value.toString().contains(added));
   }
 
   private boolean hasMark(String character, String mark) {
@@ -159,8 +170,6 @@ final class DocumentChecks {
   }
 
   private void fail(Invariant invariant, Optional<Cause> cause, String message) {
-    if (!Exemption.NO_KEY.covers(run.rights.lacksKey(view))) {
-      run.fail(invariant, cause, view + ": " + message + "; the document is " + document);
-    }
+    run.fail(invariant, cause, view + ": " + message + "; the document is " + document);
   }
 }

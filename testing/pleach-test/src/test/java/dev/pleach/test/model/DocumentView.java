@@ -2,6 +2,7 @@ package dev.pleach.test.model;
 
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.CollectionState;
@@ -54,25 +55,28 @@ record DocumentView(
               return new DocumentView(
                   peer,
                   document,
-                  isHidden ? merge(run, peer, document, hidden) : shown,
+                  isHidden ? merge(run, peer, document.id(), Value.of(location.id())) : shown,
                   new Expectation(edits, Ledger.select(edits, edit -> hidden.contains(edit.cid))),
                   isWaiting,
                   isHidden);
             });
   }
 
-  private static Optional<Document> merge(
-      Run run, Peer peer, TrackedDocument document, Set<Cid> revoked) {
+  /** Returns the state that a write finds, which includes the edits that wait. */
+  Optional<Document> latest(Run run) {
+    return isWaiting ? merge(run, peer, document.id(), Value.of(location().id())) : shown;
+  }
+
+  /** Merges all commits of a document that a device stores and has not revoked. */
+  static Optional<Document> merge(Run run, Peer peer, DocumentId document, Value id) {
+    Set<Cid> revoked = run.ask(peer, replica -> replica.hidden(document));
     DocumentSnapshot state =
-        MergedHistory.of(run.ask(peer, replica -> replica.history(document.id())), revoked)
+        MergedHistory.of(run.ask(peer, replica -> replica.history(document)), revoked)
             .state()
             .snapshot();
     return Optional.of(state)
         .filter(DocumentSnapshot::exists)
-        .map(
-            any ->
-                Document.of(((Value.MapValue) state.toValue()).entries())
-                    .with("_id", document.location().id()));
+        .map(any -> Document.of(((Value.MapValue) state.toValue()).entries()).with("_id", id));
   }
 
   /** Returns true if the device has written the document, and has evicted that write since. */

@@ -32,7 +32,7 @@ final class EditActions {
    * The size of the padding. It exceeds one frame, so that an interrupted sync can deliver a part
    * of a transaction.
    */
-  private static final int PADDING_BYTES = 70_000;
+  static final int PADDING_BYTES = 70_000;
 
   private static final List<String> OPERATORS =
       List.of(
@@ -142,7 +142,7 @@ final class EditActions {
           String text = seen.text("text").orElse("");
           int at = (int) (position * (text.length() + 1));
           int deleted = replaces && at < text.length() ? 1 : 0;
-          run.model.deleted.put(write, text.substring(at, at + deleted));
+          run.model.deleted.put(write, List.of(text.substring(at, at + deleted)));
           return Change.editText("text", at, deleted, newCharacter(run, write));
         });
   }
@@ -179,9 +179,11 @@ final class EditActions {
   static void editTree(Run run, SeededRandom random) {
     int kind = random.nextInt(6);
     SeededRandom choice = random.split("nodes");
+    Peer peer = run.drawPeer(random);
     update(
         run,
-        random,
+        peer,
+        DocumentLocation.draw(random),
         kind < 3 ? "adds a node" : kind < 5 ? "moves a node" : "deletes a node",
         (write, seen) -> {
           List<String> nodes = PlainDocument.of(seen).nodeIds();
@@ -189,23 +191,40 @@ final class EditActions {
               nodes.isEmpty() || choice.chance(0.3)
                   ? Optional.empty()
                   : Optional.of(choice.pick(nodes));
-          TreePlace place = parent.map(TreePlace::into).orElse(TreePlace.top());
           if (kind < 3 || nodes.isEmpty()) {
-            String id = "[node " + write.number() + "]";
-            run.model.added.put(write, id);
-            return new Change(
-                Update.addNode("tree", Document.of("_id", id), place),
-                plain -> plain.addNode(Map.of("_id", id), parent));
+            return addNode(run, write, parent);
           }
           String id = choice.pick(nodes);
           if (kind < 5) {
             return new Change(
-                Update.moveNode("tree", id, place),
+                Update.moveNode("tree", id, placeIn(parent)),
                 plain -> plain.addNode(plain.removeNode(id), parent));
           }
-          run.model.deleted.put(write, id);
-          return new Change(Update.unset("tree." + id), plain -> plain.removeNode(id));
+          return deleteNode(
+              run,
+              write,
+              id,
+              DocumentView.read(run, peer, write.location())
+                  .flatMap(view -> view.latest(run))
+                  .orElse(seen));
         });
+  }
+
+  private static TreePlace placeIn(Optional<String> parent) {
+    return parent.map(TreePlace::into).orElse(TreePlace.top());
+  }
+
+  static Change addNode(Run run, Write write, Optional<String> parent) {
+    String id = "[node " + write.number() + "]";
+    run.model.added.put(write, id);
+    return new Change(
+        Update.addNode("tree", Document.of("_id", id), placeIn(parent)),
+        plain -> plain.addNode(Map.of("_id", id), parent));
+  }
+
+  static Change deleteNode(Run run, Write write, String id, Document current) {
+    run.model.deleted.put(write, PlainDocument.of(current).subtreeIds(id));
+    return new Change(Update.unset("tree." + id), plain -> plain.removeNode(id));
   }
 
   /** Makes a tracked update of a random document on a random device, or inserts the document. */
@@ -341,6 +360,10 @@ final class EditActions {
       insert(run, peer, location, Document.EMPTY);
       return;
     }
+    delete(run, peer, location, isMany);
+  }
+
+  static void delete(Run run, Peer peer, DocumentLocation location, boolean isMany) {
     run.log(peer + " deletes " + location);
     Collection collection = peer.find(location.collection()).orElseThrow();
     run.calls.write(
@@ -364,6 +387,10 @@ final class EditActions {
     boolean isPadded = random.chance(0.4) && !run.has(Feature.HOSTING);
     byte[] padding = new byte[isPadded ? PADDING_BYTES : 0];
     random.fill(padding);
+    transfer(run, peer, location, rank, padding);
+  }
+
+  static void transfer(Run run, Peer peer, DocumentLocation location, int rank, byte[] padding) {
     DocumentLocation from = new DocumentLocation(DocumentLocation.JOBS, DocumentLocation.ACCOUNT);
     DocumentLocation to = new DocumentLocation(DocumentLocation.NOTES, DocumentLocation.ACCOUNT);
     boolean upserts = run.has(Feature.UPSERTS);

@@ -7,10 +7,10 @@ package dev.pleach.test.model;
 enum Exemption {
   ONLY_COPY("Data on a single device is lost with that device."),
   ERASED("An erasure also removes the concurrent edits of the document."),
-  AFTER_ERASURE("An edit after a revoked erasure stays only if its author still has the edit."),
+
   PURGED("A concurrent edit cannot bring back a purged value."),
   REVOKED("A removal or demotion revokes the writes that the deciding device had not received."),
-  REVOKED_PURGE("Content that exists only in a revoked purge is hidden until an admin accepts it."),
+
   CUTOFF("A removed member's write can be hidden until the member's later writes arrive."),
   NO_KEY("A device cannot show a write whose key the device has not received."),
   WAITING("A document shows its earlier state while a part of a transaction is missing."),

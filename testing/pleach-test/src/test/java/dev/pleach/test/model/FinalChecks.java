@@ -196,13 +196,10 @@ final class FinalChecks {
    */
   private void checkErased(Peer peer) {
     Set<TrackedDocument> erased =
-        model.erasures.stream()
+        model.erased.keySet().stream()
             .filter(
-                one ->
-                    one.isAcknowledged()
-                        && !model.restored.contains(one.author())
-                        && !run.rights.hasLostAdminRole(one.author()))
-            .flatMap(one -> one.documents().stream())
+                author -> !model.restored.contains(author) && !run.rights.hasLostAdminRole(author))
+            .flatMap(author -> model.erased.get(author).stream())
             .collect(Collectors.toSet());
     for (Write write :
         run.ledger.edits(edit -> erased.contains(edit.document)).stream()

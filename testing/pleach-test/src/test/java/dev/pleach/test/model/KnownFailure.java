@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -15,10 +16,14 @@ import java.util.stream.Stream;
  *
  * @param cause the fault, which may violate the invariants
  * @param exampleFeatures the features of a scenario that violates the first invariant
- * @param exampleSeed the seed of that scenario
+ * @param exampleSeed the seed of that scenario, or empty if {@link KnownFailureScripts} has its
+ *     steps
  */
 record KnownFailure(
-    Cause cause, List<Invariant> invariants, Set<Feature> exampleFeatures, long exampleSeed) {
+    Cause cause,
+    List<Invariant> invariants,
+    Set<Feature> exampleFeatures,
+    OptionalLong exampleSeed) {
   static final List<KnownFailure> ALL = read();
 
   private static List<KnownFailure> read() {
@@ -39,7 +44,13 @@ record KnownFailure(
         Cause.valueOf(words[0]),
         Stream.of(words[1].split(",", -1)).map(Invariant::valueOf).toList(),
         Feature.parse(words[2]),
-        Long.parseLong(words[3]));
+        words[3].equals("script")
+            ? OptionalLong.empty()
+            : OptionalLong.of(Long.parseLong(words[3])));
+  }
+
+  Outcome executeScript() {
+    return Script.execute(exampleFeatures, script -> KnownFailureScripts.perform(cause, script));
   }
 
   Violation example() {

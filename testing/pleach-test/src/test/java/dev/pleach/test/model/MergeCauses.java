@@ -15,20 +15,23 @@ final class MergeCauses {
   private final Expectation expected;
   private final Rights rights;
   private final Set<Edit> reverts;
+  private final Map<Write, String> added;
 
   MergeCauses(Expectation expected, Run run) {
     this.reverts = run.model.reverts;
+    this.added = run.model.added;
     this.expected = expected;
     this.rights = run.rights;
   }
 
   /** Explains a sum, if the difference consists of the amounts of edits that each have a cause. */
   Optional<Cause> ofSum(BigDecimal difference) {
+    BigDecimal wanted = difference.stripTrailingZeros();
     Map<BigDecimal, Optional<Cause>> explained =
         new LinkedHashMap<>(Map.of(BigDecimal.ZERO, Optional.empty()));
     for (Edit edit : expected.edits) {
       Optional<Cause> cause = edit.write.flatMap(any -> of(edit));
-      if (cause.isPresent() && explained.size() < SUMS_MAX) {
+      if (cause.isPresent() && explained.size() < SUMS_MAX && !explained.containsKey(wanted)) {
         for (BigDecimal sum : List.copyOf(explained.keySet())) {
           for (int times : List.of(1, -1, 2, -2)) {
             explained.putIfAbsent(
@@ -39,7 +42,21 @@ final class MergeCauses {
         }
       }
     }
-    return explained.getOrDefault(difference.stripTrailingZeros(), Optional.empty());
+    return explained.getOrDefault(wanted, Optional.empty());
+  }
+
+  /**
+   * Explains a missing write. A copy cannot lose a write that the copy contains and that nobody has
+   * undone.
+   */
+  Optional<Cause> ofMissing(Edit edit) {
+    return of(edit)
+        .filter(
+            any ->
+                !expected.undosOf(edit).isEmpty()
+                    || expected
+                        .ofKind(Edit.Kind.RESTORE)
+                        .anyMatch(restore -> mayOmit(restore, edit)));
   }
 
   /** Explains content that is missing, doubled or visible although removed. */
@@ -53,18 +70,7 @@ final class MergeCauses {
                     one ->
                         rights.isContested(one) || undos.stream().anyMatch(one::isConcurrentWith));
     return Cause.RESTORED_COPY
-        .when(
-            expected
-                .ofKind(Edit.Kind.RESTORE)
-                .anyMatch(
-                    restore ->
-                        isBesideOtherEdit(restore)
-                            || (restore.past.contains(edit)
-                                && undos.stream()
-                                    .anyMatch(
-                                        undo ->
-                                            (reverts.contains(undo) || edit.isUpsert())
-                                                && undo.past.contains(restore)))))
+        .when(expected.ofKind(Edit.Kind.RESTORE).anyMatch(restore -> affects(restore, edit)))
         .or(() -> Cause.REDONE_COPY.when(isRedone && isDisturbed));
   }
 
@@ -83,6 +89,49 @@ final class MergeCauses {
             .filter(one -> !one.target.equals(Optional.of(insertion)))
             .anyMatch(redo -> deleters.stream().anyMatch(one -> !one.past.contains(redo)));
     return Cause.RESTORED_COPY.when(isRestored).or(() -> Cause.REDONE_COPY.when(isRedone));
+  }
+
+  /**
+   * Explains a missing character. A copied text conflicts with the original text, and the next edit
+   * of the text replaces the value that has lost.
+   */
+  Optional<Cause> ofMissingCharacter(Edit insertion) {
+    List<Edit> textEdits =
+        expected.edits.stream()
+            .filter(
+                one ->
+                    one.kind == Edit.Kind.RESTORE
+                        || one.origin()
+                            .write
+                            .map(added::get)
+                            .filter(item -> item.length() == 1)
+                            .isPresent())
+            .toList();
+    return Cause.RESTORED_COPY.when(
+        expected.ofKind(Edit.Kind.RESTORE).anyMatch(this::isBesideOtherEdit)
+            && textEdits.stream().anyMatch(insertion::isConcurrentWith)
+            && textEdits.stream().anyMatch(later -> later.past.contains(insertion)));
+  }
+
+  private boolean affects(Edit restore, Edit edit) {
+    boolean isCopied = restore.past.contains(edit);
+    boolean isRevertedLater =
+        expected.undosOf(edit).stream()
+            .anyMatch(
+                undo -> (reverts.contains(undo) || edit.isUpsert()) && undo.past.contains(restore));
+    return (isCopied && isRevertedLater)
+        || ((isCopied || mayOmit(restore, edit)) && isBesideOtherEdit(restore));
+  }
+
+  /**
+   * Returns true if a deleted edit would return with the original document, but may not be in the
+   * copy.
+   */
+  private boolean mayOmit(Edit restore, Edit edit) {
+    return expected.ofKind(Edit.Kind.DELETE).anyMatch(delete -> delete.past.contains(edit))
+        && (!restore.target.orElseThrow().past.contains(edit)
+            || rights.isContested(edit)
+            || rights.isContested(restore));
   }
 
   private boolean isBesideOtherEdit(Edit restore) {

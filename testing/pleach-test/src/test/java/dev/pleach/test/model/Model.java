@@ -1,7 +1,6 @@
 package dev.pleach.test.model;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Document;
@@ -38,8 +37,8 @@ final class Model {
   /** The character or tree node that each write has added. */
   final Map<Write, String> added = new HashMap<>();
 
-  /** The character or tree node that each write has deleted. */
-  final Map<Write, String> deleted = new HashMap<>();
+  /** The character, or the tree node with its descendants, that each write has deleted. */
+  final Map<Write, List<String>> deleted = new HashMap<>();
 
   /** The mark that each write has put on its character. */
   final Map<Write, String> marks = new HashMap<>();
@@ -53,11 +52,11 @@ final class Model {
   /** The member of each additional device. Every other device has the name of its member. */
   final Map<String, String> members = new HashMap<>();
 
-  final List<Erasure> erasures = new ArrayList<>();
-  final Set<ScopeId> erasedScopes = new HashSet<>();
-
   /** The names of the collections that a device has dropped everywhere or erased. */
   final Set<String> dropped = new HashSet<>();
+
+  /** For each device, the incarnations whose erasure the device has acknowledged. */
+  final Map<String, Set<TrackedDocument>> erased = new HashMap<>();
 
   final List<Purge> purges = new ArrayList<>();
 
@@ -72,9 +71,6 @@ final class Model {
 
   /** The devices that have discarded unsent work, by a restore or with {@code DISCARD}. */
   final Set<String> restored = new HashSet<>();
-
-  /** Describes a call that erases the incarnations of a document that its device knows. */
-  record Erasure(String author, Set<TrackedDocument> documents, boolean isAcknowledged) {}
 
   /**
    * Describes an acknowledged purge of one document.
@@ -105,10 +101,5 @@ final class Model {
 
   String memberOf(String device) {
     return members.getOrDefault(device, device);
-  }
-
-  boolean mayBeErased(TrackedDocument document) {
-    return erasedScopes.contains(document.scope().scopeId())
-        || erasures.stream().anyMatch(one -> one.documents.contains(document));
   }
 }

@@ -135,8 +135,16 @@ class ModelTest {
   @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("knownFailures")
   void knownFailure_isFoundAgain(KnownFailure known) {
+    if (known.exampleSeed().isEmpty()) {
+      assertThat(known.executeScript().violations().keySet())
+          .as("the violations in the script of %s", known)
+          .contains(known.example())
+          .allMatch(KnownFailure::isKnown);
+      return;
+    }
+    long first = known.exampleSeed().getAsLong();
     boolean isFound =
-        LongStream.range(known.exampleSeed(), known.exampleSeed() + SEARCH_SCENARIOS_MAX)
+        LongStream.range(first, first + SEARCH_SCENARIOS_MAX)
             .mapToObj(seed -> Run.execute(Scenario.draw(seed, known.exampleFeatures())))
             .anyMatch(outcome -> outcome.violations().containsKey(known.example()));
 

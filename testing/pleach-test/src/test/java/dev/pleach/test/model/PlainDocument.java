@@ -177,6 +177,14 @@ record PlainDocument(Map<String, Object> fields) {
     return nodes().map(node -> (String) node.get("_id")).toList();
   }
 
+  /** Returns the ids of a node and its descendants, or an empty list if the node is missing. */
+  List<String> subtreeIds(String id) {
+    return siblingLists(nodes().filter(node -> id.equals(node.get("_id"))).toList())
+        .flatMap(List::stream)
+        .map(node -> (String) map(node).get("_id"))
+        .toList();
+  }
+
   private Map<String, Object> findNode(String id) {
     return nodes()
         .filter(node -> id.equals(node.get("_id")))

@@ -102,7 +102,7 @@ final class PurgeActions {
         run, run.owner(), admin, Optional.of(Role.READ).filter(any -> random.chance(0.3)));
   }
 
-  private static void purge(Run run, Peer peer, String name) {
+  static void purge(Run run, Peer peer, String name) {
     if (peer.find(name).isEmpty()) {
       return;
     }

@@ -67,20 +67,20 @@ final class Refusals {
         && before.entrySet().stream()
             .anyMatch(
                 entry ->
-                    isInvalid(entry.getKey(), entry.getValue())
+                    isInvalid(run, entry.getKey(), entry.getValue())
                         || isInvalidAfterFetch(run, entry.getKey(), entry.getValue().peer()));
   }
 
   private static boolean isInvalidAfterFetch(Run run, Intent intent, Peer peer) {
     return peer.subscribed.contains(intent.location().collection())
         && DocumentView.read(run, peer, intent.location())
-            .filter(view -> isInvalid(intent, view))
+            .filter(view -> isInvalid(run, intent, view))
             .isPresent();
   }
 
-  private static boolean isInvalid(Intent intent, DocumentView view) {
-    Optional<PlainDocument> shown = view.shown().map(PlainDocument::of);
-    if (Exemption.WAITING.covers(view.isWaiting()) || intent.isRejectedBy(shown)) {
+  private static boolean isInvalid(Run run, Intent intent, DocumentView view) {
+    Optional<PlainDocument> shown = view.latest(run).map(PlainDocument::of);
+    if (intent.isRejectedBy(shown)) {
       return true;
     }
     OptionalLong maximum = view.collection().schema().int64("properties.rank.maximum");

@@ -29,7 +29,7 @@ final class RemovalActions {
     erase(run, run.drawPeer(random), DocumentLocation.draw(random));
   }
 
-  private static void erase(Run run, Peer peer, DocumentLocation location) {
+  static void erase(Run run, Peer peer, DocumentLocation location) {
     Optional<Collection> collection = peer.find(location.collection());
     if (collection.isEmpty()) {
       return;
@@ -47,12 +47,13 @@ final class RemovalActions {
     try {
       collection.orElseThrow().eraseById(location.id());
       isAcknowledged = true;
+      run.model.erased.computeIfAbsent(peer.name(), any -> new HashSet<>()).addAll(documents);
     } catch (NotAllowedException e) {
       isRefused = true; // Any new blocks come from other devices.
       throw e;
     } finally {
       if (isAcknowledged || (!isRefused && !run.recorder.blocksSince(earlier).isEmpty())) {
-        run.model.erasures.add(new Model.Erasure(peer.name(), documents, isAcknowledged));
+        run.erasures.add(peer, documents::contains, earlier);
         run.sequential.erase(location);
       }
     }
@@ -74,6 +75,10 @@ final class RemovalActions {
       return;
     }
     UnsentChanges unsent = random.chance(0.3) ? UnsentChanges.DISCARD : UnsentChanges.KEEP;
+    evict(run, peer, name, unsent, createsAgain);
+  }
+
+  static void evict(Run run, Peer peer, String name, UnsentChanges unsent, boolean createsAgain) {
     run.log(
         peer
             + " evicts "
@@ -163,7 +168,7 @@ final class RemovalActions {
         peer.database().eraseCollection(name);
       } finally {
         if (!run.recorder.blocksSince(earlier).isEmpty()) {
-          run.model.erasedScopes.addAll(scopes);
+          run.erasures.add(peer, document -> scopes.contains(document.scope().scopeId()), earlier);
           run.model.dropped.add(name);
         }
       }

@@ -38,8 +38,18 @@ class ReplayTest {
                 () ->
                     new IllegalArgumentException(
                         "unknown cause '" + cause + "'; use one of " + List.of(Cause.values())));
+    if (known.exampleSeed().isEmpty()) {
+      Outcome outcome = known.executeScript();
+      return Stream.ofNullable(outcome.violations().get(known.example()))
+          .map(
+              message ->
+                  Checks.abbreviate(message)
+                      + "\nSteps:\n  "
+                      + String.join("\n  ", outcome.steps()));
+    }
     return replay(
-        Scenario.draw(known.exampleSeed(), known.exampleFeatures()), known.example()::equals);
+        Scenario.draw(known.exampleSeed().getAsLong(), known.exampleFeatures()),
+        known.example()::equals);
   }
 
   private static Stream<String> replay(Scenario scenario, Predicate<Violation> isReported) {

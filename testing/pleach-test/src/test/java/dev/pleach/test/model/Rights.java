@@ -186,6 +186,30 @@ final class Rights {
                                     && run.isByDemotedMember(block)));
   }
 
+  /**
+   * Returns true if a known decision of the owner revokes an erasure, and no other call may have
+   * accepted the erasure.
+   */
+  boolean revokesErasure(Set<Cid> known, String author, Cid entry) {
+    return about(author)
+            .anyMatch(
+                decision ->
+                    known.contains(decision.entry)
+                        && isByOwner(decision)
+                        && !decision.role.mayInvite())
+        && about(author)
+            .allMatch(decision -> !decision.role.mayInvite() && !decision.received.contains(entry))
+        && acceptances.stream().noneMatch(one -> one.received.contains(entry));
+  }
+
+  /** Returns true if a decision has left a part of a transaction to other devices. */
+  boolean isDecidedSeparately(Edit part) {
+    return about(part.author)
+        .anyMatch(
+            decision ->
+                !decision.role.mayWrite() && part.call.stream().anyMatch(decision::isUndecided));
+  }
+
   boolean hasDecisions() {
     return !decisions.isEmpty();
   }
@@ -249,15 +273,9 @@ final class Rights {
     return roles;
   }
 
-  /**
-   * Returns true if a device stores a commit that it cannot decrypt, and a role change explains
-   * why.
-   */
-  boolean lacksKey(DocumentView view) {
-    return hasDecisions()
-        && (wasDemoted(view.peer().name()) || view.peer().hasJoinedLate)
-        && run.ask(view.peer(), replica -> replica.history(view.document().id())).stream()
-            .anyMatch(block -> block.payloadType() == Block.TYPE_SEALED);
+  /** Returns true if a role change explains why a device cannot decrypt a commit. */
+  boolean mayLackKey(Peer peer) {
+    return hasDecisions() && (wasDemoted(peer.name()) || peer.hasJoinedLate);
   }
 
   void check(DocumentView view) {
@@ -274,12 +292,11 @@ final class Rights {
                                     || decision.hasMissedSyncedPart(edit))
                     || known.stream().anyMatch(decision -> decision.leavesToOthers(edit))
                     || isContestedPrice(edit))
-            && !Exemption.REVOKED_PURGE.covers(isInRevokedPurge(view, edit))
             && !Exemption.CUTOFF.covers(
                 known.stream().anyMatch(decision -> lacksCutoff(view, decision, edit)))) {
           run.fail(
               Invariant.RIGHTS,
-              Optional.empty(),
+              Cause.REVOKED_PURGE.when(isInRevokedPurge(view, edit)),
               view + ": " + edit + " is revoked without a valid decision");
         }
       } else if (!edit.author.equals(view.peer().name())

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -49,6 +50,8 @@ final class Run {
   final Ledger ledger;
   final Calls calls = new Calls(this);
   final Rights rights = new Rights(this);
+  final Erasures erasures = new Erasures(this);
+  final Visibility visibility = new Visibility(this);
   final Claims claims = new Claims(this);
   final CopyChecks copies = new CopyChecks(this);
   final SequentialLaw sequential = new SequentialLaw(this);
@@ -74,14 +77,23 @@ final class Run {
   }
 
   static Outcome execute(Scenario scenario) {
+    return execute(
+        scenario,
+        run -> {
+          new FinalChecks(run).check();
+          if (run.has(Feature.BANDWIDTH) && run.violations.isEmpty()) {
+            TrafficCheck.check(run, SeededRandom.of(scenario.seed()).split("traffic"));
+          }
+        });
+  }
+
+  /** Executes a scenario, and then runs a script instead of the final checks. */
+  static Outcome execute(Scenario scenario, Consumer<Run> script) {
     Run run = new Run(scenario);
     try (TestNetwork network = run.network) {
       run.setUp();
       scenario.operations().forEach(run::perform);
-      new FinalChecks(run).check();
-      if (run.has(Feature.BANDWIDTH) && run.violations.isEmpty()) {
-        TrafficCheck.check(run, SeededRandom.of(scenario.seed()).split("traffic"));
-      }
+      script.accept(run);
     } catch (RuntimeException | ScenarioFailure e) {
       run.reportException(e);
     }

@@ -76,8 +76,9 @@ final class SharingActions {
       Map<String, List<Document>> restored =
           new Peer(fresh, database.id(), peer.initialRole).readAll();
       for (String name : expected.keySet()) {
-        if (!Checks.difference(expected.get(name), restored.getOrDefault(name, List.of()))
-            .allMatch(one -> Checks.hasLocalState(run, peer, name, one))) {
+        List<Document> inBackup = restored.getOrDefault(name, List.of());
+        if (!Checks.difference(expected.get(name), inBackup)
+            .allMatch(one -> Checks.hasLocalState(run, peer, name, one, inBackup))) {
           run.fail(
               Invariant.BACKUP_RESTORES,
               Optional.empty(),

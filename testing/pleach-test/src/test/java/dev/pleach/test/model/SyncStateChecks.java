@@ -50,7 +50,7 @@ final class SyncStateChecks {
     return run.ledger.editsOn(peer.device).stream()
         .filter(
             edit ->
-                run.copies.mustExist(edit)
+                run.copies.mustExistOn(peer.device, edit)
                     && !run.model.dropped.contains(edit.location().collection()))
         .filter(
             edit ->

@@ -96,14 +96,30 @@ final class TwinChecks {
         copy.hidden());
   }
 
-  /** Returns the twin of a document if the document lacks a purged value. */
-  Optional<Document> readIfIncomplete(Peer peer, DocumentLocation location) {
-    return copy(peer, location, run.recorder.targets()::contains)
+  /**
+   * Returns the twin of the visible version of a document, if that version lacks a purged value.
+   */
+  Optional<Document> readIfIncomplete(DocumentView view, Expectation visible) {
+    return Optional.of(view)
+        .filter(any -> run.recorder.targets().contains(view.document().id()))
+        .map(any -> visibleCopy(view, visible))
         .filter(
             copy -> MergedHistory.of(copy.history(), copy.hidden()).state().lacksPurgedContent())
         .map(copy -> twinOf(copy).state().snapshot())
         .filter(DocumentSnapshot::exists)
         .map(twin -> Document.of(((Value.MapValue) twin.toValue()).entries()));
+  }
+
+  private Copy visibleCopy(DocumentView view, Expectation visible) {
+    DocumentId id = view.document().id();
+    List<Block> history = run.ask(view.peer(), replica -> replica.history(id));
+    return new Copy(
+        view.peer(),
+        view.location(),
+        view.document().scope().scopeId(),
+        id,
+        PurgeChecks.ancestors(history, visible.edits.stream().map(edit -> edit.cid).toList()),
+        visible.revoked.stream().map(edit -> edit.cid).collect(Collectors.toSet()));
   }
 
   void checkIfChanged(Peer peer) {

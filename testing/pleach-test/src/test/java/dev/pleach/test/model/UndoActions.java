@@ -60,7 +60,10 @@ final class UndoActions {
     if (calls.isEmpty()) {
       return;
     }
-    List<Edit> call = random.pick(calls);
+    revert(run, peer, random.pick(calls));
+  }
+
+  static void revert(Run run, Peer peer, List<Edit> call) {
     run.log(peer + " reverts " + call);
     try {
       run.model.reverts.addAll(
