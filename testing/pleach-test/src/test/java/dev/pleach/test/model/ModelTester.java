@@ -30,7 +30,7 @@ final class ModelTester {
             ? "-Dpleach.model.cause=" + violation.cause().orElseThrow()
             : String.format(
                 "-Dpleach.model.seed=%d -Dpleach.model.features=%s -Dpleach.model.steps=%d",
-                scenario.seed(), format(scenario.features()), Scenario.OPERATIONS));
+                scenario.seed(), format(scenario.features()), scenario.operations().size()));
   }
 
   static String format(Set<Feature> features) {

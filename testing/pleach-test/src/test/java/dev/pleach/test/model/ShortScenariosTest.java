@@ -1,0 +1,43 @@
+package dev.pleach.test.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs ten short scenarios in the default build, which together contain every feature. */
+class ShortScenariosTest {
+  private static final int OPERATIONS = 20;
+
+  static List<Scenario> scenarios() {
+    return List.of(
+        draw(2, "SEQUENTIAL+OPERATORS+DECIMALS+EXPRESSIONS+REPLACEMENTS+UPSERTS+MISSING_COUNTER"),
+        draw(2, "DELETE+TEXTS+TREES+MARKS+UNDO+REVERT"),
+        draw(3, "TRANSACTIONS+CRASHES+IN_DOUBT_COMMITS+LIVE_QUERIES+INDEXES+SCHEMAS"),
+        draw(14, "ERASE+BLIND_ERASE+ERASE_COLLECTION+SNAPSHOTS+BACKUPS"),
+        draw(6, "PURGE+RETENTION+OLD_FORMAT+CONFLICT_HANDLER"),
+        draw(38, "MEMBERS+ADMINS+OWN_DEVICES+RELAY+WRITE_RULES+STORED_RULES"),
+        draw(41, "SUBSCRIPTIONS+PARTIAL_DEVICE+DROP_COLLECTION+DROP_EVERYWHERE+DELETE_DATABASE"),
+        draw(8, "ATTACHMENTS+FOLDER+LATE_JOINERS+COPIED_STORES"),
+        draw(5, "ONLINE+HOSTING+FRAME_LOSS+BANDWIDTH+WAITS"),
+        draw(11, "LARGE_CALLS+FULL_DISK+CLOCKS+REPLICATORS"));
+  }
+
+  private static Scenario draw(long seed, String features) {
+    return Scenario.draw(seed, Feature.parse(features))
+        .withoutOperations(OPERATIONS, Integer.MAX_VALUE);
+  }
+
+  @Test
+  void scenarios_containEveryFeature() {
+    assertThat(scenarios()).flatMap(Scenario::features).contains(Feature.values());
+  }
+
+  @ParameterizedTest(name = "{index}")
+  @MethodSource("scenarios")
+  void scenario_hasNoUnknownFailure(Scenario scenario) {
+    assertThat(ModelTester.findUnknownFailure(scenario)).isEmpty();
+  }
+}
