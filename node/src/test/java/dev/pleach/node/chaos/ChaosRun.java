@@ -76,8 +76,8 @@ final class ChaosRun {
   }
 
   private String command() {
-    return "./mvnw -Psoak -pl node -am test -Dtest=ChaosSoakTest -Dpleach.soak.from=%d -Dpleach.soak.minutes=%d"
-        .formatted(seed, soakTime.toMinutes());
+    return "./mvnw -Psoak -pl node -am test -Dtest=ChaosSoakTest"
+        + " -Dpleach.soak.from=%d -Dpleach.soak.minutes=%d".formatted(seed, soakTime.toMinutes());
   }
 
   private void run() {
