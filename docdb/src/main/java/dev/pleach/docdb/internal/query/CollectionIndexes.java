@@ -27,6 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -48,6 +50,12 @@ public final class CollectionIndexes {
   private final IndexAdvisor advisor = new IndexAdvisor();
   private final AtomicLong dropCount = new AtomicLong();
   private final Map<String, OpenIndex> byName = new ConcurrentSkipListMap<>();
+
+  /**
+   * Lets only one thread open an index, because the map's {@code compute} is not atomic. Also
+   * ensures that the newest list of definitions is stored last.
+   */
+  private final Lock lock = new ReentrantLock();
 
   public CollectionIndexes(CollectionScope scope, Replica replica, WallClock clock) {
     this.clock = clock;
@@ -118,25 +126,31 @@ public final class CollectionIndexes {
    * failed.
    */
   private OpenIndex openIndex(Index index) {
-    return byName.compute(
-        name(index),
-        (name, existing) -> {
-          if (existing != null
-              && !(existing.view().isCompletedExceptionally() && existing.index().equals(index))) {
-            return existing;
-          }
-          IndexRows rows = new IndexRows(scope.materializer(), index);
-          CompletableFuture<CollectionView> view =
-              scope.openView(viewName(index), rows.version(), rows).toCompletableFuture();
-          var unused =
-              view.whenComplete(
-                  (done, failure) -> {
-                    if (failure != null) {
-                      LOG.debug("could not build the index on {}", index, failure);
-                    }
-                  });
-          return new OpenIndex(index, rows, view);
-        });
+    lock.lock();
+    try {
+      return byName.compute(
+          name(index),
+          (name, existing) -> {
+            if (existing != null
+                && !(existing.view().isCompletedExceptionally()
+                    && existing.index().equals(index))) {
+              return existing;
+            }
+            IndexRows rows = new IndexRows(scope.materializer(), index);
+            CompletableFuture<CollectionView> view =
+                scope.openView(viewName(index), rows.version(), rows).toCompletableFuture();
+            var unused =
+                view.whenComplete(
+                    (done, failure) -> {
+                      if (failure != null) {
+                        LOG.debug("could not build the index on {}", index, failure);
+                      }
+                    });
+            return new OpenIndex(index, rows, view);
+          });
+    } finally {
+      lock.unlock();
+    }
   }
 
   private static String viewName(Index index) {
@@ -209,12 +223,17 @@ public final class CollectionIndexes {
   }
 
   private CompletionStage<Void> storeDefinitions(boolean isText) {
-    List<Index> current =
-        byName.values().stream()
-            .map(OpenIndex::index)
-            .filter(definition -> definition.isText() == isText)
-            .toList();
-    return replica.putState(MetadataRecords.indexes(recordName(isText), current));
+    lock.lock();
+    try {
+      List<Index> current =
+          byName.values().stream()
+              .map(OpenIndex::index)
+              .filter(definition -> definition.isText() == isText)
+              .toList();
+      return replica.putState(MetadataRecords.indexes(recordName(isText), current));
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Deletes all indexes, including those that were not opened since startup. */
