@@ -184,6 +184,15 @@ public final class Accounts {
     return invites(secret).anyMatch(DeviceRecord::isReusable);
   }
 
+  /** Returns the device that has created the invite of an archive, or empty for another invite. */
+  public Optional<PublicKey> archiveCreator(byte[] secret) {
+    return invites(secret)
+        .filter(DeviceRecord::isReusable)
+        .findFirst()
+        .flatMap(row -> row.effectiveChange().invite())
+        .map(invite -> state.authors().get(invite.author()));
+  }
+
   /** Returns true if a device has ever joined with an invite. */
   public boolean isInviteUsedBy(byte[] secret, PublicKey device) {
     return invites(secret).anyMatch(row -> row.usedBy().contains(device));

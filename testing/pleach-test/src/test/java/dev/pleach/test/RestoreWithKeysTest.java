@@ -4,16 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.RecoverableDatabase;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Restores an archive into an empty store with the former keys, while no other member runs. */
+/**
+ * Restores an archive into an empty store with the former keys, while no other member is reachable.
+ */
 class RestoreWithKeysTest extends MemberFixture {
   private final TestDevice node = network.device("node");
   private final DeviceSnapshot keys = node.snapshot();
@@ -33,20 +38,20 @@ class RestoreWithKeysTest extends MemberFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"none", "used before", "used after", "new after"})
-  void restore_writerWithAnyLink_keepsMemberLog(String link) throws IOException {
+  @ValueSource(
+      strings = {"restore", "restore new used", "used restore new", "restore used restart new"})
+  void restore_writerWithAnyLink_keepsMemberLog(String steps) throws IOException {
     Invite used = invite("bob", Role.WRITE);
     join(node, used);
     Invite unused = invite("carol", Role.WRITE);
     ByteArrayInputStream archive = backUpAndLoseStore();
 
-    if (link.equals("used before")) {
-      join(node, used);
-    }
-    node.pleach().restore(archive);
-    if (link.endsWith("after")) {
-      join(node, link.startsWith("used") ? used : unused);
-      join(node, used);
+    for (String step : steps.split(" ")) {
+      switch (step) {
+        case "restore" -> node.pleach().restore(archive);
+        case "restart" -> node.restart();
+        default -> join(node, step.equals("used") ? used : unused);
+      }
     }
     node.restart();
 
@@ -69,5 +74,30 @@ class RestoreWithKeysTest extends MemberFixture {
     heal();
 
     assertNotes(join(network.device("replacement"), created.recoveryInvite()), "first");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void restore_afterRefusedJoin_letsDeviceJoinAgain(boolean isOwnArchive) throws IOException {
+    InviteTerms expired = InviteTerms.of(Role.WRITE).withExpires(Optional.of(Duration.ofMillis(1)));
+    node.pleach().join(members(owner).invite(expired)).setName("db");
+    network.pass(Duration.ofSeconds(10));
+    assertThat(members(node).joinFailure().orElseThrow()).contains("waiting for a member");
+
+    if (isOwnArchive) {
+      ByteArrayInputStream archive = backUpAndLoseStore();
+      node.pleach().restore(archive);
+      network.heal();
+      node.pleach().join(invite("bob", Role.WRITE));
+    } else {
+      ByteArrayOutputStream archive = new ByteArrayOutputStream();
+      database(owner).backup(archive);
+      node.pleach().restore(new ByteArrayInputStream(archive.toByteArray()));
+    }
+    network.pass(Duration.ofMinutes(3));
+
+    insert(node, "second");
+    network.settle();
+    assertNotes(owner, "first", "second");
   }
 }

@@ -1,8 +1,10 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.Extension;
 import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
@@ -10,6 +12,7 @@ import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -20,6 +23,7 @@ import java.util.function.Function;
  */
 public final class MemberLogWriter {
   private final EngineExecutor executor;
+  private final LocalStore local;
   private final Scopes scopes;
   private final Committer committer;
   private final LocalCommitQueue commits;
@@ -27,11 +31,13 @@ public final class MemberLogWriter {
 
   MemberLogWriter(
       EngineExecutor executor,
+      LocalStore local,
       Scopes scopes,
       Committer committer,
       LocalCommitQueue commits,
       MembershipChangeHandler members) {
     this.executor = executor;
+    this.local = local;
     this.scopes = scopes;
     this.committer = committer;
     this.commits = commits;
@@ -44,7 +50,7 @@ public final class MemberLogWriter {
    */
   public void acceptInvite(DatabaseId database, byte[] invite, String name) {
     LocalMemberLog log = scopes.logs().log(database);
-    if (log.replacesUnconfirmedJoin(invite)) {
+    if (log.role().isPresent() && !log.isJoined() && !needsRestoredLog(log, invite)) {
       DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
       removal.remove(log.name());
       removal.commit(true);
@@ -52,6 +58,21 @@ public final class MemberLogWriter {
     }
     log.acceptInvite(invite, name);
     members.onLogChanged(database);
+  }
+
+  /**
+   * A restored join is unconfirmed too, but the log may be the only copy. A device whose join was
+   * refused has received no documents, so a new invite still replaces such a join after a restore.
+   */
+  private boolean needsRestoredLog(LocalMemberLog log, byte[] invite) {
+    return log.isJoinRestored(invite)
+        && (new Accounts(log.state()).isArchiveInvite(invite) || hasDocuments(log));
+  }
+
+  private boolean hasDocuments(LocalMemberLog log) {
+    return log.state().scopes().stream()
+        .map(secret -> ScopeMembership.closed(secret, log.database()).scopeId())
+        .anyMatch(scope -> !local.rows().pageOfScope(scope, new byte[0], 1).isEmpty());
   }
 
   /** Appends entries to a member log. May be called from any thread. */
