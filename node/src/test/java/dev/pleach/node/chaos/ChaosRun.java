@@ -60,7 +60,7 @@ final class ChaosRun {
       driver.start();
       try {
         result.get(timeout().toSeconds(), TimeUnit.SECONDS);
-      } catch (ExecutionException | TimeoutException e) {
+      } catch (ExecutionException | TimeoutException | InterruptedException e) {
         workload.log.save(folder.resolve("writes.log"));
         throw new AssertionError("the logs are in " + folder + "; repeat with " + command(), e);
       } finally {

@@ -77,7 +77,9 @@ final class ClusterNode {
   void stop() {
     NodeProcess stopping = detach();
     try {
-      Processes.await(this + " ends on SIGTERM").until(stopping::stop, Optional::isPresent);
+      Optional<Integer> exitCode =
+          Processes.await(this + " ends on SIGTERM").until(stopping::stop, Optional::isPresent);
+      assertThat(exitCode).as("the exit code of %s", this).contains(0);
     } finally {
       stopping.kill();
     }

@@ -28,7 +28,7 @@ final class Follower {
     for (JsonNode change : changes) {
       String id = change.path("_id").asText();
       switch (change.required("kind").asText()) {
-        case "reset" -> copy.clear();
+        case "reset" -> assertThat(position).as("the position that %s has lost", node).isEmpty();
         case "upserted" -> copy.put(id, change.required("document"));
         default -> copy.remove(id);
       }

@@ -41,13 +41,17 @@ import org.objectweb.asm.tree.TryCatchBlockNode;
  * blocks, so this class reads the bytecode.
  */
 final class MonitorWaits extends ArchCondition<JavaClass> {
-  /** Executors and stores are included, because their implementations wait for locks. */
+  /**
+   * Executors and stores are included, because their implementations wait for locks. {@code
+   * Object.wait} is omitted, because the JDK adds a carrier thread during that call.
+   */
   private static final Pattern WAITS =
       Pattern.compile(
           String.join(
               "|",
               "java/util/concurrent/\\w*Future\\.(get|join)\\(",
-              "java/util/concurrent/[\\w/]+\\.(await|lock|acquire|take|execute|submit|schedule)",
+              "java/util/concurrent/[\\w/]+\\.(await|lock|acquire|take|park|execute|submit|schedule)",
+              "java/util/concurrent/[\\w/]+\\.(tryAcquire|tryLock|poll)\\(.*TimeUnit",
               "java/lang/Thread\\.(sleep|join)\\(",
               "dev/pleach/port/(Scheduler[\\w$]*|\\w*Store)\\.(?!newWorker|onOwnThread)"));
 
