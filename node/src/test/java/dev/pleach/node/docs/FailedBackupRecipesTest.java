@@ -38,7 +38,6 @@ class FailedBackupRecipesTest {
     "production.md, Backup, export, backups/pleach.car",
     "production.md, Backup, tar, backups/pleach-keys.tar",
     "production.md, Update, cp, backups/pleach-before/store",
-    "production.md, Rollback, export, backups/since.car",
     "stores.md, Backing up PostgreSQL, pg_dump, alice.dump",
     "stores.md, Backing up PostgreSQL, tar, alice.tar"
   })

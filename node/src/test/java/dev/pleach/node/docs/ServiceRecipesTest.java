@@ -2,6 +2,7 @@ package dev.pleach.node.docs;
 
 import static dev.pleach.node.docs.ShellRecipe.client;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.build.manual.CodeBlocks;
 import dev.pleach.build.manual.Shell;
@@ -47,6 +48,8 @@ class ServiceRecipesTest {
     try (NodeProcess node = startNode()) {
       client(node, "doc", "insert", "todos", "{\"_id\": \"after the update\"}");
     }
+    assertThatThrownBy(() -> runScript("Rollback", "apt() { return 100; }\n"))
+        .hasMessageContaining("but was: 100");
     runScript("Rollback");
     try (NodeProcess node = startNode()) {
       assertThat(node.peerId()).isEqualTo(peerId);
@@ -61,12 +64,12 @@ class ServiceRecipesTest {
   }
 
   /** Runs the first code block under a heading, with the temporary folder in place of /var. */
-  private void runScript(String heading) throws Exception {
+  private void runScript(String heading, String... overrides) throws Exception {
     String script =
         CodeBlocks.read("how-to/operate/production.md", heading).get(0).replace("/var/", "./");
     assertThat(script).as("a script without absolute paths").doesNotContain(" /");
     try (Shell shell = new Shell(folder)) {
-      shell.run(FUNCTIONS + script);
+      shell.run(FUNCTIONS + String.join("", overrides) + script);
     }
   }
 }
