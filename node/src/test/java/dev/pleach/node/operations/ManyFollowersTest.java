@@ -2,6 +2,7 @@ package dev.pleach.node.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.node.internal.process.NodeProcess;
 import dev.pleach.node.internal.text.HostPort;
 import dev.pleach.node.internal.text.Json;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -65,18 +67,38 @@ class ManyFollowersTest {
       sendHead(path, format.formatted(body.length(), body));
     }
 
+    String nextLineIfReady() throws IOException {
+      return in.ready() ? in.readLine() : "";
+    }
+
     String nextLineWith(String text) {
       return in.lines().filter(line -> line.contains(text)).findFirst().orElseThrow();
+    }
+
+    /** Reads until a character has occurred a given number of times. */
+    void assertReceives(char marker, int count) {
+      assertThat(
+              in.lines()
+                  .takeWhile(line -> !line.contains("$fail"))
+                  .flatMapToInt(String::chars)
+                  .filter(c -> c == marker)
+                  .limit(count)
+                  .count())
+          .isEqualTo(count);
     }
   }
 
   private void start(String heap) {
+    start(heap, List.of("--no-p2p"));
+  }
+
+  private void start(String heap, List<String> options) {
     node =
         NodeProcess.start(
             List.of("-Xmx" + heap, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
             folder.resolve("data"),
             folder.resolve("log"),
-            List.of("--no-p2p"));
+            options);
     node.client().call("database/create", Json.node());
   }
 
@@ -121,6 +143,12 @@ class ManyFollowersTest {
     return connections.get(connections.size() - 1);
   }
 
+  private Connection subscribe() throws IOException {
+    Connection connection = post("/v1/p2p/pubsub/subscribe", Json.object("topic", "news"), false);
+    connection.nextLineWith("subscribed");
+    return connection;
+  }
+
   private void startPolls(String collection, int count) throws IOException {
     String body = Json.object("collection", collection, "maxAwaitTimeMS", 60_000);
     for (int i = 0; i < count; i++) {
@@ -159,16 +187,58 @@ class ManyFollowersTest {
     }
     insert("watched", IntStream.range(0, 1_000).mapToObj(i -> Json.node("_id", i)).toList());
     assertStatusWorks();
-    assertThat(
-            reading
-                .in
-                .lines()
-                .flatMapToInt(String::chars)
-                .filter(c -> c == '{')
-                .limit(2_000)
-                .count())
-        .as("the objects of 1,000 events and their documents")
-        .isEqualTo(2_000);
+    reading.assertReceives('{', 2_000); // These are 1,000 events and their documents.
+  }
+
+  @Test
+  void watch_smallEditsOfALargeDocument_allReachAPausedClient() throws IOException {
+    start(TINY_HEAP);
+    create("edited");
+    insert("edited", Json.node("text", "x".repeat(200_000) + "!"));
+    Connection paused = watch("edited");
+    JsonNode increment = Json.node("$inc", Json.node("n", 1));
+    for (int i = 0; i < 80; i++) {
+      node.client()
+          .call(
+              "doc/update",
+              Json.node("collection", "edited", "filter", Json.node(), "update", increment));
+    }
+    paused.assertReceives('!', 2 * 80); // An event has two versions of the document.
+  }
+
+  @Test
+  void subscribe_largeMessages_allReachAPausedClient() throws IOException {
+    List<String> listen = List.of("--listen", "/ip4/127.0.0.1/tcp/0");
+    start(TINY_HEAP, listen);
+    try (NodeProcess sender =
+        NodeProcess.start(folder.resolve("sender"), folder.resolve("sender.log"), listen)) {
+      Connection paused = subscribe();
+      Connection reading = subscribe();
+      sender.client().call("p2p/connect", Json.node("address", node.address()));
+      Consumer<String> publish =
+          text ->
+              sender.client().call("p2p/pubsub/publish", Json.node("topic", "news", "text", text));
+      // Messages are lost until the sender has learned of the subscription.
+      Awaitility.await()
+          .until(
+              () -> {
+                publish.accept("ready");
+                return reading.nextLineIfReady().contains("ready");
+              });
+      for (int i = 0; i < 60; i++) {
+        publish.accept("\1".repeat(60_000) + "!"); // JSON needs six bytes for a control character.
+        reading.nextLineWith("!");
+      }
+      publish.accept("#");
+      assertThat(
+              paused
+                  .in
+                  .lines()
+                  .takeWhile(line -> !line.contains("#"))
+                  .filter(line -> line.contains("!"))
+                  .count())
+          .isEqualTo(60);
+    }
   }
 
   @Test

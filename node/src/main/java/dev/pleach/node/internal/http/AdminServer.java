@@ -17,7 +17,6 @@ import java.io.Writer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -164,7 +163,7 @@ public final class AdminServer implements AutoCloseable {
     void send(JsonNode value) throws IOException;
 
     /** Sends values that are already encoded as JSON, each as a line. */
-    void sendEncoded(List<byte[]> values) throws IOException;
+    void sendEncoded(Iterable<byte[]> values) throws IOException;
 
     /** Sends one line of any length without building the line in memory. */
     void sendLine(Line line) throws IOException;

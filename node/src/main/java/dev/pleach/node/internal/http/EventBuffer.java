@@ -3,41 +3,36 @@ package dev.pleach.node.internal.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.docdb.Watch;
 import dev.pleach.node.internal.text.Json;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /**
  * Buffers the events of streams until all their readers have taken them. Thread-safe.
  *
- * <p>The readers of one key share one source and one encoded copy of each event, so neither the
- * cost of a write nor the memory grows with the number of clients. A full buffer drops its oldest
- * events.
+ * <p>The readers of one key share one source and one copy of each event, so neither the cost of a
+ * write nor the memory grows with the number of clients. A full buffer drops its oldest events.
+ *
+ * <p>An event is encoded only when a reader sends the event. The versions of a document share their
+ * unchanged values, so their JSON can be many times larger than the versions themselves.
  */
 final class EventBuffer {
-  /** The estimated heap of an event without its JSON. */
-  private static final int OVERHEAD_BYTES = 160;
-
-  /** A reader takes no further event after this many bytes. */
-  private static final int BATCH_BYTES = 16 << 10;
+  private static final int BATCH_EVENTS_MAX = 256;
 
   private final int eventsMax;
-  private final long bytesMax;
   private final ReentrantLock lock = new ReentrantLock();
   private final Map<Object, EventStream> streams = new HashMap<>();
-  private final Set<Event> oldestFirst = new LinkedHashSet<>();
-  private long bytes;
 
   /**
    * Starts the watch of a stream. The listener receives a function that builds the JSON of an
@@ -53,14 +48,11 @@ final class EventBuffer {
    *
    * @param isAfterGap whether the reader has lost events before these events
    */
-  record Batch(List<byte[]> events, boolean isAfterGap) {}
+  record Batch(List<Supplier<byte[]>> events, boolean isAfterGap) {}
 
-  /**
-   * Creates a buffer with limits for the events of one stream, and for the bytes of all streams.
-   */
-  EventBuffer(int eventsMax, long bytesMax) {
+  /** Creates a buffer with a limit for the unread events of each stream. */
+  EventBuffer(int eventsMax) {
     this.eventsMax = eventsMax;
-    this.bytesMax = bytesMax;
   }
 
   /** Returns a reader of the later events of a key. Only the first reader starts its source. */
@@ -106,7 +98,7 @@ final class EventBuffer {
     void start(Source source) {
       if (!isStarted.getAndSet(true)) {
         try {
-          Watch started = source.start(this::publish);
+          Watch started = source.start(json -> runLocked(() -> add(json)));
           started.onSourceClosed(this::unregister);
           watch.complete(started);
         } catch (RuntimeException e) {
@@ -122,60 +114,33 @@ final class EventBuffer {
       runLocked(() -> streams.remove(key, this));
     }
 
-    private void publish(Supplier<JsonNode> event) {
-      byte[] json;
-      try {
-        json = Json.encode(event.get());
-      } catch (RuntimeException e) {
-        runLocked(this::advance); // The readers notice the gap.
-        throw e;
-      }
-      runLocked(() -> add(json));
-    }
-
-    private void add(byte[] json) {
+    private void add(Supplier<JsonNode> json) {
       if (readers > 0) {
-        Event event = new Event(this, json);
-        events.put(end, event);
-        oldestFirst.add(event);
-        bytes += json.length + OVERHEAD_BYTES;
-        while (bytes > bytesMax) {
-          oldestFirst.iterator().next().remove();
-        }
-        advance();
+        events.remove(end - eventsMax);
+        events.put(end++, new Event(json, readers));
+        added.signalAll();
       }
-    }
-
-    private void advance() {
-      Optional.ofNullable(events.get(end - eventsMax)).ifPresent(Event::remove);
-      end++;
-      added.signalAll();
     }
   }
 
-  private final class Event {
-    private final EventStream stream;
-    private final long number;
-    private final byte[] json;
+  private static final class Event {
+    private final Supplier<JsonNode> json;
+    private WeakReference<byte[]> encoded = new WeakReference<>(null);
     private int readersLeft;
 
-    Event(EventStream stream, byte[] json) {
-      this.stream = stream;
-      this.number = stream.end;
+    Event(Supplier<JsonNode> json, int readers) {
       this.json = json;
-      this.readersLeft = stream.readers;
+      this.readersLeft = readers;
     }
 
-    void release() {
-      if (--readersLeft == 0) {
-        remove();
+    /** Returns the same array to all readers that send this event at the same time. */
+    synchronized byte[] encode() {
+      byte[] bytes = encoded.get();
+      if (bytes == null) {
+        bytes = Json.encode(json.get());
+        encoded = new WeakReference<>(bytes);
       }
-    }
-
-    void remove() {
-      stream.events.remove(number);
-      oldestFirst.remove(this);
-      bytes -= json.length + OVERHEAD_BYTES;
+      return bytes;
     }
   }
 
@@ -198,22 +163,27 @@ final class EventBuffer {
         while (next == stream.end && nanos > 0) {
           nanos = stream.added.awaitNanos(nanos);
         }
-        long first = next;
-        List<byte[]> batch = new ArrayList<>();
-        long size = 0;
-        for (next = Math.max(next, stream.end - eventsMax);
-            next < stream.end && size < BATCH_BYTES;
-            next++) {
-          Event event = stream.events.get(next);
-          if (event != null) {
-            batch.add(event.json);
-            size += event.json.length;
-            event.release();
-          }
+        boolean isAfterGap = next < firstUnread();
+        next = firstUnread();
+        List<Supplier<byte[]>> batch = new ArrayList<>();
+        while (next < stream.end && batch.size() < BATCH_EVENTS_MAX) {
+          Event event = Objects.requireNonNull(stream.events.get(next));
+          batch.add(event::encode);
+          release(next++);
         }
-        return new Batch(batch, batch.size() < next - first);
+        return new Batch(batch, isAfterGap);
       } finally {
         lock.unlock();
+      }
+    }
+
+    private long firstUnread() {
+      return Math.max(next, stream.end - eventsMax);
+    }
+
+    private void release(long number) {
+      if (--Objects.requireNonNull(stream.events.get(number)).readersLeft == 0) {
+        stream.events.remove(number);
       }
     }
 
@@ -221,10 +191,7 @@ final class EventBuffer {
     public void close() {
       lock.lock();
       try {
-        stream.events.values().stream()
-            .filter(event -> event.number >= next)
-            .toList()
-            .forEach(Event::release);
+        LongStream.range(firstUnread(), stream.end).forEach(this::release);
         if (--stream.readers > 0) {
           return;
         }

@@ -69,7 +69,7 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
   }
 
   @Override
-  public void sendEncoded(List<byte[]> values) throws IOException {
+  public void sendEncoded(Iterable<byte[]> values) throws IOException {
     for (byte[] value : values) {
       encoder.beginValue().write(value);
       encoder.endValue();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.docdb.MessageTopic;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.Watch;
 import dev.pleach.node.internal.runtime.NamedDatabases;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
@@ -12,25 +13,25 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Base64;
-import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Implements the HTTP endpoints that publish short messages to a topic and subscribe to a topic.
  */
 final class PubsubApi {
   /**
-   * The maximum number of messages that are queued for a slow client. Older messages are dropped,
+   * The maximum number of messages that are queued for a slow client. Further messages are dropped,
    * as can also happen in the network.
    */
   private static final int QUEUE_MAX = 1_024;
 
-  private static final Duration HEARTBEAT = Duration.ofSeconds(15);
+  private static final long HEARTBEAT_SECONDS = 15;
 
-  private final EventBuffer buffer =
-      new EventBuffer(QUEUE_MAX, Runtime.getRuntime().maxMemory() / 16);
   private final Pleach pleach;
 
   PubsubApi(Pleach pleach) {
@@ -81,23 +82,21 @@ final class PubsubApi {
    * disconnected.
    */
   private void subscribe(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
-    MessageTopic topic = topic(in);
-    EventBuffer.Source source =
-        listener -> topic.subscribe((from, message) -> listener.accept(() -> json(from, message)));
-    // Clients do not share a subscription, because a subscription does not report its end.
-    try (EventBuffer.Reader messages = buffer.open(new Object(), source)) {
+    BlockingQueue<Supplier<JsonNode>> messages = new LinkedBlockingQueue<>(QUEUE_MAX);
+    Watch watch = topic(in).subscribe((from, message) -> messages.offer(() -> json(from, message)));
+    try (watch) {
       out.markEndless();
       out.send(Json.node("subscribed", AdminApi.requiredString(in, "topic")));
       while (true) {
-        sendNext(messages, out);
+        out.send(RequestLimiter.current().await(() -> nextLine(messages)));
       }
     }
   }
 
-  private static void sendNext(EventBuffer.Reader messages, AdminServer.ResponseWriter out)
-      throws IOException {
-    List<byte[]> next = RequestLimiter.current().await(() -> messages.read(HEARTBEAT)).events();
-    out.sendEncoded(next.isEmpty() ? List.of(Json.encode(Json.node())) : next);
+  private static JsonNode nextLine(BlockingQueue<Supplier<JsonNode>> messages)
+      throws InterruptedException {
+    Supplier<JsonNode> message = messages.poll(HEARTBEAT_SECONDS, TimeUnit.SECONDS);
+    return message == null ? Json.node() : message.get();
   }
 
   private static ObjectNode json(PeerId from, byte[] message) {

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Implements the HTTP endpoint that streams the changes of a collection. */
@@ -26,8 +27,7 @@ final class WatchApi {
 
   private static final Duration HEARTBEAT = Duration.ofSeconds(15);
 
-  private final EventBuffer buffer =
-      new EventBuffer(CHANGES_MAX, Runtime.getRuntime().maxMemory() / 8);
+  private final EventBuffer buffer = new EventBuffer(CHANGES_MAX);
   private final DatabaseApi databases;
   private final Executor listenerExecutor;
 
@@ -85,7 +85,7 @@ final class WatchApi {
     } else if (batch.events().isEmpty()) {
       out.send(Json.node());
     } else {
-      out.sendEncoded(batch.events());
+      out.sendEncoded(batch.events().stream().map(Supplier::get)::iterator);
     }
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the sharing and the limits of {@link EventBuffer}. */
 class EventBufferTest {
-  private final EventBuffer buffer = new EventBuffer(3, 10_000);
+  private final EventBuffer buffer = new EventBuffer(3);
   private final List<Consumer<Supplier<JsonNode>>> sources = new ArrayList<>();
 
   private EventBuffer.Reader open(String key) {
@@ -36,8 +36,8 @@ class EventBufferTest {
   private static List<String> read(EventBuffer.Reader reader) throws InterruptedException {
     EventBuffer.Batch batch = reader.read(Duration.ZERO);
     List<String> all = new ArrayList<>(batch.isAfterGap() ? List.of("gap") : List.of());
-    batch
-        .events()
+    batch.events().stream()
+        .map(Supplier::get)
         .forEach(json -> all.add(new String(json, 1, json.length - 2, StandardCharsets.UTF_8)));
     return all;
   }
@@ -58,31 +58,32 @@ class EventBufferTest {
   }
 
   @Test
-  void read_beyondALimit_reportsAGapOnlyToTheSlowReader() throws InterruptedException {
+  void read_beyondTheLimit_reportsAGapOnlyToTheSlowReader() throws InterruptedException {
     try (var slow = open("a");
-        var fast = open("a");
-        var other = open("b")) {
+        var fast = open("a")) {
       for (String event : List.of("1", "2", "3", "4")) {
         publish(0, event);
         assertThat(read(fast)).containsExactly(event);
       }
       assertThat(read(slow)).containsExactly("gap", "2", "3", "4");
-
-      String large = "x".repeat(6_000);
-      publish(0, large);
-      assertThat(read(fast)).containsExactly(large);
-      publish(1, large);
-      assertThat(read(slow)).containsExactly("gap");
-      assertThat(read(other)).containsExactly(large);
     }
   }
 
   @Test
-  void read_eventCouldNotBeEncoded_reportsAGap() throws InterruptedException {
+  void read_twoReaders_shareTheEncodedEvent() throws InterruptedException {
+    try (var first = open("a");
+        var second = open("a")) {
+      publish(0, "1");
+      assertThat(first.read(Duration.ZERO).events().get(0).get())
+          .isSameAs(second.read(Duration.ZERO).events().get(0).get());
+    }
+  }
+
+  @Test
+  void read_eventCannotBeEncoded_failsInTheReader() {
     try (var reader = open("a")) {
-      assertThatThrownBy(() -> sources.get(0).accept(() -> Json.parse("an event", "{")))
-          .hasMessageContaining("not JSON");
-      assertThat(read(reader)).containsExactly("gap");
+      sources.get(0).accept(() -> Json.parse("an event", "{"));
+      assertThatThrownBy(() -> read(reader)).hasMessageContaining("not JSON");
     }
   }
 }
