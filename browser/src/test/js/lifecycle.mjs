@@ -37,6 +37,10 @@ async function connect (t) {
   let far
   const near = { postMessage: data => setImmediate(() => far.onmessage?.({ data })), close () {} }
   const site = { files: ['keys', ...FILES].map(() => new TestFile()), client: new Client(near) }
+  // Closing an engine accesses its files. An engine that started after such a failure would keep the process alive.
+  let hasEnded = false
+  t.after(() => { hasEnded = true })
+  const onStopped = () => hasEnded || site.restart()
   site.restart = async () => {
     site.drops = () => false
     const [keys, ...data] = site.files = site.files.map(file => new TestFile(file.bytes))
@@ -44,7 +48,7 @@ async function connect (t) {
       postMessage: data => channel !== far || site.drops(data) || setImmediate(() => near.onmessage({ data }))
     }
     const openFiles = async () => ({ keys, data, storeId: 'id', exists: async () => true })
-    const engine = await serve({ channel, name: 'test', code, openFiles, signals: [], connections: {}, awaitEnd () {}, onStopped: site.restart })
+    const engine = await serve({ channel, name: 'test', code, openFiles, signals: [], connections: {}, awaitEnd () {}, onStopped })
     t.after(() => engine.close())
   }
   site.loseResults = count => new Promise(resolve => {
