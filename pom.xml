@@ -176,7 +176,9 @@
     <pleach.test.shortLife>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</pleach.test.shortLife>
     <!-- The value of pleach.test.shortLife in modules whose long tests compute for minutes. -->
     <pleach.test.simulating>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</pleach.test.simulating>
-    <pleach.test.jvmArgs>-Xmx2g -Dpleach.signatures.remembered=${pleach.signatures.remembered} ${pleach.test.shortLife} --enable-native-access=ALL-UNNAMED</pleach.test.jvmArgs>
+    <!-- Further JVM options that suit the machine. -->
+    <pleach.test.machineArgs/>
+    <pleach.test.jvmArgs>-Xmx2g ${pleach.test.machineArgs} -Dpleach.signatures.remembered=${pleach.signatures.remembered} ${pleach.test.shortLife} --enable-native-access=ALL-UNNAMED</pleach.test.jvmArgs>
   </properties>
 
   <dependencyManagement>

@@ -18,6 +18,7 @@
     <pleach.android.skip>false</pleach.android.skip>
     <!-- All other modules wait for this one, so its test classes use both processors. -->
     <pleach.test.forks>2</pleach.test.forks>
+    <pleach.test.shortLife>${pleach.test.simulating}</pleach.test.shortLife>
     <pleach.coverage.includes>dev.pleach.dag.*</pleach.coverage.includes>
   </properties>
 
