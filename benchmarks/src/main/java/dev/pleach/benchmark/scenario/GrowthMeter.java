@@ -45,12 +45,7 @@ final class GrowthMeter {
     /** The operation does not depend on the size. */
     NONE(2),
     /** The operation processes all the data. */
-    WITH_SIZE(15),
-    /**
-     * The operation uses every connection between devices that discover each other. Five devices
-     * have 10 connections, and 41 devices have about 210.
-     */
-    WITH_CONNECTIONS(30);
+    WITH_SIZE(15);
 
     final double factorMax;
 

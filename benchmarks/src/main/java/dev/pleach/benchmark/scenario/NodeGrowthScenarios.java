@@ -121,7 +121,7 @@ final class NodeGrowthScenarios {
       }
       meter.measure(
           "insert one, until all have it, " + (findsPeers ? "with discovery" : "without discovery"),
-          findsPeers ? Growth.WITH_CONNECTIONS : Growth.WITH_SIZE,
+          Growth.WITH_SIZE,
           () -> {
             int number = meter.next();
             DataGrowthScenarios.insert(notes, number, 1);
