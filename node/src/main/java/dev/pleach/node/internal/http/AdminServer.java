@@ -107,9 +107,8 @@ public final class AdminServer implements AutoCloseable {
     // for the client's TCP acknowledgement.
     System.setProperty("sun.net.httpserver.nodelay", "true");
     // By default, the server closes a connection without notice if 200 others are idle, and the
-    // next
-    // request on that connection is reset. One write can make the connections of all followers
-    // idle.
+    // next request on that connection is reset. One write can make the connections of all
+    // followers idle.
     System.getProperties()
         .putIfAbsent("sun.net.httpserver.maxIdleConnections", Integer.toString(REQUESTS_MAX));
   }
