@@ -46,7 +46,8 @@ import java.util.stream.Stream;
  *
  * <p><b>Asynchronous methods.</b> Most writes have a non-blocking variant whose name ends in {@code
  * Async}. The returned stage completes on the engine thread, so actions that depend on the stage
- * must not block.
+ * must not block. The writes that one thread starts take effect in that order, even if the thread
+ * does not wait for them. A query does not wait for unfinished writes.
  *
  * <p><b>Exceptions.</b> Methods throw {@link InvalidDocumentException}, {@link
  * InvalidQueryException}, {@link DuplicateIdException} and {@link dev.pleach.port.StoreException}.
@@ -89,11 +90,20 @@ public final class Collection {
       CollectionAccess access,
       EngineInvoker executor,
       Function<String, Collection> collectionsByName) {
+    this(local, access, local.orderedWriter(access), executor, collectionsByName);
+  }
+
+  private Collection(
+      LocalCollection local,
+      CollectionAccess access,
+      CollectionWriter writer,
+      EngineInvoker executor,
+      Function<String, Collection> collectionsByName) {
     this.local = local;
     this.scope = local.scope();
     this.executor = executor;
     this.access = access;
-    this.writer = local.writer(access);
+    this.writer = writer;
     this.updates = local.updates(writer);
     this.collectionsByName = collectionsByName;
   }
@@ -450,19 +460,22 @@ public final class Collection {
     return start(
         () -> {
           List<WriteOperation> operations = writes.stream().map(WriteModel::operation).toList();
-          return options.isAtomic() && !access.isTransactional()
-              ? BulkWrite.runAtomically(
-                  local.access(),
-                  within ->
-                      new Collection(local, within, executor, collectionsByName)
-                          .run(operations, BulkWriteOptions.defaults()))
-              : run(operations, options);
+          return writer.submitSteps(
+              () ->
+                  options.isAtomic() && !access.isTransactional()
+                      ? BulkWrite.runAtomically(
+                          local.access(),
+                          within -> runSteps(within, operations, BulkWriteOptions.defaults()))
+                      : runSteps(access, operations, options));
         });
   }
 
-  private CompletionStage<BulkWriteResult> run(
-      List<WriteOperation> operations, BulkWriteOptions options) {
-    return access.asOneUndoStep(new BulkWrite(this, writer, updates, operations, options)::run);
+  private CompletionStage<BulkWriteResult> runSteps(
+      CollectionAccess target, List<WriteOperation> operations, BulkWriteOptions options) {
+    Collection steps =
+        new Collection(local, target, local.writer(target), executor, collectionsByName);
+    return target.asOneUndoStep(
+        new BulkWrite(steps, steps.writer, steps.updates, operations, options)::run);
   }
 
   // ---------------------------------------------------------------- find
@@ -726,6 +739,7 @@ public final class Collection {
    * index.
    */
   public void createIndex(Index index) {
+    executor.writes().awaitEarlierWrites();
     await(() -> createIndexAsync(index));
   }
 
@@ -930,6 +944,7 @@ public final class Collection {
    *     this device
    */
   public boolean awaitPeers(Object id, int peers, Duration timeout) {
+    executor.writes().awaitEarlierWrites();
     return await(() -> awaitPeersAsync(id, peers, timeout));
   }
 
@@ -1077,6 +1092,7 @@ public final class Collection {
       throw new IllegalStateException(
           "erasing and purging cannot be rolled back, so they are not allowed in a transaction");
     }
+    executor.writes().awaitEarlierWrites();
     return local.eraser();
   }
 
@@ -1086,6 +1102,7 @@ public final class Collection {
           "exporting and importing a document operate on commits: call them outside a"
               + " transaction");
     }
+    executor.writes().awaitEarlierWrites();
     return local.archiver();
   }
 

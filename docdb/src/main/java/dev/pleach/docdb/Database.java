@@ -650,6 +650,10 @@ public final class Database implements JsonConvertible {
    * it has read changes before the commit. This check covers only the state of this device: writes
    * that other devices make offline are merged with the transaction as with any other write.
    *
+   * <p>The function starts after the earlier writes of the calling thread. The commit waits for the
+   * asynchronous writes of the function, and nothing is written if such a write fails during that
+   * wait.
+   *
    * <p>The transactions of a node run one at a time. Other reads and writes do not wait for
    * transactions.
    *
@@ -742,6 +746,8 @@ public final class Database implements JsonConvertible {
    */
   public RevertResult revert(List<Cid> commits) {
     transactions.requireNoTransaction();
+    executor.writes().awaitEarlierWrites();
+
     DatabaseCollections all = collections();
     return new WriteReverter(replica, executor, all.states(), all.opener()).revert(commits);
   }

@@ -14,6 +14,7 @@ import dev.pleach.docdb.internal.catalog.DefaultAdapters;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.catalog.PendingRemovals;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.executor.EngineShutdown;
 import dev.pleach.docdb.internal.executor.EngineThread;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.executor.TrackingScheduler;
@@ -124,7 +125,13 @@ public final class Pleach implements AutoCloseable {
     listenerExecutor = Tasks.newWorker(tracker, "pleach-events");
     try {
       replica = openReplica(tracker, thresholds);
-      executor = new EngineInvoker(replica.scheduler(), tracker, options.ticker());
+      executor =
+          new EngineInvoker(
+              replica.scheduler(),
+              tracker,
+              options.ticker(),
+              options.replica().editsQueuedMax(),
+              thresholds.editsPerStep());
       chunkSets = openChunkSets(replica, executor);
       attachments = new Attachments(replica, executor, chunkSets, options.entropy());
       attachmentPrefetcher =
@@ -878,9 +885,12 @@ public final class Pleach implements AutoCloseable {
    * has been in sync with each peer once. The method also waits for the attachments that either
    * side prefetches. The background sync continues afterwards. See docs/how-to/monitor-sync.md.
    *
+   * <p>The sync and its timeout start after the earlier writes of the calling thread.
+   *
    * @return the reason why the sync ended, and what is still missing
    */
   public SyncResult sync(Duration timeout) {
+    executor.writes().awaitEarlierWrites();
     return executor.await(() -> replica.syncOnce(timeout));
   }
 
@@ -1081,9 +1091,9 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Closes the connections, threads and transports of this node within ten seconds. All
-   * acknowledged writes are durable, and edits that were accepted before this call are completed
-   * first. If the store is unavailable, those edits fail with a {@link
+   * Completes the writes that were started before this call, and then closes the connections,
+   * threads and transports of this node within ten seconds. If the store is unavailable, or if an
+   * expensive update does not end within two seconds, the affected writes fail with a {@link
    * dev.pleach.replica.ReplicaClosedException}.
    *
    * <p>This method is idempotent. It must not be called on the engine thread.
@@ -1092,12 +1102,13 @@ public final class Pleach implements AutoCloseable {
   public void close() {
     executor.requireNotOnEngineThread();
     if (closed.compareAndSet(false, true)) {
+      EngineShutdown shutdown = new EngineShutdown(replica, executor);
+      shutdown.finishWrites();
       executor.watchEnds().notifyNodeClosed();
       databases.close();
       host.ifPresent(one -> replica.scheduler().run(one::flush));
       attachmentPrefetcher.ifPresent(AttachmentPrefetcher::close);
-      replica.close();
-      executor.close();
+      shutdown.closeEngine();
       shutDown();
       storages.forEach(storage -> Tasks.runAndLogFailure(storage::close));
       afterClose.run();

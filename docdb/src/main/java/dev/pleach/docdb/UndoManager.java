@@ -170,18 +170,21 @@ public final class UndoManager implements AutoCloseable {
    * beginStep}, {@link #undo} or {@link #redo}. A text editor typically calls this method at the
    * start of a word or after a pause. The writes are still committed individually.
    */
-  public synchronized void beginStep() {
-    openStep = null;
-    isGrouping = true;
+  public void beginStep() {
+    executor.writes().runInOrder(() -> setGrouping(true));
   }
 
   /**
    * Ends the group that {@link #beginStep} started, so that each write call is a separate step
    * again.
    */
-  public synchronized void endStep() {
+  public void endStep() {
+    executor.writes().runInOrder(() -> setGrouping(false));
+  }
+
+  private synchronized void setGrouping(boolean isEnabled) {
     openStep = null;
-    isGrouping = false;
+    isGrouping = isEnabled;
   }
 
   /**
@@ -201,7 +204,11 @@ public final class UndoManager implements AutoCloseable {
   }
 
   /** Discards all steps. Later writes are still recorded. */
-  public synchronized void clear() {
+  public void clear() {
+    executor.writes().runInOrder(this::discardSteps);
+  }
+
+  private synchronized void discardSteps() {
     undoStack.clear();
     redoStack.clear();
     openStep = null;
@@ -212,7 +219,7 @@ public final class UndoManager implements AutoCloseable {
   public synchronized void close() {
     isClosed = true;
     undoManagers.remove(listener);
-    clear();
+    discardSteps();
   }
 
   // ---------------------------------------------------------------- recording
@@ -234,8 +241,14 @@ public final class UndoManager implements AutoCloseable {
 
   /** Starts to record writes, and returns this manager. */
   UndoManager open() {
-    undoManagers.add(listener);
+    executor.writes().runInOrder(this::startRecording);
     return this;
+  }
+
+  private synchronized void startRecording() {
+    if (!isClosed) {
+      undoManagers.add(listener);
+    }
   }
 
   private final class WriteListener implements UndoManagers.Listener {
@@ -302,6 +315,7 @@ public final class UndoManager implements AutoCloseable {
       List<UndoStep.Part> parts, boolean isAllOrNone, boolean isComplete) {}
 
   private boolean skip(Deque<UndoStep> steps) {
+    executor.writes().awaitEarlierWrites();
     Optional<UndoStep> next = newest(steps);
     next.ifPresent(step -> discard(steps, step));
     return next.isPresent();
@@ -339,9 +353,11 @@ public final class UndoManager implements AutoCloseable {
   private UndoResult revertNewest(Deque<UndoStep> from, Deque<UndoStep> to) {
     executor.requireNotOnEngineThread();
     transactions.requireNoTransaction();
+    executor.writes().awaitEarlierWrites();
+
     revertLock.lock();
     try {
-      endStep();
+      setGrouping(false);
       Optional<UndoStep> step = newest(from);
       if (step.isEmpty()) {
         return UndoResult.NO_STEP;

@@ -800,8 +800,17 @@ public final class Replica implements AutoCloseable {
    */
   @Override
   public void close() {
-    Workers.awaitUninterruptibly(
-        ports.scheduler(), closeAsync().toCompletableFuture(), ReplicaShutdown.TIMEOUT);
+    close(ReplicaShutdown.TIMEOUT);
+  }
+
+  /**
+   * Closes the replica like {@link #close()}, with another time limit.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void close(Duration timeout) {
+    Workers.awaitUninterruptibly(ports.scheduler(), closeAsync().toCompletableFuture(), timeout);
     engine.commits().rejectAll();
     executor.waits().close();
   }

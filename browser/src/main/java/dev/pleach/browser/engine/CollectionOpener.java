@@ -15,15 +15,27 @@ import java.util.function.Function;
 /**
  * Opens a collection before the calls that need it, and queues these calls until it is open.
  * Opening a collection for the first time reads all its documents, which may take long. Calls for
- * other collections run in the meantime.
+ * other collections run in the meantime. Only their queries may overtake a waiting write, so that
+ * writes keep their order.
  */
 final class CollectionOpener {
   private static final Runnable NONE = () -> {};
+  private static final String NO_COLLECTION = "";
+  private static final Set<String> QUERIES =
+      Set.of("find", "count", "distinct", "spans", "observe", "observeText", "watch");
 
   private final Function<Arguments, CompletionStage<Collection>> opener;
   private final Consumer<Runnable> executor;
   private final Set<String> open = new HashSet<>();
   private final Map<String, Queue<Runnable>> waiting = new HashMap<>();
+
+  /** The calls behind a write that waits for its collection. */
+  private final Queue<Runnable> delayed = new ArrayDeque<>();
+
+  /** The collections of the waiting write and of the delayed calls; empty if no write waits. */
+  private final Set<String> delayedCollections = new HashSet<>();
+
+  private String collectionOfWaitingWrite = NO_COLLECTION;
 
   /**
    * Creates an opener.
@@ -36,20 +48,48 @@ final class CollectionOpener {
     this.executor = executor;
   }
 
-  /**
-   * Runs a call immediately, or after the earlier calls that are waiting for the same collection.
-   */
-  void run(Arguments in, Runnable call) {
-    if (!enqueueIfOpening(in, call)) {
-      call.run();
+  /** Runs a call immediately, or after the earlier calls that the call must not overtake. */
+  void run(String name, Arguments in, Runnable call) {
+    String collectionKey =
+        in.has("collection") && in.has("database")
+            ? in.string("database") + " " + in.string("collection")
+            : NO_COLLECTION;
+    Runnable start =
+        () -> {
+          if (!enqueue(name, collectionKey, in, call)) {
+            call.run();
+          }
+        };
+    if (!delayBehindWrite(name, collectionKey, start)) {
+      start.run();
     }
   }
 
-  private synchronized boolean enqueueIfOpening(Arguments in, Runnable call) {
-    if (!in.has("collection") || !in.has("database")) {
+  private synchronized boolean delayBehindWrite(String name, String collectionKey, Runnable start) {
+    if (delayedCollections.isEmpty()
+        || (QUERIES.contains(name)
+            && !delayedCollections.contains(collectionKey)
+            && !delayedCollections.contains(NO_COLLECTION))) {
       return false;
     }
-    String collectionKey = in.string("database") + " " + in.string("collection");
+    delayedCollections.add(collectionKey);
+    return delayed.add(start);
+  }
+
+  private synchronized boolean enqueue(
+      String name, String collectionKey, Arguments in, Runnable call) {
+    boolean isQueued =
+        !collectionKey.equals(NO_COLLECTION)
+            && !DatabaseCalls.CALLS_WITHOUT_OPENING.contains(name)
+            && enqueueIfOpening(collectionKey, in, call);
+    if (isQueued && !QUERIES.contains(name)) {
+      collectionOfWaitingWrite = collectionKey;
+      delayedCollections.add(collectionKey);
+    }
+    return isQueued;
+  }
+
+  private boolean enqueueIfOpening(String collectionKey, Arguments in, Runnable call) {
     Queue<Runnable> queued = waiting.get(collectionKey);
     if (queued != null) {
       queued.add(call);
@@ -79,6 +119,31 @@ final class CollectionOpener {
     for (Runnable call = next(collectionKey); call != NONE; call = next(collectionKey)) {
       call.run();
     }
+    if (endWaitOfWrite(collectionKey)) {
+      for (Runnable start = nextDelayed(); start != NONE; start = nextDelayed()) {
+        start.run();
+      }
+    }
+  }
+
+  /** Returns true if a write has waited for the collection. */
+  private synchronized boolean endWaitOfWrite(String collectionKey) {
+    boolean hasWaited = collectionOfWaitingWrite.equals(collectionKey);
+    if (hasWaited) {
+      collectionOfWaitingWrite = NO_COLLECTION;
+    }
+    return hasWaited;
+  }
+
+  private synchronized Runnable nextDelayed() {
+    if (!collectionOfWaitingWrite.equals(NO_COLLECTION)) {
+      return NONE;
+    }
+    if (delayed.isEmpty()) {
+      delayedCollections.clear();
+      return NONE;
+    }
+    return delayed.remove();
   }
 
   /**

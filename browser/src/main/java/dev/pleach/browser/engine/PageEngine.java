@@ -100,11 +100,7 @@ public final class PageEngine implements AutoCloseable {
       boolean isAsync = asyncCalls.containsKey(name);
       Runnable work = () -> deduplicator.run(in, isAsync, answer, result -> call(name, in, result));
       Runnable call = () -> queue.submit(new CallQueue.Call(name, in, work, e -> fail(answer, e)));
-      if (DatabaseCalls.CALLS_WITHOUT_OPENING.contains(name)) {
-        call.run();
-      } else {
-        collectionOpener.run(in, call);
-      }
+      collectionOpener.run(name, in, call);
     } catch (RuntimeException | Error e) {
       fail(answer, e);
     }

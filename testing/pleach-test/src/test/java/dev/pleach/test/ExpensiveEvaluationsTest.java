@@ -123,11 +123,13 @@ class ExpensiveEvaluationsTest {
     return orders.updateOneAsync(filter, update, UpdateOptions.defaults());
   }
 
-  /** Asserts that later writes to the same collection finish before a write. */
+  /** Asserts that another thread's writes to the same collection finish before a write. */
   private <T> T awaitDeferred(CompletionStage<T> write) {
     for (int i = 0; i < 3; i++) {
-      orders.insertOne(Document.of("_id", "other"));
-      orders.deleteOne(Filter.eq("_id", "other"));
+      network.await(
+          OtherThread.start(server, () -> orders.insertOneAsync(Document.of("_id", "other"))));
+      network.await(
+          OtherThread.start(server, () -> orders.deleteOneAsync(Filter.eq("_id", "other"))));
     }
     assertThat(write.toCompletableFuture()).isNotDone();
     return network.await(write);
@@ -141,13 +143,21 @@ class ExpensiveEvaluationsTest {
   }
 
   @Test
-  void pipelineUpdate_delaysOnlyTheLaterWritesToItsDocument() {
+  void pipelineUpdate_delaysTheLaterWritesOfItsThread() {
     var slow = update(FIRST, slowAdd(5));
     var second = update(FIRST, Update.parse(json("{'$mul': {'n': 2}}")));
     var third = update(FIRST, slowAdd(1));
     assertThat(awaitDeferred(slow).modifiedCount()).isOne();
     network.await(second.thenCompose(done -> third));
     assertThat(numbers(orders)).containsExactly(11, 1, 2);
+  }
+
+  @Test
+  void pipelineUpdate_writeOfAnotherThreadToItsDocument_waits() {
+    var slow = update(FIRST, slowAdd(5));
+    network.await(OtherThread.start(server, () -> update(FIRST, Update.mul("n", 2))));
+    assertThat(slow.toCompletableFuture()).isDone();
+    assertThat(numbers(orders)).containsExactly(10, 1, 2);
   }
 
   @Test

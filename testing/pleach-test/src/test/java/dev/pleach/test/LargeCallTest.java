@@ -20,6 +20,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,15 +39,15 @@ class LargeCallTest {
     UPDATE_MANY,
     TRANSACTION;
 
-    CompletableFuture<?> start(Collection collection) {
+    CompletionStage<Object> start(Collection collection) {
       Update increment = Update.inc("n", 1);
       return this == UPDATE_MANY
-          ? collection.updateManyAsync(Filter.all(), increment).toCompletableFuture()
+          ? collection.updateManyAsync(Filter.all(), increment).thenApply(result -> result)
           : collection
               .bulkWriteAsync(
                   List.of(WriteModel.updateMany(Filter.all(), increment)),
                   BulkWriteOptions.atomic())
-              .toCompletableFuture();
+              .thenApply(result -> result);
     }
   }
 
@@ -61,8 +63,10 @@ class LargeCallTest {
     return items;
   }
 
-  /** Returns the same call after the call has begun to create blocks, and before its end. */
-  private static <T> CompletableFuture<T> whenRunning(Team team, CompletableFuture<T> call) {
+  /** Starts a call on another thread, and returns while the call creates its blocks. */
+  private static <T> CompletableFuture<T> whenRunning(
+      Team team, Supplier<CompletionStage<T>> start) {
+    CompletableFuture<T> call = OtherThread.start(team.ann, start);
     while (team.network.await(team.ann.pleach().replica().status()).editsQueued() == 0) {
       assertThat(call).isNotDone();
     }
@@ -80,7 +84,7 @@ class LargeCallTest {
   void largeCall_isInvisibleUntilItsEnd(Call call) {
     try (Team team = new Team(false)) {
       Collection items = fill(team);
-      CompletableFuture<?> running = whenRunning(team, call.start(items));
+      CompletableFuture<?> running = whenRunning(team, () -> call.start(items));
 
       var state = team.network.await(team.ann.pleach().replica().read(items.documentId("000")));
       assertThat(state.orElseThrow().get(dev.pleach.crdt.Path.of("n"))).contains(Value.of(0));
@@ -142,7 +146,7 @@ class LargeCallTest {
   void writeToSameCollection_runsAfterTheLargeCall(Call call) {
     try (Team team = new Team(false)) {
       Collection items = fill(team);
-      CompletableFuture<?> running = whenRunning(team, call.start(items));
+      CompletableFuture<?> running = whenRunning(team, () -> call.start(items));
 
       items.updateOne(FIRST, Update.mul("n", 10));
 
@@ -157,7 +161,7 @@ class LargeCallTest {
     try (Team team = new Team(true)) {
       Collection items = fill(team);
       UndoManager undo = team.database(team.ann).undoManager();
-      CompletableFuture<?> running = whenRunning(team, call.start(items));
+      CompletableFuture<?> running = whenRunning(team, () -> call.start(items));
 
       items.eraseById("000");
       assertThat(running).isNotDone();
@@ -180,7 +184,7 @@ class LargeCallTest {
       team.network.heal();
       team.network.settle();
 
-      CompletableFuture<?> running = whenRunning(team, call.start(items));
+      CompletableFuture<?> running = whenRunning(team, () -> call.start(items));
       team.collection(bob, "items").updateOne(FIRST, Update.inc("n", 10));
       while (countWith(items, 10) == 0) {
         team.network.await(team.ann.pleach().replica().status());
@@ -189,7 +193,7 @@ class LargeCallTest {
       team.network.await(running);
       assertThat(countWith(items, 11)).isOne();
 
-      running = whenRunning(team, call.start(items));
+      running = whenRunning(team, () -> call.start(items));
       team.database(team.ann).members().invite(InviteTerms.of(Role.READ));
       team.network.await(running);
 
@@ -218,8 +222,8 @@ class LargeCallTest {
   @Test
   void close_waitsForLargeCall() {
     try (Team team = new Team(false)) {
-      var insert = team.collection(team.ann, "till").insertManyAsync(documents());
-      CompletableFuture<?> running = whenRunning(team, insert.toCompletableFuture());
+      Collection till = team.collection(team.ann, "till");
+      CompletableFuture<?> running = whenRunning(team, () -> till.insertManyAsync(documents()));
 
       team.ann.restart();
 

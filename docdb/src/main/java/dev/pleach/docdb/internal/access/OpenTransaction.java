@@ -23,11 +23,16 @@ public final class OpenTransaction {
   private final dev.pleach.replica.Transaction replicaTransaction;
   private final UndoManagers undoManagers;
   private final Map<ScopeId, TransactionalAccess> collections = new ConcurrentHashMap<>();
-  private final AtomicInteger pendingWrites = new AtomicInteger();
+
+  /** The number of running writes, plus 1 until the transaction function returns. */
+  private final AtomicInteger pendingWrites = new AtomicInteger(1);
+
+  private final CompletableFuture<Boolean> writesFinished = new CompletableFuture<>();
   private final AtomicLong documentCount = new AtomicLong();
   private final UndoRecording recording = new UndoRecording();
   private final CompletableFuture<Boolean> isCommitted = new CompletableFuture<>();
   private volatile boolean hasEnded;
+  private volatile boolean hasFunctionReturned;
 
   OpenTransaction(Replica replica, UndoManagers undoManagers) {
     this.replicaTransaction = replica.transaction();
@@ -59,22 +64,51 @@ public final class OpenTransaction {
     requireOpen();
     CommitLimit.requireWithinLimit(
         documentCount.addAndGet(newDocumentCount), 2); // Each document is in memory twice.
-    pendingWrites.incrementAndGet();
     return replicaTransaction
         .edit(newEdits)
-        .whenComplete(
-            (results, failure) -> {
-              try {
-                Optional.ofNullable(results).ifPresent(onApplied);
-              } finally {
-                pendingWrites.decrementAndGet();
-              }
+        .thenApply(
+            results -> {
+              onApplied.accept(results);
+              return results;
             });
   }
 
+  /** Counts a write as running until its dependent actions, which may start writes, have run. */
   <T> CompletionStage<T> trackWrite(CompletionStage<T> write) {
     pendingWrites.incrementAndGet();
-    return write.whenComplete((result, failure) -> pendingWrites.decrementAndGet());
+    CompletableFuture<T> tracked = new CompletableFuture<>();
+    var unused =
+        write.whenComplete(
+            (result, failure) -> {
+              if (failure == null) {
+                tracked.complete(result);
+              } else {
+                if (hasFunctionReturned) {
+                  writesFinished.completeExceptionally(failure);
+                }
+                tracked.completeExceptionally(failure);
+              }
+              onWriteEnded();
+            });
+    return tracked;
+  }
+
+  /**
+   * Completes when the remaining writes have succeeded. Fails if such a write fails, because the
+   * transaction function can no longer handle the failure. Must be called once, when the function
+   * has returned.
+   */
+  CompletionStage<Boolean> finishWrites() {
+    hasFunctionReturned = true;
+    onWriteEnded();
+    return writesFinished;
+  }
+
+  private void onWriteEnded() {
+    if (pendingWrites.decrementAndGet() == 0) {
+      end();
+      writesFinished.complete(true);
+    }
   }
 
   UndoRecording recording() {
@@ -92,7 +126,7 @@ public final class OpenTransaction {
     isCommitted.complete(false);
   }
 
-  void end() {
+  private void end() {
     hasEnded = true;
   }
 
@@ -102,7 +136,7 @@ public final class OpenTransaction {
    */
   CompletionStage<Optional<List<Cid>>> commit() {
     end();
-    if (pendingWrites.get() > 0) {
+    if (hasFunctionReturned && pendingWrites.get() > 0) {
       throw new IllegalStateException(
           "nothing was committed, because a write of the transaction is still running:"
               + " wait for each Async call before the transaction function returns");

@@ -57,6 +57,7 @@ public final class TransactionRunner {
   public List<Cid> commit(Consumer<OpenTransaction> function) {
     executor.requireNotOnEngineThread();
     requireNoTransaction();
+    executor.writes().awaitEarlierWrites();
     return runSerialized(function);
   }
 
@@ -72,7 +73,8 @@ public final class TransactionRunner {
         OpenTransaction transaction = new OpenTransaction(replica, undoManagers);
         try {
           function.accept(transaction);
-          transaction.end();
+          CompletionStage<Boolean> writes = transaction.finishWrites();
+          executor.awaitWrite(() -> writes);
           Optional<List<Cid>> commits = executor.awaitWrite(() -> commitAfterQueries(transaction));
           if (commits.isPresent()) {
             return commits.orElseThrow();

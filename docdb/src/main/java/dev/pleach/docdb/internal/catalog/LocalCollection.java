@@ -8,6 +8,7 @@ import dev.pleach.docdb.internal.access.DirectAccess;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.executor.WriteSequencer;
 import dev.pleach.docdb.internal.expression.QueryContext;
 import dev.pleach.docdb.internal.history.DocumentArchiver;
 import dev.pleach.docdb.internal.history.DocumentEraser;
@@ -26,6 +27,7 @@ import dev.pleach.docdb.internal.watch.FeedPage;
 import dev.pleach.docdb.internal.write.CollectionWriter;
 import dev.pleach.docdb.internal.write.DocumentLocks;
 import dev.pleach.docdb.internal.write.UpdateRunner;
+import dev.pleach.docdb.internal.write.WriteSubmitter;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.WallClock;
@@ -33,6 +35,7 @@ import dev.pleach.replica.Replica;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -124,9 +127,22 @@ public final class LocalCollection {
     return access;
   }
 
+  /** Returns a writer for the calls of the application, which keep the order of their thread. */
+  public CollectionWriter orderedWriter(CollectionAccess target) {
+    return newWriter(target, Optional.of(executor.writes()));
+  }
+
+  /** Returns a writer for background work and for the steps of a call, which start at once. */
   public CollectionWriter writer(CollectionAccess target) {
+    return newWriter(target, Optional.empty());
+  }
+
+  private CollectionWriter newWriter(CollectionAccess target, Optional<WriteSequencer> sequencer) {
+    WriteSubmitter submitter =
+        new WriteSubmitter(
+            scope, target, resources, replica.partialSync(), orderedIds::takeIfFresh, sequencer);
     return new CollectionWriter(
-        scope, target, indexes, schema, entropy, orderedIds::takeIfFresh, executor, locks);
+        scope, target, indexes, schema, entropy, submitter, executor, locks);
   }
 
   public UpdateRunner updates(CollectionWriter writer) {

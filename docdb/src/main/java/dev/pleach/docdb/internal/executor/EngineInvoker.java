@@ -19,6 +19,7 @@ public final class EngineInvoker {
   private final TrackingScheduler tracker;
   private final EvaluationBudget budget;
   private final EvaluationWorkers workers;
+  private final WriteSequencer writes;
   private final WatchEndNotifier watchEnds = new WatchEndNotifier();
   private volatile boolean closed;
 
@@ -35,12 +36,24 @@ public final class EngineInvoker {
    * @param scheduler the replica's scheduler, whose tasks may read from the replica directly
    * @param tracker the scheduler that underlies the replica's scheduler, and that therefore sees
    *     the tasks of both the replica and this executor
+   * @param writesQueuedMax the maximum number of unfinished writes of one thread
+   * @param editsPerStep the maximum number of edits that the replica commits in one task
    */
-  public EngineInvoker(Scheduler scheduler, TrackingScheduler tracker, Ticker ticker) {
+  public EngineInvoker(
+      Scheduler scheduler,
+      TrackingScheduler tracker,
+      Ticker ticker,
+      int writesQueuedMax,
+      int editsPerStep) {
     this.scheduler = scheduler;
     this.tracker = tracker;
     this.budget = new EvaluationBudget(ticker, tracker::tasksStarted);
     this.workers = new EvaluationWorkers(this, tracker, ticker);
+    this.writes = new WriteSequencer(this, writesQueuedMax, editsPerStep);
+  }
+
+  public WriteSequencer writes() {
+    return writes;
   }
 
   public EvaluationBudget budget() {
@@ -89,6 +102,15 @@ public final class EngineInvoker {
     return result;
   }
 
+  /** Runs a task on the engine thread, or on the calling thread after {@link #close}. */
+  void runEvenIfClosed(Runnable task) {
+    if (closed) {
+      task.run();
+    } else {
+      scheduler.run(task);
+    }
+  }
+
   /**
    * Starts asynchronous work, and blocks until the work has completed.
    *
@@ -121,18 +143,20 @@ public final class EngineInvoker {
    * Runs a call that changes data, so that an interrupt cannot hide the outcome from the caller.
    * Once the call has begun, {@link #await} ignores interrupts, and the interrupt status is set
    * again when the call ends. The call must therefore wait for peers only with a deadline. Calls
-   * may be nested.
+   * may be nested. The call starts after the earlier writes of the thread have ended.
    *
    * @throws IllegalStateException if the thread is already interrupted; the call is not run
    */
   public <T> T runWrite(Supplier<T> call) {
     if (deferred.get() != null) {
+      writes.awaitEarlierWrites();
       return call.get();
     }
     requireNotInterrupted();
     DeferredInterrupt interrupt = new DeferredInterrupt();
     deferred.set(interrupt);
     try {
+      writes.awaitEarlierWrites();
       return call.get();
     } finally {
       deferred.remove();
@@ -214,5 +238,6 @@ public final class EngineInvoker {
 
   public void close() {
     closed = true;
+    writes.close();
   }
 }

@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.executor;
 import dev.pleach.docdb.internal.limit.QueryCancellation;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Ticker;
+import dev.pleach.replica.ReplicaClosedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,6 +21,7 @@ import java.util.function.Supplier;
  */
 public final class EvaluationWorkers {
   private static final int LOCAL_WORKERS_MAX = 8;
+  private static final int WRITE_WORKERS_MAX = 64;
 
   private record Worker(Scheduler thread, AtomicInteger load) {}
 
@@ -28,6 +30,8 @@ public final class EvaluationWorkers {
   private final Ticker ticker;
   private final List<Worker> localWorkers = new ArrayList<>();
   private final List<Worker> peerWorkers = new ArrayList<>();
+  private final List<Worker> writeWorkers = new ArrayList<>();
+  private volatile boolean isCancelled;
 
   EvaluationWorkers(EngineInvoker engine, Scheduler parent, Ticker ticker) {
     this.engine = engine;
@@ -48,6 +52,33 @@ public final class EvaluationWorkers {
    */
   public <T> CompletionStage<Optional<T>> evaluateForPeer(Duration limit, Supplier<T> evaluation) {
     return run(acquire(peerWorkers, 1), () -> within(limit.toNanos(), evaluation));
+  }
+
+  /** Runs a task that starts queued writes. Their searches never wait behind an evaluation. */
+  void startWrites(Runnable task) {
+    Worker worker = acquire(writeWorkers, WRITE_WORKERS_MAX);
+    worker
+        .thread()
+        .run(
+            () -> {
+              try {
+                task.run();
+              } finally {
+                worker.load().decrementAndGet();
+              }
+            });
+  }
+
+  /** Fails the running and all later evaluations, because the node is closing. */
+  void cancelEvaluations() {
+    isCancelled = true;
+  }
+
+  private void requireNotCancelled() {
+    engine.requireNotClosed();
+    if (isCancelled) {
+      throw new ReplicaClosedException();
+    }
   }
 
   private <T> Optional<T> within(long limitNanos, Supplier<T> evaluation) {
@@ -86,7 +117,7 @@ public final class EvaluationWorkers {
         .run(
             () -> {
               try {
-                outcome.complete(QueryCancellation.run(engine::requireNotClosed, evaluation));
+                outcome.complete(QueryCancellation.run(this::requireNotCancelled, evaluation));
               } catch (RuntimeException | Error e) {
                 outcome.completeExceptionally(e);
               }

@@ -57,6 +57,8 @@ public final class BackupManager {
       OutputStream out,
       BackupOptions options)
       throws IOException {
+    executor.writes().awaitEarlierWrites();
+
     List<String> warnings = new ArrayList<>(BackupWarnings.leavingDatabases(removals));
     BackupResult result = write(databases, any -> true, options.hasAttachments(), out, options);
     warnings.addAll(result.warnings());
@@ -65,6 +67,7 @@ public final class BackupManager {
 
   public BackupResult backUp(Database database, OutputStream out, BackupOptions options)
       throws IOException {
+    executor.writes().awaitEarlierWrites();
     return write(List.of(database), database.scopes()::contains, false, out, options);
   }
 

@@ -22,42 +22,36 @@ import dev.pleach.docdb.internal.access.CommitLimit;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.executor.Tasks;
+import dev.pleach.docdb.internal.executor.WriteTurn;
 import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.subscription.EncodedFilter;
 import dev.pleach.docdb.internal.update.DocumentLimits;
-import dev.pleach.docdb.internal.update.UpdateTarget;
 import dev.pleach.docdb.internal.value.DocumentIds;
-import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.JsonText;
-import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.port.Entropy;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.EditResult;
-import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.UnknownScopeException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Translates the write calls of a collection into edits. The documents to edit are looked up in the
- * view on the caller's thread. The filter is evaluated again on the state that the edit changes
- * (see {@link DeferrableWrite}), so that a concurrent write can neither interleave nor be
- * overwritten unnoticed. Thread-safe.
+ * view. The filter is evaluated again on the state that the edit changes (see {@link
+ * DeferrableWrite}), so that a concurrent write can neither interleave nor be overwritten
+ * unnoticed. Thread-safe.
  */
 public final class CollectionWriter {
   private final CollectionScope scope;
@@ -65,28 +59,25 @@ public final class CollectionWriter {
   private final CollectionIndexes indexes;
   private final CollectionSchema schema;
   private final Entropy entropy;
-  private final Predicate<Value> isFreshId;
+  private final WriteSubmitter submitter;
+  private final WriteTurn turn;
   private final Optional<WriteLease> lease;
   private final EngineInvoker engine;
   private final DocumentLocks locks;
 
-  /**
-   * Creates a writer.
-   *
-   * @param isFreshId true for an id that this device has just generated, and that no peer can have
-   */
   public CollectionWriter(
       CollectionScope scope,
       CollectionAccess access,
       CollectionIndexes indexes,
       CollectionSchema schema,
       Entropy entropy,
-      Predicate<Value> isFreshId,
+      WriteSubmitter submitter,
       EngineInvoker engine,
       DocumentLocks locks) {
     this.engine = engine;
     this.locks = locks;
-    this.isFreshId = isFreshId;
+    this.submitter = submitter;
+    this.turn = WriteTurn.EXCLUSIVE;
     this.lease = Optional.empty();
     this.scope = scope;
     this.access = access;
@@ -95,7 +86,7 @@ public final class CollectionWriter {
     this.entropy = entropy;
   }
 
-  private CollectionWriter(CollectionWriter base, PartialSync.Lease lease) {
+  private CollectionWriter(CollectionWriter base, Optional<WriteLease> lease, WriteTurn turn) {
     this.engine = base.engine;
     this.locks = base.locks;
     this.scope = base.scope;
@@ -103,33 +94,42 @@ public final class CollectionWriter {
     this.indexes = base.indexes;
     this.schema = base.schema;
     this.entropy = base.entropy;
-    this.isFreshId = base.isFreshId;
-    this.lease = Optional.of(new WriteLease(scope, access, lease));
+    this.submitter = base.submitter;
+    this.lease = lease;
+    this.turn = turn;
   }
 
-  /**
-   * Runs a call with a writer for which the documents that a filter names by {@code _id} are local.
-   */
-  <T> CompletionStage<T> withDocuments(
+  /** Submits a call that consists of several writes, which must not be submitted themselves. */
+  public <T> CompletionStage<T> submitSteps(Supplier<CompletionStage<T>> steps) {
+    return submit(Stream::empty, List.of(), writer -> steps.get());
+  }
+
+  /** Submits a call that changes all documents that match a filter. */
+  <T> CompletionStage<T> submitForAll(
       Filter filter, Function<CollectionWriter, CompletionStage<T>> call) {
-    return withDocuments(() -> EncodedFilter.namedIds(filter).stream(), call);
+    return submit(() -> EncodedFilter.namedIds(filter).stream(), List.of(), call);
   }
 
-  <T> CompletionStage<T> withDocuments(
-      Supplier<Stream<Value>> ids, Function<CollectionWriter, CompletionStage<T>> call) {
-    List<Value> named =
-        lease.isEmpty() && scope.needsLeases()
-            ? ids.get().filter(DocumentIds::isValid).filter(isFreshId.negate()).toList()
-            : List.of();
-    if (named.isEmpty()) {
-      return call.apply(this);
-    }
-    return scope
-        .lease(named.stream().map(scope.idMapper()::originalName).toList())
-        .thenCompose(
-            granted ->
-                Tasks.start(() -> call.apply(new CollectionWriter(this, granted)))
-                    .whenComplete((result, failure) -> access.afterEnd(granted::release)));
+  /** Submits a call that changes or inserts at most one document. */
+  <T> CompletionStage<T> submitForOne(
+      Filter filter,
+      Optional<Value> replacementId,
+      Function<CollectionWriter, CompletionStage<T>> call) {
+    return submit(
+        () -> Stream.concat(EncodedFilter.namedIds(filter).stream(), replacementId.stream()),
+        ApiBridge.requiredId(filter).filter(DocumentIds::isValid).map(List::of).orElse(List.of()),
+        call);
+  }
+
+  /** Passes the call a writer that has the lease and the turn of the call. */
+  private <T> CompletionStage<T> submit(
+      Supplier<Stream<Value>> namedIds,
+      List<Value> allIds,
+      Function<CollectionWriter, CompletionStage<T>> call) {
+    return submitter.submit(
+        namedIds,
+        allIds,
+        (callLease, callTurn) -> call.apply(new CollectionWriter(this, callLease, callTurn)));
   }
 
   private boolean lacksContent(Value id) {
@@ -218,21 +218,17 @@ public final class CollectionWriter {
   }
 
   public CompletionStage<InsertManyResult> insert(List<Document> documents) {
-    return insert(documents, (editor, state, document) -> write(editor, document));
+    return insert(documents, Set.of(), (editor, state, document) -> write(editor, document));
   }
 
   /**
    * Inserts documents. The given change writes each document, and receives the document with its
    * {@code _id}.
+   *
+   * @param generatedIds the ids that were generated for this call, and that no peer can have
    */
-  CompletionStage<InsertManyResult> insert(List<Document> documents, Change writeDocument) {
-    return withDocuments(
-        () -> documents.stream().flatMap(one -> one.id().stream()),
-        writer -> writer.insertLocally(documents, writeDocument));
-  }
-
-  private CompletionStage<InsertManyResult> insertLocally(
-      List<Document> documents, Change writeDocument) {
+  CompletionStage<InsertManyResult> insert(
+      List<Document> documents, Set<Value> generatedIds, Change writeDocument) {
     List<Value> ids = new ArrayList<>(documents.size());
     InsertBatches<TwoPhaseEdit> batches = new InsertBatches<>();
     Set<Value> seenIds = new HashSet<>();
@@ -240,11 +236,27 @@ public final class CollectionWriter {
       Value id = document.id().map(DocumentIds::require).orElseGet(this::newId);
       Document full = document.id().isPresent() ? document : document.with(Document.ID, id);
       int bytes = DocumentLimits.requireDocument(full);
-      if (!seenIds.add(id) || lacksContent(id)) {
+      if (!seenIds.add(id)) {
         throw ApiBridge.newDuplicateIdException(scope.name(), id);
       }
       ids.add(id);
       batches.add(insertion(id, full, writeDocument), bytes);
+    }
+    return submit(
+        () ->
+            documents.stream()
+                .flatMap(one -> one.id().stream())
+                .filter(id -> !generatedIds.contains(id)),
+        batches.all().size() == 1 ? ids : List.of(),
+        writer -> writer.insertLocally(ids, documents, batches));
+  }
+
+  private CompletionStage<InsertManyResult> insertLocally(
+      List<Value> ids, List<Document> documents, InsertBatches<TwoPhaseEdit> batches) {
+    for (Value id : ids) {
+      if (lacksContent(id)) {
+        throw ApiBridge.newDuplicateIdException(scope.name(), id);
+      }
     }
     scope.requireOpen(); // Throws if the collection was evicted or dropped.
     if (batches.all().size() > 1 && !access.isTransactional()) {
@@ -314,10 +326,19 @@ public final class CollectionWriter {
 
   /** Changes the first matching document in sort order. */
   public CompletionStage<SingleResult> changeOne(Filter filter, Sort sort, Change change) {
-    return withDocuments(filter, writer -> writer.changeOneLocally(filter, sort, change));
+    return submitForOne(
+        filter, Optional.empty(), writer -> writer.changeOneLocally(filter, sort, change));
   }
 
-  private CompletionStage<SingleResult> changeOneLocally(Filter filter, Sort sort, Change change) {
+  /** Runs {@link #changeOne} within a submitted call. */
+  CompletionStage<SingleResult> changeOneLocally(Filter filter, Sort sort, Change change) {
+    // The view lacks uncommitted writes, but the edit sees them, and evaluates the filter.
+    return turn.followsUncommittedWrite()
+        ? changeFound(ApiBridge.requiredId(filter).orElseThrow(), filter, sort, change)
+        : searchAndChange(filter, sort, change);
+  }
+
+  private CompletionStage<SingleResult> searchAndChange(Filter filter, Sort sort, Change change) {
     return engine
         .search(() -> access.firstId(indexes.bind(filter), sort))
         .thenCompose(
@@ -336,7 +357,7 @@ public final class CollectionWriter {
             done ->
                 outcome.matched
                     ? CompletableFuture.completedFuture(toResult(id, change, outcome, done.get(0)))
-                    : changeOneLocally(filter, sort, change));
+                    : searchAndChange(filter, sort, change));
   }
 
   private SingleResult toResult(Value id, Change change, Outcome outcome, EditResult done) {
@@ -351,10 +372,11 @@ public final class CollectionWriter {
 
   /** Changes every document that matches, in one atomic batch. */
   public CompletionStage<UpdateResult> changeAll(Filter filter, Change change) {
-    return withDocuments(filter, writer -> writer.changeAllLocally(filter, change));
+    return submitForAll(filter, writer -> writer.changeAllLocally(filter, change));
   }
 
-  private CompletionStage<UpdateResult> changeAllLocally(Filter unboundFilter, Change change) {
+  /** Runs {@link #changeAll} within a submitted call. */
+  CompletionStage<UpdateResult> changeAllLocally(Filter unboundFilter, Change change) {
     Filter filter = indexes.bind(unboundFilter);
     return engine
         .search(() -> access.ids(filter))
@@ -390,8 +412,10 @@ public final class CollectionWriter {
 
   /** Applies a separate change to each of several documents, in one atomic batch. */
   CompletionStage<List<SingleResult>> changeEach(List<Target> targets) {
-    return withDocuments(
-        () -> targets.stream().map(Target::id), writer -> writer.changeEachLocally(targets));
+    return submit(
+        () -> targets.stream().map(Target::id),
+        List.of(),
+        writer -> writer.changeEachLocally(targets));
   }
 
   private CompletionStage<List<SingleResult>> changeEachLocally(List<Target> targets) {
@@ -471,73 +495,6 @@ public final class CollectionWriter {
   public static final Change DELETION = (Overwrite) (editor, state, current) -> editor.clear();
 
   /**
-   * Returns a change that replaces the fields with those of another document, which must have the
-   * same {@code _id} or none.
-   */
-  public static Change replacement(Document document) {
-    DocumentLimits.requireDocument(document.without(Document.ID));
-    return uncheckedReplacement(document);
-  }
-
-  /**
-   * Returns a change like {@link #replacement}, but does not validate the document, because parts
-   * of the document are already stored.
-   */
-  static Change uncheckedReplacement(Document document) {
-    Document fields = document.without(Document.ID);
-    return (Overwrite)
-        (editor, state, current) -> {
-          requireSameId(document, current);
-          Set<String> removed = new TreeSet<>(current.fields().keySet());
-          removed.removeAll(fields.fields().keySet());
-          removed.remove(Document.ID);
-          Value old = current.toValue();
-          removed.forEach(field -> targetOf(editor, state, old, field).unset());
-          fields
-              .fields()
-              .forEach((field, value) -> replace(targetOf(editor, state, old, field), value));
-        };
-  }
-
-  /**
-   * Writes only the differences, also within nested objects, so that concurrent writes to other
-   * fields are preserved.
-   */
-  private static void replace(UpdateTarget updateTarget, Value value) {
-    Optional<Value> old = updateTarget.current();
-    if (old.equals(Optional.of(value))) {
-      return; // A write would discard the conflicts of the field, and compete with other edits.
-    }
-    if (old.filter(PathValues::isObject).isEmpty() || !PathValues.isObject(value)) {
-      // An array is atomic, because no writer intends a mix of two concurrently written arrays.
-      updateTarget.set(value);
-      return;
-    }
-    Map<String, Value> fields = ((Value.MapValue) value).entries();
-    Set<String> removed = new TreeSet<>(((Value.MapValue) old.orElseThrow()).entries().keySet());
-    removed.removeAll(fields.keySet());
-    removed.forEach(field -> updateTarget.child(field).unset());
-    fields.forEach((field, inner) -> replace(updateTarget.child(field), inner));
-  }
-
-  private static void requireSameId(Document replacement, Document current) {
-    Optional<Value> id = replacement.id();
-    if (id.isPresent() && !id.equals(current.id())) {
-      throw new InvalidQueryException(
-          "the document "
-              + current.id().map(JsonText::abbreviated).orElse("")
-              + " cannot be replaced by one with _id "
-              + JsonText.abbreviated(id.get())
-              + "; omit the _id, or insert the new document and delete the old one");
-    }
-  }
-
-  private static UpdateTarget targetOf(
-      DocumentEditor editor, DocumentSnapshot state, Value current, String field) {
-    return new UpdateTarget(editor, state, current, new FieldPath(List.of(field)));
-  }
-
-  /**
    * Inserts a document and applies a change to it, because no document matched. If a peer or
    * another thread has inserted the document in the meantime and the document matches, the document
    * is updated instead.
@@ -606,14 +563,15 @@ public final class CollectionWriter {
         new DeferrableWrite<>(
             engine,
             locks,
+            turn,
             access,
             edits,
             attempt -> {
               scope.requireOpen();
               return write.apply(schema.validated(attempt));
             });
-    return access
-        .trackWrite(deferrable.run())
+    return deferrable
+        .run()
         .exceptionally(
             failure -> {
               throw translateFailure(Tasks.unwrapped(failure));

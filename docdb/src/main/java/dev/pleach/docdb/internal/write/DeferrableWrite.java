@@ -10,6 +10,7 @@ import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.EvaluationBudget;
 import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.executor.Tasks;
+import dev.pleach.docdb.internal.executor.WriteTurn;
 import dev.pleach.docdb.internal.value.TypedValue;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.EditResult;
@@ -56,6 +57,7 @@ final class DeferrableWrite<R> {
 
   private final EngineInvoker engine;
   private final DocumentLocks locks;
+  private final WriteTurn turn;
   private final CollectionAccess access;
   private final List<Edit> edits;
   private final Function<List<DocumentEdit>, CompletionStage<R>> commit;
@@ -64,17 +66,20 @@ final class DeferrableWrite<R> {
 
   // The steps of a write run one after another, so these fields need no synchronization.
   private Optional<CompletionStage<Void>> lockRequest = Optional.empty();
+  private boolean isTooEarly;
   private int timeouts;
   private long remainingNanos;
 
   DeferrableWrite(
       EngineInvoker engine,
       DocumentLocks locks,
+      WriteTurn turn,
       CollectionAccess access,
       List<TwoPhaseEdit> edits,
       Function<List<DocumentEdit>, CompletionStage<R>> commit) {
     this.engine = engine;
     this.locks = locks;
+    this.turn = turn;
     this.access = access;
     this.edits = edits.stream().map(edit -> new Edit(edit)).toList();
     this.commit = commit;
@@ -88,7 +93,15 @@ final class DeferrableWrite<R> {
 
   private CompletionStage<R> attempt() {
     remainingNanos = ATTEMPT_NANOS * budgetMultiple();
-    return commit.apply(edits.stream().map(edit -> access.newEdit(edit.id(), edit)).toList());
+    return commit
+        .apply(edits.stream().map(edit -> access.newEdit(edit.id(), edit)).toList())
+        .thenApply(
+            done -> {
+              if (isTooEarly) {
+                throw new TooEarlyException();
+              }
+              return done;
+            });
   }
 
   private long budgetMultiple() {
@@ -167,17 +180,24 @@ final class DeferrableWrite<R> {
 
     @Override
     public void apply(DocumentEditor editor, DocumentSnapshot state) {
+      if (!turn.tryAcquire()) {
+        isTooEarly = true;
+        return; // An exception would evict the document from the cache.
+      }
       if (lockRequest.isEmpty() && !isReplay() && locks.isLocked(id())) {
         CompletionStage<Void> locked = lock();
         throw new DeferredException(() -> locked);
       }
       Optional<Document> current = phases.materialize(state);
+      boolean isUnconditional = phases.evaluator().equals(TwoPhaseEdit.Evaluator.NONE);
       Optional<CollectionWriter.Change> change =
-          phases.evaluator().equals(TwoPhaseEdit.Evaluator.NONE)
-              ? Optional.empty()
-              : evaluate(state, current);
+          isUnconditional ? Optional.empty() : evaluate(state, current);
       // Typed values, such as dates, are stored as maps, but concurrent values must never be mixed.
       phases.applier().apply(editor.treatAsScalar(TypedValue::isTyped), state, current, change);
+      // A write without a match keeps its turn, because the write may search again or upsert.
+      if ((isUnconditional || change.isPresent()) && equals(edits.get(edits.size() - 1))) {
+        turn.release();
+      }
     }
 
     /** Returns true if the write has ended, and its transaction is repeating this edit. */
@@ -222,6 +242,15 @@ final class DeferrableWrite<R> {
             new CachedResult(
                 state.contentHash(), phases.evaluator().evaluate(state, phases.materialize(state)));
       }
+    }
+  }
+
+  /** Ends a write that did not get its {@link WriteTurn}. The caller never sees this exception. */
+  private static final class TooEarlyException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    TooEarlyException() {
+      super(null, null, false, false);
     }
   }
 

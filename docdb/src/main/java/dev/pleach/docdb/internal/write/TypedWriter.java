@@ -18,6 +18,7 @@ import dev.pleach.docdb.internal.update.TreePatch;
 import dev.pleach.docdb.internal.update.UpdateTarget;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.PathValues;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -41,11 +42,14 @@ public final class TypedWriter<T> {
   }
 
   public CompletionStage<InsertManyResult> insert(List<T> objects) {
-    return writer.insert(objects.stream().map(this::toInserted).toList(), this::writeNew);
+    Set<Value> generatedIds = new HashSet<>();
+    List<Document> documents =
+        objects.stream().map(object -> toInserted(object, generatedIds)).toList();
+    return writer.insert(documents, generatedIds, this::writeNew);
   }
 
   /** Converts an object, and ensures that the class can read the id that the document will have. */
-  private Document toInserted(T object) {
+  private Document toInserted(T object, Set<Value> generatedIds) {
     Document document = ApiBridge.toDocumentForWrite(mapping, object);
     if (document.id().isPresent() || isReadable(document.with(Document.ID, writer.exampleId()))) {
       return document;
@@ -58,6 +62,7 @@ public final class TypedWriter<T> {
               + " is null, and only strings and UUIDs can be generated without coordinating the"
               + " devices; set the id, or declare the id as a String or a UUID");
     }
+    generatedIds.add(withUuid.id().orElseThrow());
     return withUuid;
   }
 

@@ -8,12 +8,11 @@ import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.docdb.UpdateResult;
 import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
-import dev.pleach.docdb.internal.subscription.EncodedFilter;
 import dev.pleach.port.WallClock;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Updates or replaces the first matching document, and inserts a document if none matches and an
@@ -44,21 +43,24 @@ public final class UpdateRunner {
       Filter unboundFilter, Sort sort, Update update, UpdateOptions options) {
     Filter filter = indexes.bind(unboundFilter);
     UpdateCall call = newCall(filter, update, options);
-    return writer.withDocuments(
+    return writer.submitForOne(
         filter,
+        Optional.empty(),
         local ->
             upsertIfUnmatched(
-                local.changeOne(filter, sort, call), options, () -> upsert(local, filter, call)));
+                local.changeOneLocally(filter, sort, call),
+                options,
+                () -> upsert(local, filter, call)));
   }
 
   public CompletionStage<UpdateResult> updateMany(
       Filter filter, Update update, UpdateOptions options) {
     UpdateCall call = newCall(filter, update, options);
-    return writer.withDocuments(
+    return writer.submitForAll(
         filter,
         local ->
             local
-                .changeAll(filter, call)
+                .changeAllLocally(filter, call)
                 .thenCompose(
                     result ->
                         result.matchedCount() > 0 || !options.isUpsert()
@@ -76,11 +78,12 @@ public final class UpdateRunner {
       Filter unboundFilter, Sort sort, Document document, UpdateOptions options) {
     Filter filter = indexes.bind(unboundFilter);
     CollectionWriter.Change replacement = replacement(document);
-    return writer.withDocuments(
-        () -> Stream.concat(EncodedFilter.namedIds(filter).stream(), document.id().stream()),
+    return writer.submitForOne(
+        filter,
+        document.id(),
         local ->
             upsertIfUnmatched(
-                local.changeOne(filter, sort, replacement),
+                local.changeOneLocally(filter, sort, replacement),
                 options,
                 () ->
                     local.upsert(
@@ -106,11 +109,11 @@ public final class UpdateRunner {
    * CollectionSchema#withUnknownFields} preserves.
    */
   public CollectionWriter.Change replacement(Document document) {
-    CollectionWriter.Change fullReplacement = CollectionWriter.replacement(document);
+    CollectionWriter.Change fullReplacement = Replacement.of(document);
     return schema.version() == 0
         ? fullReplacement
         : (editor, state, current) ->
-            CollectionWriter.uncheckedReplacement(schema.withUnknownFields(current, document))
+            Replacement.unchecked(schema.withUnknownFields(current, document))
                 .apply(editor, state, current);
   }
 }

@@ -15,14 +15,23 @@ import java.util.Set;
 /**
  * Keeps the documents of one write call on a subscriber, and checks the writes to documents whose
  * history is evicted. Thread-safe.
+ *
+ * @param lease the lease that has asked the peers
+ * @param current a lease that also reflects the earlier writes of the thread
  */
-record WriteLease(CollectionScope scope, CollectionAccess access, PartialSync.Lease lease) {
+record WriteLease(
+    CollectionScope scope,
+    CollectionAccess access,
+    PartialSync.Lease lease,
+    PartialSync.Lease current) {
   /**
    * Returns true if a document exists, but neither this device nor a connected peer has its
    * content.
    */
   boolean lacksContent(Value id) {
-    return DocumentIds.isValid(id) && lease.history(documentOf(id)) == PartialSync.History.EVICTED;
+    return DocumentIds.isValid(id)
+        && lease.history(documentOf(id)) == PartialSync.History.EVICTED
+        && current.history(documentOf(id)) == PartialSync.History.EVICTED;
   }
 
   private DocumentId documentOf(Value id) {

@@ -13,6 +13,7 @@ import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.write.CollectionWriter;
+import dev.pleach.docdb.internal.write.Replacement;
 import dev.pleach.docdb.internal.write.UpdateCall;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -75,7 +76,7 @@ class ConcurrentEditProperties {
     CollectionWriter.Change change(int number) {
       return switch (this) {
         case DELETE -> CollectionWriter.DELETION;
-        case REPLACE -> CollectionWriter.replacement(INSERTED.with("title", "tea"));
+        case REPLACE -> Replacement.of(INSERTED.with("title", "tea"));
         case SET_PLACE -> changeOf(Update.set("place", place(number)));
         case PUSH -> changeOf(Update.push("log", "entry " + number));
         case PULL -> changeOf(Update.parse(json("{'$pull':{'log':'entry " + number + "'}}")));

@@ -7,10 +7,12 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.Update;
+import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.docdb.WriteModel;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
 import dev.pleach.simulator.SeededRandom;
+import dev.pleach.test.OtherThread;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -58,9 +60,14 @@ final class LargeCallActions {
     Update increment = Update.inc(field, 1);
     CompletionStage<?> call =
         isTransaction
-            ? collection.bulkWriteAsync(
-                List.of(WriteModel.updateMany(IS_FILLER, increment)), BulkWriteOptions.atomic())
-            : collection.updateManyAsync(IS_FILLER, increment);
+            ? OtherThread.start(
+                peer.device,
+                () ->
+                    collection.bulkWriteAsync(
+                        List.of(WriteModel.updateMany(IS_FILLER, increment)),
+                        BulkWriteOptions.atomic()))
+            : OtherThread.start(
+                peer.device, () -> collection.updateManyAsync(IS_FILLER, increment));
     for (int tasks = random.nextInt(8); tasks > 0; tasks--) {
       run.ask(peer, Replica::scopes);
     }
@@ -86,5 +93,28 @@ final class LargeCallActions {
           Invariant.EXACTLY_ONCE,
           () -> field + " is not 1 in " + filler);
     }
+    if (!ids.isEmpty()) {
+      updateWithoutWaiting(run, peer, collection, ids.get(ids.size() - 1), field);
+    }
+  }
+
+  /** Starts three updates of a filler. Each update matches only after the previous update. */
+  private static void updateWithoutWaiting(
+      Run run, Peer peer, Collection collection, Object id, String field) {
+    Filter byId = Filter.eq("_id", id);
+    List<CompletionStage<?>> calls =
+        List.of(
+            collection.updateOneAsync(byId, Update.set(field, 2), UpdateOptions.defaults()),
+            collection.updateOneAsync(
+                Filter.and(byId, Filter.eq(field, 2)),
+                Update.set(field, 3),
+                UpdateOptions.defaults()),
+            collection.updateManyAsync(Filter.eq(field, 3), Update.set(field, 4)));
+    calls.forEach(call -> run.ask(peer, replica -> call));
+    Optional<Document> filler = collection.findById(id);
+    run.check(
+        filler.map(one -> one.int64(field).orElse(0) == 4).orElse(true),
+        Invariant.EXACTLY_ONCE,
+        () -> field + " is not 4 after three unawaited updates in " + filler);
   }
 }

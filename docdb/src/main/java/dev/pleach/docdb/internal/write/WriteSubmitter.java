@@ -1,0 +1,125 @@
+package dev.pleach.docdb.internal.write;
+
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.access.CollectionAccess;
+import dev.pleach.docdb.internal.executor.PreparedWrite;
+import dev.pleach.docdb.internal.executor.WriteSequencer;
+import dev.pleach.docdb.internal.executor.WriteTurn;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.store.OpenResources;
+import dev.pleach.docdb.internal.value.DocumentIds;
+import dev.pleach.replica.PartialSync;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Starts the writes of a collection in their order, with their documents leased. Thread-safe. */
+public final class WriteSubmitter {
+  private final CollectionScope scope;
+  private final CollectionAccess access;
+  private final OpenResources resources;
+  private final PartialSync sync;
+  private final Predicate<Value> isFreshId;
+  private final Optional<WriteSequencer> sequencer;
+
+  interface Call<T> {
+    CompletionStage<T> start(Optional<WriteLease> lease, WriteTurn turn);
+  }
+
+  private record DocumentKey(ScopeId scope, Value id) {}
+
+  /**
+   * Creates a submitter.
+   *
+   * @param isFreshId true for an id that this device has just generated, and that no peer can have
+   * @param sequencer empty if the writes are steps of another call, or background work
+   */
+  public WriteSubmitter(
+      CollectionScope scope,
+      CollectionAccess access,
+      OpenResources resources,
+      PartialSync sync,
+      Predicate<Value> isFreshId,
+      Optional<WriteSequencer> sequencer) {
+    this.scope = scope;
+    this.access = access;
+    this.resources = resources;
+    this.sync = sync;
+    this.isFreshId = isFreshId;
+    this.sequencer = sequencer;
+  }
+
+  /**
+   * Submits a write.
+   *
+   * @param namedIds the documents that a subscriber fetches first
+   * @param allIds the ids for {@link PreparedWrite#documents}
+   */
+  <T> CompletionStage<T> submit(
+      Supplier<Stream<Value>> namedIds, List<Value> allIds, Call<T> call) {
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    Supplier<CompletionStage<PreparedWrite<T>>> preparation =
+        () -> prepare(idsToLease(namedIds), keysOf(allIds), call, ended);
+    CompletionStage<T> write =
+        sequencer.isPresent()
+            ? resources.keepLoadedDuring(access.trackWrite(sequencer.get().submit(preparation)))
+            : preparation.get().thenCompose(ready -> ready.start().apply(WriteTurn.EXCLUSIVE));
+    // The caller gets a copy, because cancelling a stage skips the action of that stage.
+    return write
+        .whenComplete((result, failure) -> ended.complete(true))
+        .thenApply(result -> result);
+  }
+
+  private List<Value> idsToLease(Supplier<Stream<Value>> namedIds) {
+    return scope.needsLeases()
+        ? namedIds.get().filter(DocumentIds::isValid).filter(isFreshId.negate()).toList()
+        : List.of();
+  }
+
+  /** The writes of a transaction run one at a time, because they have no disk sync to share. */
+  private List<DocumentKey> keysOf(List<Value> ids) {
+    ScopeId scopeId = scope.id();
+    return access.isTransactional()
+        ? List.of()
+        : ids.stream().map(id -> new DocumentKey(scopeId, id)).toList();
+  }
+
+  private <T> CompletionStage<PreparedWrite<T>> prepare(
+      List<Value> ids, List<DocumentKey> keys, Call<T> call, CompletionStage<?> ended) {
+    if (ids.isEmpty()) {
+      return CompletableFuture.completedFuture(
+          new PreparedWrite<>(keys, turn -> call.start(Optional.empty(), turn)));
+    }
+    List<DocumentName> names = ids.stream().map(scope.idMapper()::originalName).toList();
+    return scope
+        .lease(names)
+        .thenApply(
+            granted -> {
+              var unused = ended.thenRun(() -> access.afterEnd(granted::release));
+              WriteLease lease = new WriteLease(scope, access, granted, granted);
+              return ids.stream().anyMatch(lease::lacksContent)
+                  ? new PreparedWrite<T>(
+                      List.of(), turn -> startWithoutContent(names, granted, call))
+                  : new PreparedWrite<T>(keys, turn -> call.start(Optional.of(lease), turn));
+            });
+  }
+
+  /** Checks evicted documents again, because an earlier write may have replaced or deleted them. */
+  private <T> CompletionStage<T> startWithoutContent(
+      List<DocumentName> names, PartialSync.Lease granted, Call<T> call) {
+    return sync.lease(scope.id(), names, false)
+        .thenCompose(
+            current -> {
+              current.release(); // The first lease still prevents an eviction.
+              return call.start(
+                  Optional.of(new WriteLease(scope, access, granted, current)),
+                  WriteTurn.EXCLUSIVE);
+            });
+  }
+}
