@@ -5,6 +5,7 @@ import dev.pleach.docdb.internal.aggregate.StageDefinition;
 import dev.pleach.docdb.internal.aggregate.StageExecutor;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
 import dev.pleach.docdb.internal.limit.QueryRun;
+import dev.pleach.docdb.internal.limit.QuerySnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -126,16 +127,13 @@ public final class Aggregation {
     return readConsistently(Stream::findFirst);
   }
 
-  /**
-   * Runs the pipeline in isolation from transactions, which may take several attempts. Opening a
-   * collection blocks, so later attempts reuse the collections of the first attempt.
-   */
+  /** Runs the pipeline on one snapshot, which may take several attempts. */
   private <T> T readConsistently(Function<Stream<Document>, T> collector) {
     Map<String, Collection> opened = new HashMap<>();
-    return collection
-        .local()
+    LocalCollection local = collection.local();
+    return local
         .newQueryRun(maxTime)
-        .collect(collection.access()::readConsistently, () -> collector.apply(stream(opened)));
+        .collect(local.scope().snapshots()::read, () -> collector.apply(stream(opened)));
   }
 
   /**
@@ -143,11 +141,14 @@ public final class Aggregation {
    * at a time as they are found, up to the first group or sort stage.
    */
   public Stream<Document> stream() {
-    return collection.local().newQueryRun(maxTime).stream(() -> stream(new HashMap<>()));
+    LocalCollection local = collection.local();
+    return local.newQueryRun(maxTime).stream(
+        local.scope().snapshots(), () -> stream(new HashMap<>()));
   }
 
   private Stream<Document> stream(Map<String, Collection> opened) {
-    return bind().stream(collection, name -> opened.computeIfAbsent(name, collections));
+    return bind().stream(
+        collection, name -> QuerySnapshot.outside(() -> opened.computeIfAbsent(name, collections)));
   }
 
   /** Returns the plan of the query that the leading stages use to find their documents. */

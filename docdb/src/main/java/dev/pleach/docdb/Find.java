@@ -9,6 +9,7 @@ import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.filter.Distinct;
 import dev.pleach.docdb.internal.filter.Projection;
 import dev.pleach.docdb.internal.limit.QueryRun;
+import dev.pleach.docdb.internal.limit.QuerySnapshot;
 import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.value.Counts;
 import dev.pleach.docdb.internal.value.FieldPath;
@@ -31,10 +32,9 @@ import java.util.stream.Stream;
  * thread. The query uses the suitable indexes of the collection (see {@link #explain}), and needs
  * memory only for the documents that it returns or sorts.
  *
- * <p>A query that runs concurrently with a commit sees each document in its state either before or
- * after the commit. {@link #toList}, {@link #first} and {@link #count} see each transaction
- * completely or not at all, whereas {@link #stream} may see part of a transaction. A scan of an
- * index can omit or repeat a document whose indexed value changes during the scan.
+ * <p>Each run reads a snapshot of the moment at which the run starts. Concurrent writes therefore
+ * never make a query omit or repeat a document, or see a part of a transaction. {@link #stream}
+ * describes the limit of a long-lived snapshot.
  *
  * <p>A query throws {@link IllegalStateException} if its thread is interrupted, and {@link
  * QueryMemoryException} if a sort or an expression exceeds the memory budget.
@@ -232,11 +232,12 @@ public final class Find {
                     : planned().values(path)));
   }
 
-  /** Runs a query in isolation from transactions. A read of one document is always consistent. */
+  /** Computes a complete result from one snapshot. The query may run more than once. */
   <T> T readConsistently(Supplier<T> query) {
+    QuerySnapshot.Factory snapshots = collection.scope().snapshots();
     return collection
         .newQueryRun(maxTime)
-        .collect(attempt -> isById() ? attempt.get() : access.readConsistently(attempt), query);
+        .collect(isById() ? snapshots::readDocument : snapshots::read, query);
   }
 
   /** Runs several queries under the one time limit of this query. */
@@ -247,9 +248,16 @@ public final class Find {
   /**
    * Runs the query and returns the documents as a stream. Without a sort, each document is returned
    * as soon as it is found.
+   *
+   * <p>The stream returns the documents as they were when this method was called, and blocks no
+   * write. Closing the stream is optional, and releases its snapshot early. The snapshot expires if
+   * its index is dropped, or if later writes replace more than 64 MiB or a sixteenth of the heap.
+   * The stream then continues with a new snapshot, and still omits and repeats no document that has
+   * matched all the time. If the stream cannot also keep its sort order, it throws {@link
+   * QueryMemoryException}.
    */
   public Stream<Document> stream() {
-    return collection.newQueryRun(maxTime).stream(this::results);
+    return collection.newQueryRun(maxTime).stream(collection.scope().snapshots(), this::results);
   }
 
   private Stream<Document> results() {
@@ -303,7 +311,7 @@ public final class Find {
         .observers()
         .watchResult(
             query.filter(),
-            count -> matching(query, 0, count).toList(),
+            count -> access.readLatest(() -> matching(query, 0, count).toList()),
             new ResultWindow(isIncluded, query.sort(), skip, limit, query.projection()),
             listener);
   }
@@ -340,7 +348,7 @@ public final class Find {
   }
 
   QueryPlan explain(boolean isSorted) {
-    return withinMaxTime(() -> planned().explain(isSorted));
+    return readConsistently(() -> planned().explain(isSorted));
   }
 
   PlannedQuery planned() {

@@ -13,14 +13,18 @@ import java.util.function.BiPredicate;
  * store. Thread-safe.
  */
 public record CountingStore(
-    Store inner, AtomicInteger scans, AtomicInteger blockReads, Runnable beforeScan)
+    Store inner,
+    AtomicInteger scans,
+    AtomicInteger blockReads,
+    Runnable beforeScan,
+    Runnable beforeRead)
     implements ForwardingStore {
   CountingStore(Store inner) {
-    this(inner, () -> {});
+    this(inner, () -> {}, () -> {});
   }
 
-  CountingStore(Store inner, Runnable beforeScan) {
-    this(inner, new AtomicInteger(), new AtomicInteger(), beforeScan);
+  CountingStore(Store inner, Runnable beforeScan, Runnable beforeRead) {
+    this(inner, new AtomicInteger(), new AtomicInteger(), beforeScan, beforeRead);
   }
 
   @Override
@@ -35,6 +39,7 @@ public record CountingStore(
     return new IndexStore() {
       @Override
       public Optional<byte[]> get(String index, byte[] key) {
+        beforeRead.run();
         return rows.get(index, key);
       }
 
@@ -46,6 +51,7 @@ public record CountingStore(
           BiPredicate<? super byte[], ? super byte[]> visitor) {
         scans.incrementAndGet();
         beforeScan.run();
+        beforeRead.run();
         rows.scan(index, prefix, from, visitor);
       }
     };

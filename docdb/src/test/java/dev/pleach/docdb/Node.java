@@ -22,8 +22,9 @@ import java.util.function.Predicate;
 /** A test node with an in-memory store that can be closed and restarted. Not thread-safe. */
 public final class Node implements AutoCloseable {
   private volatile Runnable beforeScan = () -> {};
+  private volatile Runnable beforeRead = () -> {};
   private final CountingStore store =
-      new CountingStore(InMemStore.create(), () -> beforeScan.run());
+      new CountingStore(InMemStore.create(), () -> beforeScan.run(), () -> beforeRead.run());
   private volatile Consumer<Batch> beforeCommit = batch -> {};
   private final KeyStore keys = InMemKeyStore.create(SystemPorts.entropy());
   private final InMemNetwork network;
@@ -77,6 +78,11 @@ public final class Node implements AutoCloseable {
   /** Sets a task that runs before each row scan, on the scanning thread. */
   public void beforeEachScan(Runnable task) {
     beforeScan = task;
+  }
+
+  /** Sets a task that runs before each scan and each lookup of a row, on the reading thread. */
+  public void beforeEachRead(Runnable task) {
+    beforeRead = task;
   }
 
   private final class InterceptingStore implements ForwardingStore {

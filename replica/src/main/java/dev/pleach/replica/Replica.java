@@ -349,6 +349,18 @@ public final class Replica implements AutoCloseable {
     return engine.transactionGate().sequenceLock().get();
   }
 
+  /**
+   * Takes a snapshot of the views, without waiting for a running commit.
+   *
+   * @param bytesMax the memory for the rows that later commits replace, above which the snapshot
+   *     may expire
+   * @hidden
+   */
+  @InternalApi
+  public ViewSnapshot snapshotViews(long bytesMax) {
+    return new ViewSnapshot(engine.localStore().store().viewVersions().open(bytesMax));
+  }
+
   /** Applies one edit, like {@link #edit(List)}. */
   public CompletionStage<EditResult> edit(DocumentName name, DocumentEdit.Edit edit) {
     return edit(List.of(new DocumentEdit(name, edit))).thenApply(results -> results.get(0));

@@ -1,13 +1,17 @@
 package dev.pleach.replica;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.view.OpenView;
+import dev.pleach.replica.internal.view.ViewTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * A materialized view: stored rows that are derived from the documents of a scope, such as an index
@@ -29,10 +33,21 @@ public final class View {
 
   private final EngineExecutor executor;
   private final OpenView view;
+  private final Optional<ViewSnapshot> snapshot;
 
   View(EngineExecutor executor, OpenView view) {
+    this(executor, view, Optional.empty());
+  }
+
+  private View(EngineExecutor executor, OpenView view, Optional<ViewSnapshot> snapshot) {
     this.executor = executor;
     this.view = view;
+    this.snapshot = snapshot;
+  }
+
+  private <T> T read(Function<ViewTable, T> reader) {
+    return view.read(
+        table -> reader.apply(snapshot.isPresent() ? table.at(snapshot.get().reader()) : table));
   }
 
   /**
@@ -46,7 +61,7 @@ public final class View {
   /** Returns the rows with the given key, sorted by document id. */
   public List<ViewRow> get(byte[] key) {
     List<ViewRow> found = new ArrayList<>();
-    view.read(table -> table.get(key, found::add));
+    read(table -> table.get(key, found::add));
     return found;
   }
 
@@ -55,12 +70,12 @@ public final class View {
    * an encrypted store.
    */
   public Optional<byte[]> get(byte[] key, DocumentId document) {
-    return view.read(table -> table.get(key, document));
+    return read(table -> table.get(key, document));
   }
 
   /** Returns the last row whose key is less than {@code before}. */
   public Optional<ViewRow> last(byte[] before) {
-    return view.read(table -> table.last(before));
+    return read(table -> table.last(before));
   }
 
   /**
@@ -73,7 +88,7 @@ public final class View {
    * @param visitor returns false to stop the scan
    */
   public void scan(byte[] prefix, byte[] from, Predicate<ViewRow> visitor) {
-    view.read(table -> table.scan(prefix, from, visitor));
+    read(table -> table.scan(prefix, from, visitor));
   }
 
   /**
@@ -83,12 +98,12 @@ public final class View {
    */
   public void scanRange(
       byte[] from, byte[] below, boolean isDescending, Predicate<ViewRow> visitor) {
-    view.read(table -> table.scanRange(from, below, isDescending, visitor));
+    read(table -> table.scanRange(from, below, isDescending, visitor));
   }
 
   /** Returns the number of rows that {@link #scanRange} would visit. */
   public long count(byte[] from, byte[] below) {
-    return view.read(table -> table.count(from, below));
+    return read(table -> table.count(from, below));
   }
 
   /**
@@ -97,5 +112,50 @@ public final class View {
    */
   public long size() {
     return view.size();
+  }
+
+  /**
+   * Returns the view of a {@link SnapshotViewFunction} as it was at a snapshot of the same replica.
+   * The result is not thread-safe, and its reads may throw {@link SnapshotExpiredException}. {@link
+   * #size} ignores the snapshot.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public View at(ViewSnapshot state) {
+    return new View(executor, view, Optional.of(state));
+  }
+
+  /**
+   * Returns true if this view reads a snapshot, and a later commit has written a row, even with the
+   * same value.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean hasChanged(byte[] key, DocumentId document) {
+    return read(table -> table.hasChanged(key, document));
+  }
+
+  /**
+   * Returns true if a snapshot of the replica is open.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean hasSnapshots() {
+    return view.versions().hasReaders();
+  }
+
+  /**
+   * Replaces the value that a document's row had before the latest commit, if a snapshot may still
+   * read that value. A listener can thereby supply content that is too large for a row. Must be
+   * called on the engine thread.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void replaceFormerValue(DocumentId document, UnaryOperator<byte[]> replacement) {
+    view.versions().replaceFormerValue(document, replacement);
   }
 }

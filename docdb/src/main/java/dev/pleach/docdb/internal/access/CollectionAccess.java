@@ -40,8 +40,8 @@ public interface CollectionAccess {
   /** Returns the number of matching documents. */
   long count(Filter filter);
 
-  /** Runs a query so that the query sees other transactions completely or not at all. */
-  <T> T readConsistently(Supplier<T> query);
+  /** Runs a query on a new snapshot of the committed documents, possibly more than once. */
+  <T> T readLatest(Supplier<T> query);
 
   /** Records that the application has seen a document, which a transaction then depends on. */
   void recordRead(Value id, Optional<Document> document);
@@ -94,18 +94,16 @@ public interface CollectionAccess {
 
   /** Returns the id of the first matching document, without recording a read. */
   default Optional<Value> firstId(Filter filter, Sort sort) {
-    return findMatching(filter, sort, 1).findFirst().flatMap(Document::id);
+    return readLatest(() -> findMatching(filter, sort, 1).findFirst().flatMap(Document::id));
   }
 
-  /**
-   * Returns the distinct ids of all matching documents, without recording a read. An index scan
-   * repeats a document that a concurrent write moves ahead of the scan.
-   */
+  /** Returns the ids of all matching documents, without recording a read. */
   default List<Value> ids(Filter filter) {
-    return findMatching(filter, Sort.BY_ID, Long.MAX_VALUE)
-        .flatMap(document -> document.id().stream())
-        .distinct()
-        .toList();
+    return readLatest(
+        () ->
+            findMatching(filter, Sort.BY_ID, Long.MAX_VALUE)
+                .flatMap(document -> document.id().stream())
+                .toList());
   }
 
   /**

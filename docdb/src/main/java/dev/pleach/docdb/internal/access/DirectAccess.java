@@ -101,8 +101,8 @@ public final class DirectAccess implements CollectionAccess {
   }
 
   @Override
-  public <T> T readConsistently(Supplier<T> query) {
-    return transactions.readConsistently(query);
+  public <T> T readLatest(Supplier<T> query) {
+    return scope.snapshots().readLatest(query);
   }
 
   @Override

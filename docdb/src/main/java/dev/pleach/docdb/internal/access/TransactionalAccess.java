@@ -103,10 +103,9 @@ final class TransactionalAccess implements CollectionAccess {
     return find(filter, Sort.BY_ID, Long.MAX_VALUE).count();
   }
 
-  /** Runs the query once, because the commit validates the documents that were read. */
   @Override
-  public <T> T readConsistently(Supplier<T> query) {
-    return query.get();
+  public <T> T readLatest(Supplier<T> query) {
+    return committed.readLatest(query);
   }
 
   @Override

@@ -1,6 +1,10 @@
 package dev.pleach.docdb.internal.filter;
 
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.KeyRange;
+import dev.pleach.docdb.internal.value.KeyRanges;
+import dev.pleach.docdb.internal.value.OrderedKey;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +16,11 @@ import java.util.List;
  */
 public record Constraint(
     List<PathConstraint> required, List<List<Constraint>> choices, boolean isComplete) {
-  static final Constraint UNKNOWN = new Constraint(List.of(), List.of(), false);
+  /** Accepts every document. */
+  public static final Constraint NONE = new Constraint(List.of(), List.of(), true);
+
+  /** Stands for a condition that no index can evaluate. */
+  public static final Constraint UNKNOWN = new Constraint(List.of(), List.of(), false);
 
   /** Limits the product of several choices. */
   private static final int TERMS_MAX = 64;
@@ -21,7 +29,17 @@ public record Constraint(
     return new Constraint(List.of(isNegated ? single.negate() : single), List.of(), true);
   }
 
-  static Constraint and(List<Constraint> parts) {
+  /** Returns a constraint that excludes the values before a key, whatever their type is. */
+  public static Constraint fromKey(FieldPath path, byte[] key) {
+    KeyBounds bounds =
+        new KeyBounds(KeyRanges.of(new KeyRange(key, OrderedKey.ANY.below())), KeyRanges.NONE);
+    return of(
+        new PathConstraint(
+            path, (order, shape) -> order.strings().isEmpty() ? bounds : KeyBounds.UNKNOWN),
+        false);
+  }
+
+  public static Constraint and(List<Constraint> parts) {
     List<PathConstraint> required = new ArrayList<>();
     List<List<Constraint>> choices = new ArrayList<>();
     boolean isComplete = true;

@@ -25,7 +25,6 @@ public final class QueryRun {
   private final long maxNanos;
   private final long startNanos;
   private final BooleanSupplier isInterruptible;
-  private volatile boolean hasCallerReturned;
 
   /**
    * Starts the time limit.
@@ -50,8 +49,7 @@ public final class QueryRun {
   }
 
   private void check() {
-    if (hasCallerReturned
-        || (Thread.currentThread().isInterrupted() && isInterruptible.getAsBoolean())) {
+    if (Thread.currentThread().isInterrupted() && isInterruptible.getAsBoolean()) {
       throw new IllegalStateException("the query was interrupted", new InterruptedException());
     }
     if (maxNanos != 0 && ticker.nanos() - startNanos > maxNanos) {
@@ -62,34 +60,33 @@ public final class QueryRun {
   /**
    * Computes a complete result.
    *
-   * @param attempts runs the query once or repeatedly, possibly on the engine thread
+   * @param attempts runs the query once or repeatedly
    */
   public <T> T collect(Function<Supplier<T>, T> attempts, Supplier<T> query) {
-    try {
-      return attempts.apply(
-          () -> {
-            Reservation memory = Reservation.open();
-            long before = memory.rowsInProgress().bytes();
-            try (memory) {
-              return step(memory, query);
-            } finally {
-              memory.rowsInProgress().shrinkTo(before);
-            }
-          });
-    } finally {
-      hasCallerReturned = true; // Stops an attempt on the engine thread after an interrupt.
-    }
+    return attempts.apply(
+        () -> {
+          Reservation memory = Reservation.open();
+          long before = memory.rowsInProgress().bytes();
+          try (memory) {
+            return step(memory, query);
+          } finally {
+            memory.rowsInProgress().shrinkTo(before);
+          }
+        });
   }
 
   /**
    * Starts a lazy query. A stream outside an enclosing reservation uses the budget only while the
-   * stream computes an element, so an abandoned stream leaks nothing.
+   * stream computes an element, so an abandoned stream leaks nothing. A stream outside another
+   * query has its own snapshot until the stream ends, fails or is closed.
    */
-  public <T> Stream<T> stream(Supplier<Stream<T>> query) {
-    Reservation memory = Reservation.open();
-    Iterator<T> results = new Results<>(memory, step(memory, () -> query.get().iterator()));
+  public <T> Stream<T> stream(QuerySnapshot.Factory snapshots, Supplier<Stream<T>> query) {
+    Optional<QuerySnapshot> outer = snapshots.current();
+    Results<T> results = new Results<>(outer.orElseGet(snapshots::openForStream), outer.isEmpty());
+    results.start(query);
     return StreamSupport.stream(
-        Spliterators.spliteratorUnknownSize(results, Spliterator.ORDERED), false);
+            Spliterators.spliteratorUnknownSize(results, Spliterator.ORDERED), false)
+        .onClose(results::releaseSnapshot);
   }
 
   private <T> T step(Reservation memory, Supplier<T> work) {
@@ -110,28 +107,50 @@ public final class QueryRun {
             () ->
                 QueryCancellation.runWith(
                     null,
-                    () -> {
-                      task.run();
-                      return true;
-                    }));
+                    () ->
+                        QuerySnapshot.outside(
+                            () -> {
+                              task.run();
+                              return true;
+                            })));
   }
 
   private final class Results<T> implements Iterator<T> {
-    private final Reservation memory;
-    private final Reservation lastResult;
-    private Iterator<T> source;
+    private final Reservation memory = Reservation.open();
+    private final Reservation lastResult = memory.child();
+    private final QuerySnapshot snapshot;
+    private final boolean ownsSnapshot;
+    private Iterator<T> source = Collections.emptyIterator();
     private Optional<T> next = Optional.empty();
 
-    Results(Reservation memory, Iterator<T> source) {
-      this.memory = memory;
-      this.lastResult = memory.child();
-      this.source = source;
+    Results(QuerySnapshot snapshot, boolean ownsSnapshot) {
+      this.snapshot = snapshot;
+      this.ownsSnapshot = ownsSnapshot;
+    }
+
+    void start(Supplier<Stream<T>> query) {
+      source = compute(() -> query.get().iterator());
+    }
+
+    void releaseSnapshot() {
+      if (ownsSnapshot) {
+        snapshot.close();
+      }
+    }
+
+    private <R> R compute(Supplier<R> work) {
+      try {
+        return snapshot.run(() -> step(memory, work));
+      } catch (RuntimeException e) {
+        releaseSnapshot();
+        throw e;
+      }
     }
 
     @Override
     public boolean hasNext() {
       if (next.isEmpty() && !memory.isClosed()) {
-        next = step(memory, this::advance);
+        next = compute(this::advance);
       }
       return next.isPresent();
     }
@@ -143,6 +162,7 @@ public final class QueryRun {
       if (!source.hasNext()) {
         source = Collections.emptyIterator();
         memory.close();
+        releaseSnapshot();
         return Optional.empty();
       }
       T result = source.next();

@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
@@ -48,7 +47,7 @@ public final class CollectionIndexes {
   private final Replica replica;
   private final WallClock clock;
   private final IndexAdvisor advisor = new IndexAdvisor();
-  private final AtomicLong dropCount = new AtomicLong();
+
   private final Map<String, OpenIndex> byName = new ConcurrentSkipListMap<>();
 
   /**
@@ -187,17 +186,10 @@ public final class CollectionIndexes {
     return created;
   }
 
-  /**
-   * Returns a number that grows before an index is deleted. A scan of a deleted index ends early.
-   */
-  public long dropCount() {
-    return dropCount.get();
-  }
-
   /** Deletes an index. Completes with false if the index does not exist. */
   public CompletionStage<Boolean> drop(Index index) {
     scope.requireOpen();
-    dropCount.incrementAndGet();
+
     OpenIndex entry = byName.get(name(index));
     return entry == null
             || (index.isText() && !entry.index().equals(index))

@@ -74,7 +74,7 @@ final class DistinctScan {
   private static List<Value> read(
       IndexSegment segment, ViewRow row, FieldPath path, QueryExecution query) {
     Document document = query.read(segment, row);
-    return document == null || !query.filter().matches(document)
+    return document == null || !query.filter().test(document)
         ? List.of()
         : PathValues.of(path, document.toValue()).elements();
   }

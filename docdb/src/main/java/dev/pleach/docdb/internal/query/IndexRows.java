@@ -12,6 +12,7 @@ import dev.pleach.docdb.internal.store.PrimaryIndex;
 import dev.pleach.docdb.internal.store.RowValue;
 import dev.pleach.docdb.internal.text.CollationOrder;
 import dev.pleach.docdb.internal.value.OrderedKey;
+import dev.pleach.replica.SnapshotViewFunction;
 import dev.pleach.replica.ViewOfView;
 import dev.pleach.replica.ViewRow;
 import java.util.ArrayDeque;
@@ -19,6 +20,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,7 +33,7 @@ import java.util.function.Supplier;
  *
  * <p>{@link TextIndex} describes the rows of a text index.
  */
-final class IndexRows implements ViewOfView {
+final class IndexRows implements ViewOfView, SnapshotViewFunction {
 
   static final int VERSION = 2;
 
@@ -48,7 +50,9 @@ final class IndexRows implements ViewOfView {
   private final Set<byte[]> prefixes = new TreeSet<>(Backports::compareUnsigned);
 
   private List<IndexSegment> segments = List.of();
-  private volatile boolean hasStoredPrefixes;
+
+  /** The version at which the stored prefixes were read. An older snapshot may have more. */
+  private volatile OptionalLong prefixesVersion = OptionalLong.empty();
 
   IndexRows(DocumentMaterializer materializer, Index index) {
     this.materializer = materializer;
@@ -64,7 +68,7 @@ final class IndexRows implements ViewOfView {
   List<IndexSegment> segments(CollectionView view) {
     // A rebuild must have ended, because it may add prefixes. Reading an empty range only waits.
     var unused = view.read(rows -> rows.count(new byte[0], new byte[0]));
-    if (!hasStoredPrefixes) {
+    if (prefixesVersion.isEmpty() || view.version() < prefixesVersion.getAsLong()) {
       findStoredPrefixes(view);
     }
     synchronized (this) {
@@ -86,7 +90,7 @@ final class IndexRows implements ViewOfView {
             return false;
           });
     }
-    hasStoredPrefixes = true;
+    prefixesVersion = OptionalLong.of(view.version());
   }
 
   private synchronized byte[] addPrefixOf(byte[] key) {

@@ -140,7 +140,7 @@ final class PlanExecutor {
       query.onLargeScan().run();
     }
     Document document = query.read(found.segment, found.row);
-    if (document == null || !query.filter().matches(document)) {
+    if (document == null || !query.filter().test(document)) {
       return null;
     }
     matched++;

@@ -11,6 +11,7 @@ import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.filter.Constraint;
 import dev.pleach.docdb.internal.filter.WordSearch;
+import dev.pleach.docdb.internal.limit.QuerySnapshot;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.RowCursor;
 import dev.pleach.docdb.internal.value.FieldPath;
@@ -23,6 +24,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -52,7 +55,26 @@ public final class PlannedQuery {
     this.limit = limit;
     this.query =
         new QueryExecution(
-            scope, filter, ApiBridge.order(sort), new QueryStatistics(), this::onLargeScan);
+            scope,
+            filter::matches,
+            ApiBridge.order(sort),
+            new QueryStatistics(),
+            this::onLargeScan);
+  }
+
+  /** Copies a query, and adds a condition. */
+  private PlannedQuery(PlannedQuery whole, Constraint bounds, Predicate<Document> test) {
+    this.indexes = whole.indexes;
+    this.condition = whole.condition;
+    this.constraint = Constraint.and(List.of(whole.constraint, bounds));
+    this.limit = whole.limit;
+    this.query =
+        new QueryExecution(
+            whole.query.scope(),
+            test.and(whole.query.filter()),
+            whole.query.sort(),
+            new QueryStatistics(),
+            whole::onLargeScan);
   }
 
   /**
@@ -90,16 +112,32 @@ public final class PlannedQuery {
    * Returns the matching documents in sort order: all of them, or at least as many as the limit.
    */
   public Stream<Document> run() {
-    return stream(
-        textCandidates()
-            .map(this::sorted)
-            .orElseGet(() -> select(true, false).inOrder())
-            .iterator());
+    return results(Optional.of(query.sort()), PlannedQuery::matchingInOrder);
+  }
+
+  private Source<Document> matchingInOrder() {
+    return textCandidates().map(this::sorted).orElseGet(() -> select(true, false).inOrder());
   }
 
   /** Returns the matching documents in the order in which they are found. */
   public Stream<Document> inAnyOrder() {
-    return stream(matchingInAnyOrder().iterator());
+    return results(Optional.empty(), PlannedQuery::matchingInAnyOrder);
+  }
+
+  private Stream<Document> results(
+      Optional<SortOrder> order, Function<PlannedQuery, Source<Document>> source) {
+    Optional<QuerySnapshot> snapshot = query.scope().snapshots().current();
+    if (snapshot.isEmpty() || snapshot.get().isRetrying()) {
+      return stream(source.apply(this).iterator());
+    }
+    query.scope().requireOpen();
+    query.scope().onStream();
+    return stream(
+        new ResumableResults(
+                snapshot.get(),
+                order,
+                (bounds, test) -> source.apply(new PlannedQuery(this, bounds, test)))
+            .iterator());
   }
 
   private Source<Document> matchingInAnyOrder() {
@@ -230,7 +268,7 @@ public final class PlannedQuery {
   }
 
   private Source<Document> matching(TextCandidates text) {
-    return text.documents.map(document -> query.filter().matches(document) ? document : null);
+    return text.documents.map(document -> query.filter().test(document) ? document : null);
   }
 
   private Source<Document> sorted(TextCandidates text) {

@@ -1,10 +1,10 @@
 package dev.pleach.docdb.internal.query;
 
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.internal.expression.SortOrder;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.replica.ViewRow;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 record QueryExecution(
     CollectionScope scope,
-    Filter filter,
+    Predicate<Document> filter,
     SortOrder sort,
     QueryStatistics statistics,
     Runnable onLargeScan) {

@@ -143,7 +143,7 @@ public record TextIndex(Index index, CollectionView view) {
       return Optional.empty();
     }
     Set<Value> ids = new HashSet<>();
-    values.forEach(value -> ids.add(RowValue.content(value)));
+    values.forEach(value -> ids.add(RowValue.id(value)));
     return Optional.of(ids);
   }
 }

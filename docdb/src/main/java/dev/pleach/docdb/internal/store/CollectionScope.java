@@ -12,10 +12,12 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.EngineThread;
+import dev.pleach.docdb.internal.limit.QuerySnapshot;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.SnapshotViewFunction;
 import dev.pleach.replica.View;
 import dev.pleach.replica.ViewFunction;
 import dev.pleach.replica.ViewRow;
@@ -41,8 +43,10 @@ public final class CollectionScope {
   private final ScopeId erasureListScope;
   private final DocumentMaterializer materializer;
   private final PrimaryIndex primaryIndex;
+  private final QuerySnapshot.Factory snapshots;
   private volatile @Nullable CollectionView view;
   private volatile boolean closed;
+  private volatile boolean hasStreams;
   private @Nullable Integer readVersion;
 
   public CollectionScope(
@@ -63,7 +67,27 @@ public final class CollectionScope {
     idMapper = new DocumentIdMapper(idSecret, membership.scopeId(), replica.erasures());
     erasureListScope = secrets.membership("").scopeId();
     materializer = new DocumentMaterializer(idMapper);
-    primaryIndex = new PrimaryIndex(materializer, idMapper, id -> snapshot(replica, executor, id));
+    snapshots = new QuerySnapshot.Factory(replica, () -> awaitCommit(executor));
+    primaryIndex =
+        new PrimaryIndex(
+            materializer, idMapper, id -> snapshot(replica, executor, id), snapshots.awaitCommit());
+  }
+
+  private static void awaitCommit(EngineInvoker executor) {
+    if (!executor.isOnEngineThread()) {
+      boolean unused = QuerySnapshot.outside(() -> executor.await(() -> executor.call(() -> true)));
+    }
+  }
+
+  public QuerySnapshot.Factory snapshots() {
+    return snapshots;
+  }
+
+  /**
+   * Records that a stream reads this collection. Unlike other queries, a stream cannot be repeated.
+   */
+  public void onStream() {
+    hasStreams = true;
   }
 
   public String name() {
@@ -112,12 +136,14 @@ public final class CollectionScope {
 
   /** Returns the document of a row that has a {@link RowValue}. Thread-safe. */
   public Optional<Document> read(ViewRow row) {
-    return primaryIndex.read(row.document(), row.value());
+    return primaryIndex.read(requireOpen(), row.document(), row.value());
   }
 
   /** Returns a document by its key in the primary index. Thread-safe. */
   public Optional<Document> read(byte[] key, DocumentId document) {
-    return requireOpen().get(key, document).flatMap(value -> primaryIndex.read(document, value));
+    return requireOpen()
+        .get(key, document)
+        .flatMap(value -> primaryIndex.read(requireOpen(), document, value));
   }
 
   /**
@@ -130,7 +156,7 @@ public final class CollectionScope {
 
   /** Returns the document with an {@code _id}. Thread-safe. */
   public Optional<Document> get(Value id) {
-    return primaryIndex.get(requireOpen(), id);
+    return snapshots.readDocument(() -> primaryIndex.get(requireOpen(), id));
   }
 
   /**
@@ -169,7 +195,14 @@ public final class CollectionScope {
   public CompletionStage<CollectionView> openView(String view, int version, ViewFunction function) {
     return resources
         .openView(id(), view, rules.viewVersion(membership, version), function)
-        .thenApply(opened -> new CollectionView(executor, opened));
+        .thenApply(
+            opened ->
+                new CollectionView(
+                    executor,
+                    opened,
+                    function instanceof SnapshotViewFunction
+                        ? Optional.of(snapshots)
+                        : Optional.empty()));
   }
 
   /** Returns a number that changes with the write rule, on which the visible documents depend. */
@@ -202,7 +235,10 @@ public final class CollectionScope {
         .thenCompose(
             opened -> {
               view = opened;
-              return resources.subscribe(id(), listener);
+              return resources
+                  .subscribe(
+                      id(), new LargeDocumentVersions(opened, primaryIndex, () -> hasStreams))
+                  .thenCompose(done -> resources.subscribe(id(), listener));
             });
   }
 
@@ -235,7 +271,7 @@ public final class CollectionScope {
       Replica replica, EngineInvoker executor, DocumentId document) {
     return executor.isOnEngineThread()
         ? executor.budget().withoutLimit(() -> replica.readOnLane(document))
-        : executor.await(() -> replica.read(document));
+        : QuerySnapshot.outside(() -> executor.await(() -> replica.read(document)));
   }
 
   /** Makes all further reads and writes fail. */

@@ -9,7 +9,8 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.port.IndexRow;
-import dev.pleach.replica.ViewFunction;
+import dev.pleach.replica.SnapshotExpiredException;
+import dev.pleach.replica.SnapshotViewFunction;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,22 +23,26 @@ import java.util.function.Supplier;
  * the {@code _id}, and the value is a {@link RowValue}. A document that is too large for a row is
  * read from the engine instead, so that each small edit does not rewrite the entire document.
  */
-public final class PrimaryIndex implements ViewFunction {
+public final class PrimaryIndex implements SnapshotViewFunction {
   public static final String VIEW = "documents";
   static final int VERSION = 1;
 
   private final DocumentMaterializer materializer;
   private final Function<DocumentId, Optional<DocumentSnapshot>> snapshots;
   private final DocumentIdMapper idMapper;
+  private final Runnable awaitCommit;
   private final AtomicLong indexedCount = new AtomicLong();
+  private volatile boolean hasSeenLargeDocument;
 
   PrimaryIndex(
       DocumentMaterializer materializer,
       DocumentIdMapper idMapper,
-      Function<DocumentId, Optional<DocumentSnapshot>> snapshots) {
+      Function<DocumentId, Optional<DocumentSnapshot>> snapshots,
+      Runnable awaitCommit) {
     this.materializer = materializer;
     this.snapshots = snapshots;
     this.idMapper = idMapper;
+    this.awaitCommit = awaitCommit;
   }
 
   @Override
@@ -52,9 +57,18 @@ public final class PrimaryIndex implements ViewFunction {
     materializer
         .materialize(document, state, history)
         .ifPresent(
-            found ->
-                rows.put(
-                    OrderedKey.of(found.id()), found.value().encode(IndexRow.VALUE_BYTES_MAX)));
+            found -> {
+              byte[] value = found.value().encode(IndexRow.VALUE_BYTES_MAX);
+              if (RowValue.documentBytes(value).isEmpty()) {
+                hasSeenLargeDocument = true;
+              }
+              rows.put(OrderedKey.of(found.id()), value);
+            });
+  }
+
+  /** Returns true if a document that is too large for a row was read or written since startup. */
+  boolean hasSeenLargeDocument() {
+    return hasSeenLargeDocument;
   }
 
   /** Returns the number of documents that were indexed since startup. */
@@ -64,7 +78,7 @@ public final class PrimaryIndex implements ViewFunction {
 
   /** Returns the description that a {@link RowCursor} needs to scan a view of these rows. */
   RowCursor.Rows rows(CollectionView view) {
-    return new RowCursor.Rows(view, row -> read(row.document(), row.value()));
+    return new RowCursor.Rows(view, row -> read(view, row.document(), row.value()));
   }
 
   /** Returns the document with an {@code _id}. */
@@ -76,12 +90,15 @@ public final class PrimaryIndex implements ViewFunction {
     DocumentName originalName = idMapper.originalName(id);
     byte[] key = OrderedKey.of(id);
     DocumentId document = originalName.documentId();
-    Optional<Document> found = view.get(key, document).flatMap(value -> read(document, value));
+    Optional<Document> found =
+        view.get(key, document).flatMap(value -> read(view, document, value));
     // The name of the document may change at any time, so all rows of the key are read in one
     // atomic call.
     return found.isPresent() || idMapper.resolve(originalName).equals(originalName)
         ? found
-        : view.get(key).stream().findFirst().flatMap(row -> read(row.document(), row.value()));
+        : view.get(key).stream()
+            .findFirst()
+            .flatMap(row -> read(view, row.document(), row.value()));
   }
 
   /** Returns true if the view has a row for a document under an {@code _id}. */
@@ -98,9 +115,21 @@ public final class PrimaryIndex implements ViewFunction {
         .flatMap(value -> RowValue.read(value, any -> Optional.empty()));
   }
 
-  Optional<Document> read(DocumentId document, byte[] value) {
-    return RowValue.read(
-        value,
-        id -> snapshots.apply(document).map(state -> DocumentIdMapper.materialize(id, state)));
+  Optional<Document> read(CollectionView view, DocumentId document, byte[] value) {
+    return RowValue.read(value, id -> readLarge(view, id, document));
+  }
+
+  private Optional<Document> readLarge(CollectionView view, Value id, DocumentId document) {
+    hasSeenLargeDocument = true;
+    Optional<DocumentSnapshot> latest = snapshots.apply(document);
+    if (view.read(rows -> rows.hasChanged(OrderedKey.of(id), document))) {
+      // LargeDocumentVersions adds the former content at the end of the commit.
+      awaitCommit.run();
+      return Optional.of(
+          storedDocument(view, id, document).orElseThrow(SnapshotExpiredException::new));
+    }
+    return latest
+        .filter(DocumentSnapshot::exists)
+        .map(state -> DocumentIdMapper.materialize(id, state));
   }
 }

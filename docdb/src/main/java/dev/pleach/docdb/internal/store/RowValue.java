@@ -70,8 +70,15 @@ public final class RowValue {
         : lookup.apply(decoded);
   }
 
+  /** Returns the {@code _id} of the document of a row value. */
+  public static Value id(byte[] value) {
+    return value[0] == ID_ONLY
+        ? content(value)
+        : read(value, id -> Optional.empty()).flatMap(Document::id).orElseThrow();
+  }
+
   /** Returns the content of a row value, which is either the document or its {@code _id}. */
-  public static Value content(byte[] value) {
+  private static Value content(byte[] value) {
     return DagCbor.decodeValueLenient(value, 1, DagCbor.NESTING_MAX)
         .value()
         .orElseThrow(() -> new CorruptDataException("a row of a collection is corrupt"));

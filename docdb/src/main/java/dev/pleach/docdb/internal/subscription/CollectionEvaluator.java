@@ -10,6 +10,7 @@ import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.limit.QuerySnapshot;
 import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.store.CollectionScope;
@@ -170,17 +171,18 @@ public final class CollectionEvaluator implements FilterEvaluator {
 
     @Override
     public Iterator<Optional<DocumentId>> search() {
-      long dropCount = indexes.dropCount();
+
       Iterator<Document> candidates =
           PlannedQuery.create(scope, indexes, filter, Sort.BY_ID, Long.MAX_VALUE).candidates();
       return new Iterator<>() {
         @Override
         public boolean hasNext() {
-          if (scope.isClosed() || indexes.dropCount() != dropCount) {
-            throw new IllegalStateException(
-                "the collection or an index was removed during a search");
+          // The engine tracks the documents that change during a search, so each step may read
+          // another snapshot. The snapshot throws if the index was dropped.
+          scope.requireOpen();
+          try (QuerySnapshot snapshot = scope.snapshots().openForStream()) {
+            return snapshot.run(candidates::hasNext);
           }
-          return candidates.hasNext();
         }
 
         @Override

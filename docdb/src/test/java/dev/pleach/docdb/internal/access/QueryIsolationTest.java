@@ -56,10 +56,7 @@ class QueryIsolationTest {
     return "account-" + (1_000 + index);
   }
 
-  /**
-   * Commits a transfer directly on the replica, because such transactions, like the transactions of
-   * peers, do not wait for queries.
-   */
+  /** Commits a transfer directly on the replica, like a transaction of a peer. */
   private void transfer() {
     long amount = commits.incrementAndGet();
     var transaction = node.pleach().replica().transaction();
@@ -87,14 +84,14 @@ class QueryIsolationTest {
   }
 
   @Test
-  void stream_seesPartOfATransaction() {
-    assertThat(total(accounts.find().stream().toList())).isNotZero();
+  void stream_isConsistent() {
+    assertThat(total(accounts.find().stream().toList())).isZero();
   }
 
   @Test
   void toList_isConsistent() {
     assertThat(total(accounts.find().toList())).isZero();
-    assertThat(commits).hasValueGreaterThan(4);
+    assertThat(commits).hasValueGreaterThan(1);
   }
 
   @Test
@@ -103,10 +100,11 @@ class QueryIsolationTest {
   }
 
   @Test
-  void first_seesTheLastCommit() {
+  void first_seesTheLastCommitBeforeTheCall() {
+    transfer();
     Document lowestBalance = accounts.find().sort(Sort.ascending("balance")).first().orElseThrow();
 
-    assertThat(total(List.of(lowestBalance))).isEqualTo(-commits.get());
+    assertThat(total(List.of(lowestBalance))).isEqualTo(-1);
   }
 
   @Test

@@ -25,7 +25,8 @@ public final class AllPlans {
       long limit,
       List<Document> expected) {
     QueryExecution run =
-        new QueryExecution(collection.scope(), filter, sort, new QueryStatistics(), () -> {});
+        new QueryExecution(
+            collection.scope(), filter::matches, sort, new QueryStatistics(), () -> {});
     List<Value> ids = expected.stream().map(document -> document.id().orElseThrow()).toList();
     for (Plan plan : plans(collection, filter, Optional.of(sort), true)) {
       for (long keys : List.of(0L, 20L, 100_000L)) {

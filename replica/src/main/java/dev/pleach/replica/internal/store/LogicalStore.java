@@ -58,6 +58,7 @@ public final class LogicalStore implements ForwardingStore {
   private final SmallDocumentReader small;
   private final LogicalIndexes indexes;
   private final ViewSizes viewSizes;
+  private final ViewVersions viewVersions;
 
   /** The commit sequence number for which the cache is valid. */
   private long cachedSequence;
@@ -80,6 +81,7 @@ public final class LogicalStore implements ForwardingStore {
     this.createsSmallDocuments = createsSmallDocuments;
     IndexStore stored = inner.indexes();
     this.viewSizes = new ViewSizes(stored);
+    this.viewVersions = new ViewVersions(stored);
     this.aliases = new IdAliases(stored);
     this.small = new SmallDocumentReader(stored, aliases, onUnreadableHeader);
     this.indexes = new LogicalIndexes(stored, small, aliases);
@@ -129,6 +131,10 @@ public final class LogicalStore implements ForwardingStore {
     return viewSizes;
   }
 
+  public ViewVersions viewVersions() {
+    return viewVersions;
+  }
+
   Thresholds thresholds() {
     return thresholds;
   }
@@ -139,6 +145,10 @@ public final class LogicalStore implements ForwardingStore {
 
   @Override
   public CommitResult commit(Batch batch) {
+    return viewVersions.commit(batch, this::commitLogged);
+  }
+
+  private CommitResult commitLogged(Batch batch) {
     if (BatchTranslator.changesDocuments(batch)) {
       return commit(batch, List.of());
     }

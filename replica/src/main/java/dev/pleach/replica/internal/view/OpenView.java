@@ -9,12 +9,14 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.Position;
+import dev.pleach.replica.SnapshotViewFunction;
 import dev.pleach.replica.ViewFunction;
 import dev.pleach.replica.ViewOfView;
 import dev.pleach.replica.ViewRow;
 import dev.pleach.replica.internal.store.LogicalStore;
 import dev.pleach.replica.internal.store.StoreFormat;
 import dev.pleach.replica.internal.store.ViewSizes;
+import dev.pleach.replica.internal.store.ViewVersions;
 import dev.pleach.replica.internal.view.ViewRecord.Stage;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -43,6 +45,7 @@ public final class OpenView {
   private final ViewFunction function;
   private final IndexStore indexes;
   private final ViewSizes sizes;
+  private final ViewVersions versions;
   private final Consumer<ViewTable> onCorruption;
   private int rebuilds;
   private volatile ViewTable table;
@@ -83,6 +86,7 @@ public final class OpenView {
     this.function = function;
     this.indexes = store.indexes();
     this.sizes = store.viewSizes();
+    this.versions = store.viewVersions();
     this.rebuilds = rebuilds;
     this.onCorruption = onCorruption;
     this.table = new ViewTable(indexes, name, rebuilds);
@@ -96,6 +100,24 @@ public final class OpenView {
   /** Returns the number of rows. Thread-safe. */
   public long size() {
     return read(rows -> sizes.size(rows.keyPrefix()));
+  }
+
+  public ViewVersions versions() {
+    return versions;
+  }
+
+  /** Makes the view readable. */
+  void onCaughtUp() {
+    if (function instanceof SnapshotViewFunction) {
+      versions.add(table.keyPrefix(), source().isEmpty());
+    }
+    caughtUp.complete(this);
+  }
+
+  /** Ends the snapshots of the view, and fails the callers that wait for the view. */
+  void close(RuntimeException reason) {
+    versions.remove(table.keyPrefix());
+    caughtUp.completeExceptionally(reason);
   }
 
   boolean isCurrent() {
@@ -144,6 +166,7 @@ public final class OpenView {
    * can use the view.
    */
   void switchToNewPrefix() {
+    versions.remove(table.keyPrefix());
     rebuilds++;
     table = new ViewTable(indexes, name, rebuilds);
     pendingDocuments.clear();

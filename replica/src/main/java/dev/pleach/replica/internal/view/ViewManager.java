@@ -216,11 +216,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
   public void close(ScopeId scope, String view) {
     viewsByScope.clear();
     Optional.ofNullable(views.remove(ViewRecord.name(scope, view)))
-        .ifPresent(
-            open ->
-                open.caughtUp()
-                    .completeExceptionally(
-                        new IllegalStateException("view '" + view + "' was closed")));
+        .ifPresent(open -> open.close(new IllegalStateException("view '" + view + "' was closed")));
   }
 
   /**
@@ -232,8 +228,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
     OpenView open = views.remove(name);
     viewsByScope.clear();
     if (open != null) {
-      open.caughtUp()
-          .completeExceptionally(new IllegalStateException("view '" + view + "' was dropped"));
+      open.close(new IllegalStateException("view '" + view + "' was dropped"));
     }
     return ViewRecord.find(store.states(), name).isPresent()
         ? drop(name)
@@ -412,7 +407,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
       open.switchToNewPrefix();
     }
     if (!hasMore) {
-      open.caughtUp().complete(open);
+      open.onCaughtUp();
     }
     cache.trim();
     return hasMore ? Optional.of(() -> catchUp(open)) : Optional.empty();

@@ -3,12 +3,15 @@ package dev.pleach.replica.internal.view;
 import dev.pleach.dag.Backports;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.Value;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.replica.View;
 import dev.pleach.replica.ViewRow;
 import dev.pleach.replica.internal.store.RowKeys;
+import dev.pleach.replica.internal.store.SnapshotRows;
 import dev.pleach.replica.internal.store.StoreSchema;
+import dev.pleach.replica.internal.store.ViewVersions;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,6 +37,9 @@ import java.util.function.Predicate;
  *   <li>{@code view}: v(16) k d(32) → value
  *   <li>{@code viewed}: v(16) d(32) k → empty value; lists the rows of each document
  * </ul>
+ *
+ * <p>In a list of changes, a new {@code viewed} row directly follows its {@code view} row. {@link
+ * ViewVersions} recognizes insertions by this order, without reading the store.
  */
 public final class ViewTable {
   static final String ROWS_TABLE = StoreSchema.Tables.VIEW_ROWS;
@@ -45,12 +51,30 @@ public final class ViewTable {
 
   private final IndexStore index;
   private final byte[] name;
+  private final Value nameValue;
 
   ViewTable(IndexStore index, String record, int rebuilds) {
     this.index = index;
     String hashedName = rebuilds == 0 ? record : record + " " + rebuilds;
     byte[] full = hashedName.getBytes(StandardCharsets.UTF_8);
     this.name = Arrays.copyOf(Digest.sha256(full).bytes(), PREFIX_BYTES);
+    this.nameValue = Value.of(name);
+  }
+
+  private ViewTable(IndexStore index, ViewTable other) {
+    this.index = index;
+    this.name = other.name;
+    this.nameValue = other.nameValue;
+  }
+
+  /** Returns the rows as they were at a snapshot, for reading only. */
+  public ViewTable at(ViewVersions.Reader snapshot) {
+    return new ViewTable(snapshot.rows(nameValue), this);
+  }
+
+  /** Returns true if this table reads a snapshot, and a later commit has written a row. */
+  public boolean hasChanged(byte[] key, DocumentId document) {
+    return index instanceof SnapshotRows rows && rows.hasChanged(rowKey(terminated(key), document));
   }
 
   byte[] keyPrefix() {

@@ -1,0 +1,107 @@
+package dev.pleach.docdb.internal.query;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.internal.expression.SortOrder;
+import dev.pleach.docdb.internal.filter.Constraint;
+import dev.pleach.docdb.internal.limit.QuerySnapshot;
+import dev.pleach.docdb.internal.limit.Reservation;
+import dev.pleach.docdb.internal.value.DocumentOrder;
+import dev.pleach.docdb.internal.value.OrderedKey;
+import dev.pleach.replica.ViewSnapshot;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Continues the results of a stream after its snapshot has expired. The query is planned again for
+ * the documents that were not returned yet. Not thread-safe.
+ */
+final class ResumableResults implements Source<Document> {
+  private final QuerySnapshot snapshot;
+  private final Optional<SortOrder> order;
+  private final boolean isById;
+  private final BiFunction<Constraint, Predicate<Document>, Source<Document>> query;
+  private final Reservation parentMemory = Reservation.current();
+  private final ReturnedIds returned = new ReturnedIds();
+  private Reservation memory = parentMemory.child();
+  private @Nullable ViewSnapshot plannedAt;
+  private Source<Document> results = () -> null;
+  private @Nullable Document last;
+  private boolean isFirstOfPlan;
+  private boolean hasEnded;
+
+  /**
+   * Plans the query.
+   *
+   * @param order the order of the results, or empty for any order
+   * @param query runs the query with a further condition, which is given for indexes and as a test
+   */
+  ResumableResults(
+      QuerySnapshot snapshot,
+      Optional<SortOrder> order,
+      BiFunction<Constraint, Predicate<Document>, Source<Document>> query) {
+    this.snapshot = snapshot;
+    this.order = order;
+    this.isById = order.filter(SortOrder::isById).isPresent();
+    this.query = query;
+    var unused = snapshot.retrying(this::plan);
+  }
+
+  @Override
+  public @Nullable Document poll() {
+    Document next = hasEnded ? null : snapshot.retrying(this::advance).orElse(null);
+    hasEnded = next == null;
+    if (next != null) {
+      last = next;
+      if (!isById) {
+        returned.add(next.id().orElseThrow());
+      }
+    }
+    return next;
+  }
+
+  private Optional<Document> advance() {
+    Source<Document> source = plan();
+    Optional<Document> next = memory.run(() -> Optional.ofNullable(source.poll()));
+    if (isFirstOfPlan && next.isPresent() && isOutOfOrder(next.get())) {
+      // The document may have matched all the time, so the stream must not omit the document.
+      throw snapshot.expired("the stream cannot continue in its sort order");
+    }
+    isFirstOfPlan = false;
+    return next;
+  }
+
+  private boolean isOutOfOrder(Document next) {
+    return last != null && order.isPresent() && order.get().comparator().compare(next, last) < 0;
+  }
+
+  /** Returns the results for the current state of the snapshot, which a join may have renewed. */
+  private Source<Document> plan() {
+    if (!snapshot.views().equals(plannedAt)) {
+      results = () -> null;
+      memory.close();
+      memory = parentMemory.child();
+      results = memory.run(this::remaining);
+      plannedAt = snapshot.views();
+      isFirstOfPlan = true;
+    }
+    return results;
+  }
+
+  private Source<Document> remaining() {
+    if (last == null) {
+      return query.apply(Constraint.NONE, document -> true);
+    }
+    if (isById) {
+      Value id = last.id().orElseThrow();
+      return query.apply(
+          Constraint.fromKey(IndexSegment.ID, OrderedKey.of(id)),
+          document -> DocumentOrder.INSTANCE.compare(document.id().orElseThrow(), id) > 0);
+    }
+    Predicate<Value> wasReturned = returned.untilNow();
+    return query.apply(
+        Constraint.UNKNOWN, document -> !wasReturned.test(document.id().orElseThrow()));
+  }
+}

@@ -1,0 +1,127 @@
+package dev.pleach.docdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.dag.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Lets the snapshot of a query expire by dropping its index. The memory limit has the same effect.
+ */
+class ExpiredSnapshotTest {
+  private static final Index BY_RANK = Index.ascending("rank");
+  private static final Index BY_KIND = Index.ascending("kind");
+
+  private final Node node = Node.isolated();
+  private final Collection items = node.pleach().database("shop").createCollection("items");
+  private final Find byRank = items.find().sort(Sort.ascending("rank"));
+
+  /** The ids have two types, and both indexes list the ids in ascending order. */
+  private final List<Value> ids =
+      IntStream.range(0, 300)
+          .<Value>mapToObj(i -> i < 200 ? Value.of(i) : Value.of("id" + i))
+          .toList();
+
+  @BeforeEach
+  void fill() {
+    items.insertMany(
+        ids.stream()
+            .map(id -> Document.of("_id", id, "kind", 1, "rank", ids.indexOf(id)))
+            .toList());
+    items.createIndex(BY_RANK);
+    items.createIndex(BY_KIND);
+  }
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  @Test
+  void stream_returnedDocumentsMoveAhead_returnsEachOnce() {
+    assertThat(
+            idsOf(
+                byRank.stream(),
+                () -> {
+                  items.updateMany(Filter.lt("_id", 5), Update.inc("rank", 150));
+                  items.dropIndex(BY_RANK);
+                }))
+        .isEqualTo(ids);
+  }
+
+  @Test
+  void stream_inIdOrderWithLimit_continuesAfterTheLastId() {
+    Find find = items.find(Filter.eq("kind", 1)).limit(250);
+    assertThat(find.explain().index()).contains(BY_KIND);
+
+    assertThat(
+            idsOf(
+                find.stream(),
+                () -> {
+                  items.insertOne(Document.of("_id", -1, "kind", 1));
+                  items.dropIndex(BY_KIND);
+                }))
+        .isEqualTo(ids.subList(0, 250));
+  }
+
+  @Test
+  void stream_unreadDocumentMovesBehind_throws() {
+    assertThatThrownBy(
+            () ->
+                idsOf(
+                    byRank.stream(),
+                    () -> {
+                      items.updateOne(Filter.eq("rank", 299), Update.set("rank", -1));
+                      items.dropIndex(BY_RANK);
+                    }))
+        .isInstanceOf(QueryMemoryException.class)
+        .hasMessageContaining("run the query again");
+  }
+
+  @Test
+  void stream_afterRestartWithLargeDocument_keepsItsSnapshot() {
+    items.updateOne(Filter.eq("rank", 299), Update.set("padding", new byte[70_000]));
+    Collection reopened = node.restart().pleach().database("shop").collection("items");
+
+    Stream<Document> stream = reopened.find(Filter.gte("_id", "")).stream();
+    reopened.deleteOne(Filter.eq("_id", "id299"));
+
+    assertThat(idsOf(stream, () -> {})).isEqualTo(ids.subList(200, 300));
+  }
+
+  @Test
+  void toList_indexIsDroppedBetweenPages_returnsAll() {
+    assertThat(byRank.explain().index()).contains(BY_RANK);
+    Thread caller = Thread.currentThread();
+    AtomicInteger scans = new AtomicInteger();
+    node.beforeEachScan(
+        () -> {
+          if (Thread.currentThread().equals(caller) && scans.incrementAndGet() == 2) {
+            items.dropIndex(BY_RANK);
+          }
+        });
+
+    assertThat(idsOf(byRank.toList().stream(), () -> {})).isEqualTo(ids);
+    assertThat(scans).hasValueGreaterThan(2);
+  }
+
+  private static List<Value> idsOf(Stream<Document> documents, Runnable afterTenth) {
+    List<Value> found = new ArrayList<>();
+    documents.forEach(
+        document -> {
+          found.add(document.id().orElseThrow());
+          if (found.size() == 10) {
+            afterTenth.run();
+          }
+        });
+    return found;
+  }
+}
