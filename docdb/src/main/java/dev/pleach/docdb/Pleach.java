@@ -44,6 +44,7 @@ import dev.pleach.replica.PurgeProblem;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.RoomUsage;
+import dev.pleach.replica.ScopeDirectory;
 import dev.pleach.replica.StorageSync;
 import dev.pleach.replica.Subscription;
 import dev.pleach.replica.SyncResult;
@@ -61,6 +62,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -112,6 +114,10 @@ public final class Pleach implements AutoCloseable {
   private final DatabaseDeleter deleter;
   private final Optional<AttachmentPrefetcher> attachmentPrefetcher;
   private final DatabaseRegistry databases;
+
+  /** Completes when the stored databases are registered. Peers may send blocks earlier. */
+  private final CompletableFuture<DatabaseRegistry> resumedDatabases = new CompletableFuture<>();
+
   private volatile Optional<DatabaseHost> host = Optional.empty();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final List<RemoteStorage> storages = new CopyOnWriteArrayList<>();
@@ -186,7 +192,9 @@ public final class Pleach implements AutoCloseable {
             options.wallClock(),
             options.entropy(),
             options.transports());
-    return Replica.open(ports, options.replica(), thresholds);
+    ScopeDirectory directory =
+        (referrer, scope) -> resumedDatabases.thenCompose(all -> all.mayJoin(referrer, scope));
+    return Replica.open(ports, options.replica(), thresholds, Optional.of(directory));
   }
 
   private ChunkSets openChunkSets(Replica replica, EngineInvoker executor) {
@@ -322,6 +330,7 @@ public final class Pleach implements AutoCloseable {
     try {
       pleach.resumeRelays();
       pleach.databases.resume().forEach(pleach::findPeers);
+      pleach.resumedDatabases.complete(pleach.databases);
       for (PendingRemoval removal : pleach.pendingRemovals()) {
         pleach.findPeers(removal.database());
         pleach.leaver.stopDiscoveryWhenLeft(removal.database());

@@ -15,7 +15,7 @@ import java.util.List;
  * @param isLocal whether this replica made the change
  * @param before the merged state before the change; the empty state if the document is new
  * @param after the merged state after the change
- * @param heads the heads after the change; empty if the document was erased
+ * @param heads the visible heads after the change; empty if the document was erased
  * @param added the blocks that became visible, in causal order
  * @param cause the reason for the change
  */

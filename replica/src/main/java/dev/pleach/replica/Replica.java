@@ -78,14 +78,18 @@ public final class Replica implements AutoCloseable {
   private final Set<String> featuresWithoutDiscovery = ConcurrentHashMap.newKeySet();
   private final List<StorageWorker> storages = new CopyOnWriteArrayList<>();
 
-  private Replica(ReplicaPorts providedPorts, ReplicaOptions options, Thresholds thresholds) {
+  private Replica(
+      ReplicaPorts providedPorts,
+      ReplicaOptions options,
+      Thresholds thresholds,
+      Optional<ScopeDirectory> directory) {
     this.thresholds = thresholds;
     this.executor = new EngineExecutor(providedPorts.scheduler(), providedPorts.ticker());
     this.ports =
         providedPorts.with(
             LogicalStore.of(problems.reportingFailures(providedPorts.store()), thresholds),
             executor);
-    this.engine = new Engine(ports, executor, options);
+    this.engine = new Engine(ports, executor, options, directory);
     engine.events().addListener(ListenerOrder.PROBLEMS, problems);
     executor.failure().thenAccept(this::stop);
   }
@@ -115,9 +119,23 @@ public final class Replica implements AutoCloseable {
    */
   @InternalApi
   public static Replica open(ReplicaPorts ports, ReplicaOptions options, Thresholds thresholds) {
+    return open(ports, options, thresholds, Optional.empty());
+  }
+
+  /**
+   * Opens a replica whose transactions also wait for the scopes that a directory will join.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public static Replica open(
+      ReplicaPorts ports,
+      ReplicaOptions options,
+      Thresholds thresholds,
+      Optional<ScopeDirectory> directory) {
     ports.validateTransportKeys();
     ExcludedBlockMigration.migrate(ports.store());
-    Replica replica = new Replica(ports, options, thresholds);
+    Replica replica = new Replica(ports, options, thresholds, directory);
     replica.executor.initialize(replica.engine::resume);
     replica.engine.network().start();
 

@@ -126,7 +126,7 @@ final class Client implements AutoCloseable {
     Set<Write> expected = new HashSet<>(shown);
     expected.addAll(acknowledged());
     SnapshotCheck check = new SnapshotCheck(node.name(), Snapshot.read(node), log);
-    check.assertContainsDuringWrites(expected);
+    check.assertContains(expected);
     shown.addAll(check.shown());
     return check;
   }

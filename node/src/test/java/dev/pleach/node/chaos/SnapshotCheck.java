@@ -108,31 +108,9 @@ final class SnapshotCheck {
     return deleted.contains(write) || expectedDocuments(write).equals(documentsByWrite.get(write));
   }
 
-  /** Asserts that the snapshot has the expected writes, after all nodes have converged. */
+  /** Asserts that the snapshot has the expected writes. */
   void assertContains(Iterable<Write> expected) {
     expected.forEach(write -> require(contains(write), "lacks all or part of a write", write));
-  }
-
-  /** Asserts that the snapshot has the expected writes, while clients may be writing. */
-  void assertContainsDuringWrites(Iterable<Write> expected) {
-    for (Write write : expected) {
-      if (!isKnownPartialTransfer(write)) {
-        assertContains(List.of(write));
-      }
-    }
-  }
-
-  /**
-   * Matches a known fault, which docs/how-to/transactions.md describes: a node that writes a
-   * document reveals the received part of another node's transaction, and the node's peers may then
-   * show that part too. The fault cannot affect the node's own transfers, or accounts with one
-   * writer. Remove this method with the fix.
-   */
-  private boolean isKnownPartialTransfer(Write write) {
-    return write.kind() == Write.Kind.TRANSFER
-        && Snapshot.SHARED_ACCOUNTS.containsAll(write.targets())
-        && !write.node().equals(node)
-        && shown().contains(write);
   }
 
   private void require(boolean holds, String violation, Object subject) {

@@ -69,7 +69,7 @@ class SnapshotCheckTest {
   }
 
   private void check(String node) {
-    new SnapshotCheck(node, snapshot, log).assertContainsDuringWrites(log.acknowledged());
+    new SnapshotCheck(node, snapshot, log).assertContains(log.acknowledged());
   }
 
   private void assertRejected(String node, String message) {
@@ -134,15 +134,12 @@ class SnapshotCheckTest {
   }
 
   @Test
-  void check_partialTransferOfSharedAccounts_passesOnlyOnOtherNodesDuringWrites() {
+  void check_partialTransferOfSharedAccounts_fails() {
     Write transfer = acknowledge(Write.Kind.TRANSFER);
     applyPart(transfer, transfer.targets().get(0));
 
-    check("bob");
+    assertRejected("bob", "part of a write");
     assertRejected("ann", "part of a write");
-    assertThatThrownBy(
-            () -> new SnapshotCheck("bob", snapshot, log).assertContains(List.of(transfer)))
-        .hasMessageContaining("part of a write");
   }
 
   @Test

@@ -64,8 +64,8 @@ final class Workload implements AutoCloseable {
         clients.stream().filter(client -> synced.contains(client.node.process().peerId())).toList();
     Client own = clientOf(node);
     for (Client peer : peers) {
-      own.awaitRead().assertContainsDuringWrites(before.get(peer));
-      peer.awaitRead().assertContainsDuringWrites(before.get(own));
+      own.awaitRead().assertContains(before.get(peer));
+      peer.awaitRead().assertContains(before.get(own));
     }
     return !peers.isEmpty();
   }

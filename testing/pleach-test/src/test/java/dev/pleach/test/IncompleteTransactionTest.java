@@ -181,7 +181,7 @@ class IncompleteTransactionTest {
   }
 
   @Test
-  void join_waitsBrieflyForACollectionThatTheSenderHasNotConfirmed() {
+  void join_doesNotWaitForACollectionThatTheSenderDeclines() {
     try (Team team = new Team(false)) {
       team.transfer(team.ann);
       TestDevice phone = team.join("phone", Role.WRITE, "till");
@@ -190,14 +190,8 @@ class IncompleteTransactionTest {
       team.network.heal();
       team.network.partition(cat, phone);
 
-      Replica replica = cat.pleach().replica();
-      for (int steps = 0;
-          team.network.await(replica.documentsAwaitingTransactions()).isEmpty();
-          steps++) {
-        assertThat(steps).isLessThan(100);
-        team.network.pass(Duration.ofMillis(500));
-      }
-      team.network.pass(Duration.ofSeconds(4));
+      team.network.settle();
+
       assertThat(team.sum(cat, "till")).isEqualTo(60);
     }
   }

@@ -62,6 +62,7 @@ public final class CollectionSelector {
   private final CollectionWaits waits;
   private final int collectionsMax;
   private final DatabaseSecrets secrets;
+  private final CatalogueScopes knownScopes;
 
   private volatile boolean hasLeft;
 
@@ -94,6 +95,7 @@ public final class CollectionSelector {
     this.waits = waits;
     this.collectionsMax = collectionsMax;
     secrets = catalogue.secrets();
+    knownScopes = new CatalogueScopes(replica, executor, catalogue);
   }
 
   // ---- Startup
@@ -307,6 +309,34 @@ public final class CollectionSelector {
             joinIfSelected(name, needsInitialSync);
           }
         });
+  }
+
+  /**
+   * Completes with true if a scope belongs to a collection that should be local, or if the list
+   * does not name the scope yet. A limited reader cannot read the list, and expects only its shared
+   * collections.
+   */
+  CompletionStage<Boolean> mayJoin(ScopeId scope) {
+    return executor.compose(
+        () ->
+            catalogue.isOpen() && secrets.known().hasAll()
+                ? knownScopes
+                    .findName(scope)
+                    .thenApply(name -> name.map(this::shouldBeLocal).orElse(true))
+                : CompletableFuture.completedFuture(
+                    secrets.known().shared().keySet().stream()
+                        .anyMatch(
+                            name ->
+                                secrets.membership(name).scopeId().equals(scope)
+                                    && shouldBeLocal(name))));
+  }
+
+  private boolean shouldBeLocal(String name) {
+    return states.isLocalCollection(name)
+        || (catalogue.contains(name)
+            && (selection.isSelected(name) || selection.isPartial(name))
+            && !selection.isEvicted(name)
+            && !overLimit.contains(name));
   }
 
   private boolean isBelowLimit() {

@@ -175,6 +175,23 @@ public final class DatabaseRegistry {
         .filter(joinedIds::contains);
   }
 
+  /** Implements {@link dev.pleach.replica.ScopeDirectory} with the catalogues of the databases. */
+  public CompletionStage<Boolean> mayJoin(ScopeMembership referrer, ScopeId scope) {
+    CompletionStage<Boolean> never = CompletableFuture.completedFuture(false);
+    Lease lease = databaseOf(referrer).map(this::acquire).orElse(null);
+    return lease == null
+        ? never
+        : lease
+            .joined()
+            .thenCompose(
+                joined ->
+                    joined
+                        .collectionsIfReadable()
+                        .map(all -> all.selector().mayJoin(scope))
+                        .orElse(never))
+            .whenComplete((answer, failure) -> lease.release().run());
+  }
+
   /** Opens an evaluator, which keeps its database loaded. */
   private CompletionStage<Optional<FilterEvaluator>> openEvaluator(ScopeMembership scope) {
     CompletionStage<Optional<FilterEvaluator>> none =

@@ -167,7 +167,7 @@ class TransactionPeersTest {
 
   @Test
   @Tag("long")
-  void partialTransaction_documentsWrittenLocally_exposeAllReceivedChanges() {
+  void partialTransaction_documentsWrittenLocally_mergeWithTheTransaction() {
     commitWhileDisconnected(false);
     deliverPartOfTransaction();
 

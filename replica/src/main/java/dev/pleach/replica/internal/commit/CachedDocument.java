@@ -14,7 +14,6 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.Block;
-import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Entropy;
@@ -30,7 +29,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -88,10 +86,7 @@ public final class CachedDocument {
   /** True if a block was merged without its key or its purge record. */
   private boolean hasUnreadableBlock;
 
-  /**
-   * The state that subscribers have, by its heads, while later blocks wait for their transaction.
-   */
-  private Map<Frontier, DocumentSnapshot> stateBeforeWait = Map.of();
+  private Function<DocumentId, Set<Cid>> waitingBlocks = document -> Set.of();
 
   /** The state that subscribers last received, which excludes edits that are not durable yet. */
   private DocumentSnapshot publishedState;
@@ -232,7 +227,9 @@ public final class CachedDocument {
    * Merges the selected blocks of the stored history, which must include their ancestors, and
    * updates the published state.
    */
-  void mergeStored(Predicate<Cid> isSelected) {
+  void mergeStored(Predicate<Cid> selection) {
+    Set<Cid> waiting = waitingBlocks.apply(id);
+    Predicate<Cid> isSelected = cid -> selection.test(cid) && !waiting.contains(cid);
     if (!mergeFromCheckpoint(isSelected)) {
       replay(isSelected);
     } else if (histories.thresholds().verifiesCheckpoints() && !equalsReplay(isSelected)) {
@@ -404,16 +401,9 @@ public final class CachedDocument {
     return publishedState;
   }
 
-  /** Retains the published state, unless an earlier state is retained. */
-  void retainPublishedState(Frontier heads) {
-    stateBeforeWait = stateBeforeWait.isEmpty() ? Map.of(heads, publishedState) : stateBeforeWait;
-  }
-
-  /** Releases the retained state, and returns the state if it has the given heads. */
-  Optional<DocumentSnapshot> takeRetainedState(Frontier heads) {
-    Optional<DocumentSnapshot> state = Optional.ofNullable(stateBeforeWait.get(heads));
-    stateBeforeWait = Map.of();
-    return state;
+  /** Makes each merge skip the blocks that wait for a transaction at that time. */
+  void skipWaitingBlocks(Function<DocumentId, Set<Cid>> blocks) {
+    waitingBlocks = blocks;
   }
 
   /** Merges blocks, given in causal order. Blocks that are already merged are skipped. */
@@ -423,8 +413,9 @@ public final class CachedDocument {
 
   void merge(List<Block> blocks, Predicate<Cid> isExcluded) {
     BlockOpener opener = histories.opener(name.scope());
+    Set<Cid> waiting = waitingBlocks.apply(id);
     for (Block block : blocks) {
-      if (!merged.contains(block)) {
+      if (!merged.contains(block) && !waiting.contains(block.cid())) {
         boolean isVisible = !isExcluded.test(block.cid()) && !opener.isRevokedStub(block);
         Block view = opener.open(block);
         hasUnreadableBlock |=

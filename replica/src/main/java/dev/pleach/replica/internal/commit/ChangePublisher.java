@@ -75,9 +75,6 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
           write.isNew()
               ? documents.emptyState(name)
               : write.storedState().orElseGet(() -> documents.open(name).publishedState()));
-      if (!write.isNew() && write.storedState().isEmpty()) {
-        documents.open(name).retainPublishedState(write.headsBefore());
-      }
       if (!write.isNew()
           && write.storedState().isEmpty()
           && histories.access(name.scope()) != ScopeAccess.PUBLIC) {
@@ -100,7 +97,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   void beforeRecoveredBlocks(DocumentId id, WriteBatch.DocumentWrite write) {
     DocumentName name = write.name();
     if (write.stateBefore().isEmpty() && needsStates(name, id)) {
-      write.stateBefore(gate.mergeUpTo(name, write.headsBefore()).snapshot());
+      write.stateBefore(gate.visibleVersionBefore(write).snapshot());
     }
   }
 
@@ -113,7 +110,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
     retainedWeight = 0;
     Optional<DocumentSnapshot> before =
         write.isStateBeforeDropped()
-            ? Optional.of(gate.mergeUpTo(name, write.headsBefore()).snapshot())
+            ? Optional.of(gate.visibleVersionBefore(write).snapshot())
             : write.stateBefore();
     documents.dropDraft(id); // A suspended request has not seen these blocks.
 
@@ -123,7 +120,6 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
       documents.findCached(id).ifPresent(document -> document.mergeDurable(write.blocks()));
     }
     if (before.isPresent()) {
-      documents.findCached(id).ifPresent(document -> document.takeRetainedState(Frontier.EMPTY));
       DocumentSnapshot after =
           write.stateAfter().orElseGet(() -> documents.open(name).publishedState());
       documentListeners.notifyListeners(
@@ -133,7 +129,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
               isLocal,
               before.get(),
               after,
-              write.heads(),
+              gate.contains(id) ? gate.visibleHeads(id) : write.heads(),
               decrypt(name, write.blocks()),
               ChangeCause.COMMITTED));
     }
@@ -141,23 +137,19 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
 
   // ---- releases
 
-  /** Publishes the blocks after {@code formerHeads}, which had waited for their transaction. */
-  void afterRelease(DocumentName name, Frontier formerHeads) {
+  /** Publishes the blocks after a former version, which had waited for their transaction. */
+  void afterRelease(DocumentName name, TransactionGate.FormerVersion former) {
     DocumentId id = name.documentId();
+    documents.findCached(id).ifPresent(document -> document.mergeDurable(List.of()));
     if (isWatched(name)) {
       try {
-        List<Block> added = gate.blocksAfter(id, formerHeads);
-        CachedDocument document = documents.open(name);
-        document.mergeDurable(added);
         notifySubscribers(
             ChangeCause.RELEASED,
             name,
             false,
-            document
-                .takeRetainedState(formerHeads)
-                .orElseGet(() -> gate.mergeUpTo(name, formerHeads).snapshot()),
-            document.snapshot(),
-            added);
+            former.state().orElseGet(() -> gate.mergeUpTo(name, former.heads()).snapshot()),
+            documents.open(name).snapshot(),
+            gate.visibleBlocksAfter(id, former.heads()));
         documents.trimBytes();
       } catch (CorruptDataException e) {
         logUnreadable(id, e);
@@ -303,7 +295,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
       DocumentSnapshot after,
       List<Block> added) {
     DocumentId id = name.documentId();
-    Frontier heads = cause == ChangeCause.ERASED ? Frontier.EMPTY : local.heads(id);
+    Frontier heads = cause == ChangeCause.ERASED ? Frontier.EMPTY : gate.visibleHeads(id);
     documentListeners.notifyListeners(
         new DocumentChange(
             name.scope(), id, isLocal, before, after, heads, decrypt(name, added), cause));

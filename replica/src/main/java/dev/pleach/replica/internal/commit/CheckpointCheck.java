@@ -35,7 +35,8 @@ public final class CheckpointCheck {
             ReplicaOptions.defaults(),
             new HistoryReader(local, new Scopes()),
             () -> 0,
-            Set.of());
+            Set.of(),
+            document -> Set.of());
     intact.forEach(
         (document, isIntact) -> {
           if (!isIntact) {

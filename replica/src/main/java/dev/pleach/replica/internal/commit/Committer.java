@@ -125,8 +125,8 @@ public final class Committer {
     return derived;
   }
 
-  boolean hasInvisibleBlocks(DocumentId document) {
-    return gate.hidesBlocksOf(document);
+  boolean hasInvisibleParents(Block block) {
+    return gate.hidesParentsOf(block);
   }
 
   /** Removes documents from the views, and keeps their blocks. */
@@ -134,10 +134,10 @@ public final class Committer {
     pipeline.commit(new HidingCommit(local.hidden(), derived, publisher, names));
   }
 
-  /** Checks that a document can be edited, and makes all its stored blocks visible. */
+  /** Checks that a document can be edited, and that the edit will not fork the local chain. */
   void prepareEdit(DocumentId document) {
     local.blocks().requireAppendable(document);
-    releaser.releaseForEdit(List.of(document));
+    releaser.releaseIfEvicted(document, author.id());
   }
 
   /**
@@ -317,15 +317,17 @@ public final class Committer {
       List<Batch> parts = new ArrayList<>();
       parts.add(WriteBatch.toBatch(writeBatches, sequence));
       gateChange = gate.plan(writeBatches, from);
-      parts.addAll(
-          derived.forNewBlocks(
-              writeBatches,
-              id -> !local.corruption().isCorrupt(id) && !gate.hidesBlocksOf(id),
-              from.isPresent()));
+      parts.addAll(derived.forNewBlocks(writeBatches, this::changesVisibleState, from.isPresent()));
       if (!gateChange.records().isEmpty()) {
         parts.add(releaser.toBatch(gateChange, writeBatches));
       }
       return Batch.of(parts);
+    }
+
+    private boolean changesVisibleState(DocumentId id) {
+      return !local.corruption().isCorrupt(id)
+          && !local.hidden().contains(id)
+          && (from.isEmpty() || !gate.contains(id) || gateChange.released().containsKey(id));
     }
 
     /** Peers compare the scope summaries, so the summaries are updated before any notification. */

@@ -18,14 +18,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Caches the merged states of documents, and evicts the least recently used ones. A state is a pure
  * function of the document's blocks, so an eviction costs only time. If a document is evicted while
- * it has blocks in an unwritten write batch, the document is reloaded with those blocks. Must be
- * used only on the engine thread.
+ * it has blocks in an unwritten write batch, the document is reloaded with those blocks. A cached
+ * document lacks its blocks that wait for a transaction, so reads and local edits see the same
+ * version. Must be used only on the engine thread.
  */
 public final class DocumentCache {
   /**
@@ -65,6 +67,7 @@ public final class DocumentCache {
 
   private final Map<Integer, DocumentSnapshot> emptyStates = new HashMap<>();
   private final Set<DocumentId> pinned;
+  private final Function<DocumentId, Set<Cid>> waitingBlocks;
 
   /** The load time of each document that was slow to load, and the end of its protection. */
   private final Map<DocumentId, Retention> retentions = new HashMap<>();
@@ -85,6 +88,7 @@ public final class DocumentCache {
    *
    * @param clock provides the time that edits record
    * @param pinned a live view of the documents that are never evicted for lack of memory
+   * @param waitingBlocks returns the blocks of a document that wait for a transaction
    */
   public DocumentCache(
       Supplier<AuthorId> author,
@@ -93,8 +97,9 @@ public final class DocumentCache {
       ReplicaOptions options,
       HistoryReader histories,
       WallClock clock,
-      Set<DocumentId> pinned) {
-
+      Set<DocumentId> pinned,
+      Function<DocumentId, Set<Cid>> waitingBlocks) {
+    this.waitingBlocks = waitingBlocks;
     this.clock = clock;
     this.pinned = pinned;
     this.ticker = ticker;
@@ -133,12 +138,34 @@ public final class DocumentCache {
     return findWithCurrentType(name).orElseGet(() -> load(name));
   }
 
+  /**
+   * Returns a document with all its stored blocks. A document with waiting blocks is not cached.
+   */
+  public CachedDocument openLatest(DocumentName name) {
+    if (!hasWaitingBlocks(name.documentId())) {
+      return open(name);
+    }
+    CachedDocument latest = empty(name);
+    latest.mergeStored(cid -> true);
+    return latest;
+  }
+
+  public boolean hasWaitingBlocks(DocumentId document) {
+    return !waitingBlocks.apply(document).isEmpty();
+  }
+
+  private CachedDocument emptyVisible(DocumentName name) {
+    CachedDocument document = empty(name);
+    document.skipWaitingBlocks(waitingBlocks);
+    return document;
+  }
+
   /** Returns the state of a document without adding the document to the cache. */
   public DocumentSnapshot readWithoutCaching(DocumentName name) {
     return findWithCurrentType(name)
         .orElseGet(
             () -> {
-              CachedDocument read = empty(name);
+              CachedDocument read = emptyVisible(name);
               read.mergeStored(cid -> true);
               return read;
             })
@@ -174,7 +201,7 @@ public final class DocumentCache {
 
   /** Opens a document like {@link #open}, when the store has no block of the document. */
   CachedDocument openNew(DocumentName name) {
-    return findWithCurrentType(name).orElseGet(() -> put(empty(name)));
+    return findWithCurrentType(name).orElseGet(() -> put(emptyVisible(name)));
   }
 
   /**
@@ -188,7 +215,7 @@ public final class DocumentCache {
 
   private CachedDocument load(DocumentName name) {
     DocumentId id = name.documentId();
-    CachedDocument loaded = empty(name);
+    CachedDocument loaded = emptyVisible(name);
     long startNanos = ticker.nanos();
     loaded.mergeStored(cid -> true);
     long elapsedNanos = ticker.nanos() - startNanos;
@@ -217,7 +244,7 @@ public final class DocumentCache {
 
   private CachedDocument load(DocumentName name, WriteBatch writeBatch) {
     CachedDocument loaded =
-        writeBatch.entry(name.documentId()).isEmpty() ? put(empty(name)) : load(name);
+        writeBatch.entry(name.documentId()).isEmpty() ? put(emptyVisible(name)) : load(name);
     Optional.ofNullable(writeBatch.documentWrites().get(loaded.id()))
         .ifPresent(write -> loaded.merge(write.blocks()));
     return loaded;

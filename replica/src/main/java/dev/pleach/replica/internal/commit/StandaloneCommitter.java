@@ -39,10 +39,20 @@ public record StandaloneCommitter(
     PinnedDocuments pins = new PinnedDocuments(store);
     ForkTracker forks = new ForkTracker(local.rows());
     var histories = new HistoryReader(local, scopes);
+    ExpectedParts expected =
+        (part, referrer, sender) -> scopes.find(part.part().scope()).isPresent();
+    var waiting = new WaitingDocuments(local, scopes, histories, () -> expected);
     var documents =
-        new DocumentCache(author::id, bytes -> {}, ticker, options, histories, () -> 0, pins.ids());
-    var gate =
-        new TransactionGate(local, scopes, histories, documents, () -> 0, (peer, scope) -> true);
+        new DocumentCache(
+            author::id,
+            bytes -> {},
+            ticker,
+            options,
+            histories,
+            () -> 0,
+            pins.ids(),
+            waiting::blocksOf);
+    var gate = new TransactionGate(local, histories, documents, waiting, () -> 0);
     var pipeline = new CommitPipeline(local.store(), jobs);
     var replica = new StoredReplica(local, scopes, events, () -> 0, pipeline::isInDoubt);
     var derived =

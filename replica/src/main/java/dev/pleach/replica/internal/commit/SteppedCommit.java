@@ -208,7 +208,7 @@ final class SteppedCommit<R> {
     Base base = Objects.requireNonNull(bases.get(name));
     boolean isUnchanged = writeBatch.entry(id).equals(base.entry());
     if (!context.local().tombstones().current(base.requestedName()).equals(name)
-        || context.committer().hasInvisibleBlocks(id)
+        || run.blocks().blocksOf(name).stream().anyMatch(context.committer()::hasInvisibleParents)
         || !(isUnchanged || continuesStoredBlocks(run.blocks().blocksOf(name), writeBatch))) {
       throw new SteppedEdits.ConflictException();
     }

@@ -1,10 +1,12 @@
 package dev.pleach.replica.internal.commit;
 
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.block.Block;
 import dev.pleach.replica.internal.commit.TransactionMarker.Dependency;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,135 +20,270 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Tracks the dependencies between documents that have parts of incomplete transactions. A document
- * waits while a part that it refers to is missing, or while a document that it refers to waits.
- * Documents that wait only for each other are therefore ready. Not thread-safe.
+ * Tracks the dependencies between the blocks that are not visible yet. A block waits while a part
+ * that the block refers to is missing or waiting, or while one of its parents waits. Blocks that
+ * wait only for each other are therefore ready. A later transaction never delays an earlier one.
+ * Not thread-safe.
  */
 final class TransactionDependencies {
-  private final Map<DocumentId, Node> waiting = new HashMap<>();
-  private final Map<DocumentId, Set<DocumentId>> referencedBy = new HashMap<>();
+  /** The waiting blocks of each document, in causal order. */
+  private final Map<DocumentId, Map<Cid, Node>> waiting = new HashMap<>();
 
-  private static final class Node {
-    final Set<DocumentId> referenced = new LinkedHashSet<>();
-    final Map<DocumentId, List<Dependency>> missing = new HashMap<>();
-  }
+  /** A position has several blocks if the author's chain has forked. */
+  private final Map<ChainPosition, List<Node>> byPosition = new HashMap<>();
 
-  /**
-   * Records that a document refers to another document. The caller must then pass the document to
-   * {@link #takeReady}.
-   */
-  void add(DocumentId document, Dependency dependency, boolean isMissing) {
-    DocumentId other = dependency.part().document();
-    Node node = waiting.computeIfAbsent(document, any -> new Node());
-    node.referenced.add(other);
-    referencedBy.computeIfAbsent(other, any -> new LinkedHashSet<>()).add(document);
-    if (isMissing) {
-      node.missing.computeIfAbsent(other, any -> new ArrayList<>()).add(dependency);
+  /** The missing parts by their document, each with the blocks that refer to the part. */
+  private final Map<DocumentId, Map<Dependency, Set<Node>>> missing = new LinkedHashMap<>();
+
+  private final Map<DocumentId, Integer> referenceCounts = new HashMap<>();
+
+  /** The blocks that may have become ready. */
+  private final Deque<Node> candidates = new ArrayDeque<>();
+
+  private record ChainPosition(DocumentId document, AuthorId author, long seq) {}
+
+  /** A waiting block without its payload. */
+  static final class Node {
+    final Cid cid;
+    final List<Cid> links;
+    private final ChainPosition position;
+    private final long sinceMillis;
+    private final List<Node> required = new ArrayList<>(0);
+    private final List<Node> dependents = new ArrayList<>(0);
+    private final List<Dependency> parts = new ArrayList<>(0);
+    private final List<Dependency> missing = new ArrayList<>(0);
+    private boolean isRemoved;
+
+    /** The required block that lacked a part in the last search. */
+    private Node blocker = this;
+
+    private Node(Block block, long sinceMillis) {
+      this.cid = block.cid();
+      this.links = block.links();
+      this.position = new ChainPosition(block.document(), block.author(), block.seq());
+      this.sinceMillis = sinceMillis;
+    }
+
+    DocumentId document() {
+      return position.document();
+    }
+
+    private void require(Node other) {
+      required.add(other);
+      other.dependents.add(this);
     }
   }
 
-  boolean contains(DocumentId document) {
-    return waiting.containsKey(document);
+  /** Adds blocks of one document, given in causal order. The blocks wait until they are taken. */
+  void addBlocks(List<Block> blocks, long sinceMillis) {
+    Set<Node> heads = new LinkedHashSet<>();
+    List<Node> incomplete = new ArrayList<>();
+    for (Block block : blocks) {
+      Map<Cid, Node> nodes =
+          waiting.computeIfAbsent(block.document(), any -> new LinkedHashMap<>());
+      Node node = new Node(block, sinceMillis);
+      if (nodes.putIfAbsent(node.cid, node) == null) {
+        node.links.stream().map(nodes::get).filter(Objects::nonNull).forEach(node::require);
+        node.required.forEach(heads::remove);
+        heads.add(node);
+        byPosition.computeIfAbsent(node.position, any -> new ArrayList<>(1)).add(node);
+        candidates.add(node);
+        if (block.isStub() || block.opCount() == 0) {
+          incomplete.add(node);
+        }
+      }
+    }
+    // A stub needs the blocks that replaced its purged values, and a block without ops only joins
+    // heads for the next block.
+    for (int i = 1; i < incomplete.size(); i++) {
+      incomplete.get(i - 1).require(incomplete.get(i));
+    }
+    if (!incomplete.isEmpty()) {
+      heads.forEach(incomplete.get(incomplete.size() - 1)::require);
+    }
+  }
+
+  /** Records that an added block refers to a part. A waiting part must have been added before. */
+  void addDependency(DocumentId document, Cid block, Dependency part, boolean isMissing) {
+    addDependency(Objects.requireNonNull(nodesOf(document).get(block)), part, isMissing);
+  }
+
+  private void addDependency(Node node, Dependency part, boolean isMissing) {
+    DocumentId document = part.part().document();
+    node.parts.add(part);
+    referenceCounts.merge(document, 1, Integer::sum);
+    if (!isMissing) {
+      requireIfWaiting(node, part);
+    } else if (missing
+        .computeIfAbsent(document, any -> new LinkedHashMap<>())
+        .computeIfAbsent(part, any -> new LinkedHashSet<>())
+        .add(node)) {
+      node.missing.add(part);
+    }
+  }
+
+  private void requireIfWaiting(Node node, Dependency part) {
+    var position = new ChainPosition(part.part().document(), part.author(), part.part().seq());
+    byPosition.getOrDefault(position, List.of()).forEach(node::require);
+  }
+
+  private Map<Cid, Node> nodesOf(DocumentId document) {
+    return waiting.getOrDefault(document, Map.of());
+  }
+
+  private Map<Dependency, Set<Node>> missingIn(DocumentId document) {
+    return missing.getOrDefault(document, Map.of());
+  }
+
+  /** Returns the waiting blocks of a document. The set is valid until the next change. */
+  Set<Cid> blocksOf(DocumentId document) {
+    return nodesOf(document).keySet();
+  }
+
+  boolean contains(DocumentId document, AuthorId author, long seq) {
+    return byPosition.containsKey(new ChainPosition(document, author, seq));
+  }
+
+  /** Returns the time since which the first block of a document waits, if a block waits. */
+  Optional<Long> sinceMillis(DocumentId document) {
+    return nodesOf(document).values().stream().findFirst().map(node -> node.sinceMillis);
+  }
+
+  boolean isReferenced(DocumentId document) {
+    return referenceCounts.containsKey(document);
+  }
+
+  boolean isMissing(Dependency part) {
+    return missingIn(part.part().document()).containsKey(part);
+  }
+
+  List<Dependency> missingParts() {
+    return missing.values().stream().flatMap(parts -> parts.keySet().stream()).toList();
+  }
+
+  /** Returns the missing parts that the blocks of a document refer to. */
+  List<Dependency> missingPartsOf(DocumentId document) {
+    return nodesOf(document).values().stream().flatMap(node -> node.missing.stream()).toList();
+  }
+
+  /** Returns the missing parts that would be in a document. */
+  List<Dependency> missingPartsIn(DocumentId document) {
+    return List.copyOf(missingIn(document).keySet());
   }
 
   /** Returns the documents that wait for a document, directly or through other documents. */
   Set<DocumentId> waitingFor(DocumentId document) {
+    Deque<Node> next = new ArrayDeque<>();
+    missingIn(document).values().forEach(next::addAll);
+    nodesOf(document)
+        .values()
+        .forEach(
+            node ->
+                node.dependents.stream()
+                    .filter(other -> !other.document().equals(document))
+                    .forEach(next::add));
+    Set<Node> visited = new HashSet<>();
     Set<DocumentId> found = new LinkedHashSet<>();
-    Deque<DocumentId> next = new ArrayDeque<>(List.of(document));
     while (!next.isEmpty()) {
-      for (DocumentId referrer : referencedBy.getOrDefault(next.remove(), Set.of())) {
-        if (found.add(referrer)) {
-          next.add(referrer);
-        }
+      Node node = next.remove();
+      if (!node.isRemoved && visited.add(node)) {
+        found.add(node.document());
+        next.addAll(node.dependents);
       }
     }
     return found;
   }
 
-  /** Returns the missing parts that a document refers to. */
-  List<Dependency> missing(DocumentId document) {
-    Node node = waiting.get(document);
-    return node == null ? List.of() : node.missing.values().stream().flatMap(List::stream).toList();
+  /** Records that a part has arrived or is no longer expected. */
+  void resolve(Dependency part) {
+    replace(part, List.of(), any -> false);
   }
 
-  /** Ignores the missing parts of a document. The caller must then call {@link #takeReady}. */
-  void clearMissing(DocumentId document) {
-    Optional.ofNullable(waiting.get(document)).ifPresent(node -> node.missing.clear());
-  }
-
-  /** Returns the documents that lack a part. */
-  List<DocumentId> lacking(Dependency dependency) {
-    DocumentId other = dependency.part().document();
-    return referencedBy.getOrDefault(other, Set.of()).stream()
-        .filter(
-            one ->
-                Objects.requireNonNull(waiting.get(one))
-                    .missing
-                    .getOrDefault(other, List.of())
-                    .contains(dependency))
-        .toList();
-  }
-
-  Set<DocumentId> referencedDocuments() {
-    return referencedBy.keySet();
-  }
-
-  /**
-   * Checks again which parts are missing from a changed document. Returns the documents that refer
-   * to the changed document.
-   */
-  List<DocumentId> onDocumentChanged(DocumentId document, Predicate<Dependency> isMissing) {
-    List<DocumentId> referrers = List.copyOf(referencedBy.getOrDefault(document, Set.of()));
-    for (DocumentId referrer : referrers) {
-      Objects.requireNonNull(waiting.get(referrer))
-          .missing
-          .computeIfPresent(
-              document,
-              (key, dependencies) -> {
-                dependencies.removeIf(isMissing.negate());
-                return dependencies.isEmpty() ? null : dependencies;
-              });
+  /** Makes the blocks that lack a part depend on other parts instead. */
+  void replace(Dependency part, List<Dependency> others, Predicate<Dependency> isMissing) {
+    for (Node node : List.copyOf(missingIn(part.part().document()).getOrDefault(part, Set.of()))) {
+      removeMissing(node, part);
+      requireIfWaiting(node, part);
+      others.forEach(other -> addDependency(node, other, isMissing.test(other)));
     }
-    return referrers;
   }
 
-  /**
-   * Removes and returns those of the given documents that need not wait, and all documents that
-   * waited only for them.
-   */
-  Set<DocumentId> takeReady(Collection<DocumentId> changed) {
-    Set<DocumentId> ready = new LinkedHashSet<>();
-    Set<DocumentId> blocked = new HashSet<>();
-    Deque<DocumentId> next = new ArrayDeque<>(changed);
-    while (!next.isEmpty()) {
-      DocumentId first = next.remove();
-      for (DocumentId document :
-          contains(first) ? reachableIfComplete(first, blocked) : Set.<DocumentId>of()) {
-        ready.add(document);
-        next.addAll(remove(document));
+  /** Ignores the missing parts that the blocks of a document refer to. */
+  void clearMissing(DocumentId document) {
+    nodesOf(document).values().forEach(this::clearMissing);
+  }
+
+  private void clearMissing(Node node) {
+    List.copyOf(node.missing).forEach(part -> removeMissing(node, part));
+  }
+
+  private void removeMissing(Node node, Dependency part) {
+    Map<Dependency, Set<Node>> parts = missingIn(part.part().document());
+    parts.computeIfPresent(
+        part, (key, nodes) -> nodes.remove(node) && nodes.isEmpty() ? null : nodes);
+    if (parts.isEmpty()) {
+      missing.remove(part.part().document());
+    }
+    node.missing.remove(part);
+    candidates.add(node);
+  }
+
+  /** Removes and returns the blocks that need not wait. */
+  List<Node> takeReady() {
+    List<Node> ready = new ArrayList<>();
+    while (!candidates.isEmpty()) {
+      Node first = candidates.remove();
+      if (!first.isRemoved) {
+        Set<Node> complete = reachableIfComplete(first);
+        complete.forEach(this::remove);
+        ready.addAll(complete);
       }
     }
     return ready;
   }
 
   /**
-   * Returns all waiting documents that are reachable from a document, or an empty set if one of
-   * them lacks a part.
+   * Removes and returns the first blocks of documents, whatever the blocks wait for.
+   *
+   * @param isOver tests the start of a block's wait; the first block that fails the test stays,
+   *     with the later blocks of its document
    */
-  private Set<DocumentId> reachableIfComplete(DocumentId first, Set<DocumentId> blocked) {
-    Map<DocumentId, DocumentId> reachedFrom = new LinkedHashMap<>(Map.of(first, first));
-    Deque<DocumentId> next = new ArrayDeque<>(List.of(first));
+  List<Node> takeFirst(List<DocumentId> documents, Predicate<Long> isOver) {
+    List<Node> taken = new ArrayList<>();
+    for (DocumentId document : documents) {
+      for (Node node : List.copyOf(nodesOf(document).values())) {
+        if (!isOver.test(node.sinceMillis)) {
+          break;
+        }
+        remove(node);
+        taken.add(node);
+      }
+    }
+    if (!taken.isEmpty()) { // The path to a blocker may have led through a removed block.
+      waiting.values().forEach(nodes -> nodes.values().forEach(node -> node.blocker = node));
+    }
+    return taken;
+  }
+
+  /**
+   * Returns a block and all waiting blocks that the block requires, or an empty set if one of the
+   * blocks lacks a part.
+   */
+  private static Set<Node> reachableIfComplete(Node first) {
+    Map<Node, Node> reachedFrom = new LinkedHashMap<>(Map.of(first, first));
+    Deque<Node> next = new ArrayDeque<>(List.of(first));
     while (!next.isEmpty()) {
-      DocumentId current = next.remove();
-      Node node = Objects.requireNonNull(waiting.get(current));
-      if (!node.missing.isEmpty() || blocked.contains(current)) {
-        do {
+      Node current = next.remove();
+      Node blocker = current.missing.isEmpty() ? current.blocker : current;
+      if (!blocker.missing.isEmpty()) {
+        while (!current.equals(first)) { // Later searches can stop at this path.
           current = Objects.requireNonNull(reachedFrom.get(current));
-        } while (blocked.add(current)); // Later searches can stop at this path.
+          current.blocker = blocker;
+        }
         return Set.of();
       }
-      for (DocumentId other : node.referenced) {
-        if (contains(other) && reachedFrom.putIfAbsent(other, current) == null) {
+      for (Node other : current.required) {
+        if (!other.isRemoved && reachedFrom.putIfAbsent(other, current) == null) {
           next.add(other);
         }
       }
@@ -154,14 +291,22 @@ final class TransactionDependencies {
     return reachedFrom.keySet();
   }
 
-  /** Removes a document, and returns the documents that refer to it. */
-  List<DocumentId> remove(DocumentId document) {
-    Node removed = waiting.remove(document);
-    for (DocumentId other : removed == null ? Set.<DocumentId>of() : removed.referenced) {
-      referencedBy.computeIfPresent(
-          other,
-          (key, referrers) -> referrers.remove(document) && referrers.isEmpty() ? null : referrers);
-    }
-    return List.copyOf(referencedBy.getOrDefault(document, Set.of()));
+  private void remove(Node node) {
+    node.isRemoved = true;
+    clearMissing(node);
+    waiting.computeIfPresent(
+        node.document(),
+        (key, nodes) -> nodes.remove(node.cid) != null && nodes.isEmpty() ? null : nodes);
+    byPosition.computeIfPresent(
+        node.position, (key, nodes) -> nodes.remove(node) && nodes.isEmpty() ? null : nodes);
+    node.parts.forEach(
+        part ->
+            referenceCounts.computeIfPresent(
+                part.part().document(), (key, count) -> count == 1 ? null : count - 1));
+    candidates.addAll(node.dependents);
+    // A waiting block may still refer to this block, and must not retain all earlier blocks.
+    node.dependents.clear();
+    node.required.clear();
+    node.blocker = node;
   }
 }

@@ -3,39 +3,36 @@ package dev.pleach.replica.internal.commit;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
-import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.walk.Walk;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.checkpoint.UnusableCheckpointException;
+import dev.pleach.replica.internal.commit.TransactionDependencies.Node;
+import dev.pleach.replica.internal.commit.WaitingDocuments.WaitState;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
-import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.HiddenDocuments;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.StoreSchema;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -43,19 +40,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delays the visibility of a transaction until all of its parts have arrived and have effect. A
- * document that has received a part of an incomplete transaction <i>waits</i>: readers, views and
- * subscribers see its earlier state. The document's blocks are stored and synced as usual. A
- * {@linkplain HiddenDocuments hidden document} shows no state until this device wants the document
- * again. Must be used only on the engine thread.
- *
- * <p>Each waiting document has a state record named {@code held/} plus the document id in
- * hexadecimal. The value is the start of the wait in milliseconds since 1970 (8 bytes), followed by
- * the digests of the visible heads (32 bytes each).
+ * document that has received a part of an incomplete transaction <i>waits</i>: readers, views,
+ * subscribers and local edits see the document without that part and its descendants. The
+ * document's blocks are stored and synced as usual. A {@linkplain HiddenDocuments hidden document}
+ * shows no state until this device wants the document again. Must be used only on the engine
+ * thread.
  */
 public final class TransactionGate {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionGate.class);
-  private static final String RECORD = StoreSchema.Records.WAITING_DOCUMENTS;
-  private static final int DIGEST_BYTES = 32;
 
   /**
    * The maximum wait. The missing parts may be on a lost device, and the wait also hides later
@@ -64,59 +56,44 @@ public final class TransactionGate {
   private static final Duration WAIT_MAX = Duration.ofDays(1);
 
   private final LocalStore local;
-  private final Scopes scopes;
   private final HistoryReader histories;
   private final DocumentCache documents;
-  private final StoredParts storedParts;
-
-  private final Map<DocumentId, WaitState> waiting = new HashMap<>();
-  private TransactionDependencies dependencies = new TransactionDependencies();
-  private final BiPredicate<PeerId, ScopeId> maySync;
+  private final WaitingDocuments waiting;
   private final WallClock clock;
   private final TransactionSequenceLock sequenceLock = new TransactionSequenceLock();
   private boolean isReleasing;
   private BiPredicate<DocumentName, DocumentSnapshot> isWanted = (name, state) -> true;
 
-  /** Caches the scopes of the waiting documents. */
-  private Optional<Set<ScopeId>> waitingScopes = Optional.empty();
+  /** The cached documents that have merged the blocks of a change that is not durable yet. */
+  private final List<DocumentId> advanced = new ArrayList<>();
 
-  /** True until the state records are read, and after a batch whose write may have failed. */
-  private boolean isStale = true;
-
-  /** The scope is empty if the document has left the store. */
-  private record WaitState(Optional<ScopeId> scope, long sinceMillis, Frontier visibleVersion) {}
+  /** The version of a document before a release, with its state if the document was cached. */
+  record FormerVersion(Frontier heads, Optional<DocumentSnapshot> state) {}
 
   /**
    * The effect of one batch on the waiting documents.
    *
-   * @param released the documents that stop waiting, each with the heads that were visible during
-   *     the wait
+   * @param released the documents in which some or all waiting blocks become visible
    * @param revealed the released documents that are no longer hidden
    */
   record Change(
-      Map<DocumentId, Frontier> released, List<DocumentId> revealed, List<StateRecord> records) {
+      Map<DocumentId, FormerVersion> released,
+      List<DocumentId> revealed,
+      List<StateRecord> records) {
     static final Change NONE = new Change(Map.of(), List.of(), List.of());
   }
 
-  /**
-   * Creates the gate. The waiting documents are read from the store at the first use.
-   *
-   * @param maySync returns false if a peer is known not to exchange a scope with this replica
-   */
   public TransactionGate(
       LocalStore local,
-      Scopes scopes,
       HistoryReader histories,
       DocumentCache documents,
-      WallClock clock,
-      BiPredicate<PeerId, ScopeId> maySync) {
+      WaitingDocuments waiting,
+      WallClock clock) {
     this.local = local;
-    this.scopes = scopes;
     this.histories = histories;
     this.documents = documents;
-    this.storedParts = new StoredParts(local, histories);
+    this.waiting = waiting;
     this.clock = clock;
-    this.maySync = maySync;
   }
 
   /** Sets the test that decides whether a hidden document is shown in its new state. */
@@ -131,17 +108,34 @@ public final class TransactionGate {
 
   /** Returns the missing parts that a waiting document refers to. */
   public List<TransactionMarker.Dependency> missingParts(DocumentId document) {
-    return dependencies.missing(document);
+    return waiting.dependencies().missingPartsOf(document);
+  }
+
+  /** Returns all parts that some document waits for. */
+  public List<TransactionMarker.Dependency> missingParts() {
+    return waiting.dependencies().missingParts();
+  }
+
+  /** Returns true if the last block of an author in a document waits. */
+  boolean hidesLastBlockOf(DocumentId document, AuthorId author) {
+    return contains(document)
+        && waiting.dependencies().contains(document, author, local.rows().seq(document, author));
+  }
+
+  /** Returns true if a block belongs to a hidden document, or links to a waiting block. */
+  boolean hidesParentsOf(Block block) {
+    return local.hidden().contains(block.document())
+        || block.links().stream().anyMatch(waiting.blocksOf(block.document())::contains);
   }
 
   /** Returns true if some document waits for a part. */
   public boolean isAwaited(TransactionMarker.Dependency part) {
-    return !isEmpty() && !dependencies.lacking(part).isEmpty();
+    return waiting.dependencies().isMissing(part);
   }
 
   /** Returns true if a waiting document refers to a document. */
   boolean isReferenced(DocumentId document) {
-    return !isEmpty() && dependencies.referencedDocuments().contains(document);
+    return waiting.dependencies().isReferenced(document);
   }
 
   public TransactionSequenceLock sequenceLock() {
@@ -149,17 +143,17 @@ public final class TransactionGate {
   }
 
   boolean isEmpty() {
-    return waiting().isEmpty();
+    return waiting.ids().isEmpty();
   }
 
   /** Returns true if a document is waiting. */
   public boolean contains(DocumentId document) {
-    return waiting().containsKey(document);
+    return waiting.ids().contains(document);
   }
 
   /** Returns the waiting documents, sorted. */
   public List<DocumentId> documents() {
-    return waiting().keySet().stream().sorted().toList();
+    return waiting.ids().stream().sorted().toList();
   }
 
   /**
@@ -167,26 +161,17 @@ public final class TransactionGate {
    * failed write the result may be outdated until that write is recovered.
    */
   public Set<ScopeId> scopes() {
-    if (waitingScopes.isEmpty()) {
-      waitingScopes =
-          Optional.of(
-              waiting.values().stream()
-                  .flatMap(wait -> wait.scope().stream())
-                  .collect(Collectors.toSet()));
-    }
-    return waitingScopes.orElseThrow();
+    return waiting.scopes();
   }
 
   /** Returns the waiting documents that refer to a missing part themselves, sorted. */
   public List<DocumentId> documentsLackingParts() {
-    return documents().stream().filter(one -> !dependencies.missing(one).isEmpty()).toList();
+    return documents().stream().filter(one -> !missingParts(one).isEmpty()).toList();
   }
 
   /** Returns the scopes of the missing parts that a document refers to. */
   public List<ScopeId> scopesOfMissingParts(DocumentId document) {
-    return contains(document)
-        ? dependencies.missing(document).stream().map(one -> one.part().scope()).distinct().toList()
-        : List.of();
+    return missingParts(document).stream().map(one -> one.part().scope()).distinct().toList();
   }
 
   /**
@@ -194,7 +179,7 @@ public final class TransactionGate {
    * transaction on.
    */
   Set<Cid> hiddenTransactionBlocks(DocumentId document, AuthorId author) {
-    WaitState wait = waiting().get(document);
+    WaitState wait = waiting.find(document).orElse(null);
     if (wait == null || wait.scope().isEmpty()) {
       return Set.of();
     }
@@ -211,7 +196,7 @@ public final class TransactionGate {
 
   /** Returns the documents that wait for a document, directly or through other documents. */
   public Set<DocumentId> waitingFor(DocumentId document) {
-    return isEmpty() ? Set.of() : dependencies.waitingFor(document);
+    return waiting.dependencies().waitingFor(document);
   }
 
   /** Returns a waiting or hidden document at its visible heads, or empty for any other document. */
@@ -219,80 +204,67 @@ public final class TransactionGate {
     if (local.hidden().contains(document)) {
       return local.name(document).map(documents::empty);
     }
-    return Optional.ofNullable(waiting().get(document))
-        .flatMap(wait -> local.name(document).map(name -> mergeUpTo(name, wait.visibleVersion())));
+    return contains(document) ? local.name(document).map(documents::open) : Optional.empty();
+  }
+
+  /** Returns the heads of a document without its waiting blocks. */
+  Frontier visibleHeads(DocumentId document) {
+    return waiting
+        .find(document)
+        .map(WaitState::visibleVersion)
+        .orElseGet(() -> local.heads(document));
   }
 
   // ---- planning a batch
 
   /**
-   * Decides which documents start or stop waiting because of a peer's blocks. The caller must then
-   * call {@link #onWritten} or {@link #onFailed}.
+   * Decides which blocks wait or become visible because of new blocks. The caller must then call
+   * {@link #onWritten} or {@link #onFailed}.
+   *
+   * @param from the sender; empty for local blocks, which extend the visible versions
    */
   Change plan(List<WriteBatch> writeBatches, Optional<PeerId> from) {
-    boolean hasWaiting = !waiting().isEmpty();
-    Map<DocumentId, WriteBatch.DocumentWrite> writes = new LinkedHashMap<>();
-    if (from.isPresent()) {
-      writeBatches.forEach(writeBatch -> writes.putAll(writeBatch.documentWrites()));
+    if (from.isEmpty() && isEmpty()) {
+      return Change.NONE;
     }
-    Predicate<TransactionMarker.Dependency> isMissing =
-        dependency -> isMissingOrRevoked(dependency, writes);
-    List<DocumentId> changed = new ArrayList<>();
-    writes.forEach(
-        (id, write) -> {
-          changed.addAll(hasWaiting ? dependencies.onDocumentChanged(id, isMissing) : List.of());
-          for (TransactionMarker.Dependency dependency :
-              dependenciesOf(write.name(), write.blocks())) {
-            if (maySync.test(from.orElseThrow(), dependency.part().scope())) {
-              dependencies.add(id, dependency, isMissing.test(dependency));
-              changed.add(id);
-            }
-          }
-        });
-    Set<DocumentId> ready = new LinkedHashSet<>(dependencies.takeReady(changed));
-    writes.keySet().stream()
-        .filter(id -> local.hidden().contains(id) && !dependencies.contains(id))
-        .forEach(ready::add);
+    Map<DocumentId, WriteBatch.DocumentWrite> writes = new LinkedHashMap<>();
+    writeBatches.forEach(writeBatch -> writes.putAll(writeBatch.documentWrites()));
+    if (from.isEmpty()) {
+      return planLocal(writes);
+    }
+    waiting.addReceived(writes, from.orElseThrow(), clock.millis());
     Change change =
-        release(
-            ready,
-            id ->
-                isWantedWith(
-                    id,
-                    Optional.ofNullable(writes.get(id))
-                        .map(WriteBatch.DocumentWrite::blocks)
-                        .orElse(List.of())));
+        release(waiting.dependencies().takeReady(), List.copyOf(writes.keySet()), writes, Set.of());
     writes.forEach(
         (id, write) -> {
-          if (dependencies.contains(id) && !waiting.containsKey(id)) {
-            change
-                .records()
-                .add(
-                    startWaiting(
-                        id,
-                        new WaitState(
-                            Optional.of(write.name().scope()),
-                            clock.millis(),
-                            write.headsBefore())));
-          }
-          if (waiting.containsKey(id) || change.released().containsKey(id)) {
+          if (contains(id) || change.released().containsKey(id)) {
             write.deferNotification();
           }
         });
     return change;
   }
 
-  private StateRecord startWaiting(DocumentId document, WaitState wait) {
-    waiting.put(document, wait);
-    waitingScopes = Optional.empty();
-    return toRecord(document, wait);
+  private Change planLocal(Map<DocumentId, WriteBatch.DocumentWrite> writes) {
+    List<StateRecord> records = new ArrayList<>();
+    writes.forEach(
+        (id, write) -> {
+          WaitState wait = waiting.find(id).orElse(null);
+          if (wait != null) {
+            Frontier heads =
+                extend(wait.visibleVersion(), write.blocks(), Block::cid, Block::links);
+            records.add(waiting.put(id, new WaitState(wait.scope(), wait.sinceMillis(), heads)));
+          }
+        });
+    return new Change(Map.of(), List.of(), records);
   }
 
-  private static StateRecord toRecord(DocumentId document, WaitState wait) {
-    byte[] heads = wait.visibleVersion().digests();
-    ByteBuffer value = ByteBuffer.allocate(Long.BYTES + heads.length);
-    return StateRecord.put(
-        RECORD + document.hex(), value.putLong(wait.sinceMillis()).put(heads).array());
+  /** Returns the heads of a version with further blocks, given in any order. */
+  private static <B> Frontier extend(
+      Frontier version, List<B> blocks, Function<B, Cid> cid, Function<B, List<Cid>> links) {
+    Set<Cid> heads = new TreeSet<>(version.heads());
+    blocks.forEach(block -> heads.add(cid.apply(block)));
+    blocks.forEach(block -> links.apply(block).forEach(heads::remove));
+    return Frontier.of(heads);
   }
 
   private void setReleasing(boolean value) {
@@ -320,24 +292,101 @@ public final class TransactionGate {
         .orElse(true);
   }
 
-  private Change release(Set<DocumentId> ready, Predicate<DocumentId> isRevealed) {
-    setReleasing(!ready.isEmpty());
+  /**
+   * Plans that blocks become visible.
+   *
+   * @param others further documents whose wait may start or end
+   * @param wanted the hidden documents that are shown whatever their state is
+   */
+  private Change release(
+      List<Node> ready,
+      List<DocumentId> others,
+      Map<DocumentId, WriteBatch.DocumentWrite> writes,
+      Set<DocumentId> wanted) {
+    Map<DocumentId, List<Node>> byDocument = new LinkedHashMap<>();
+    ready.forEach(
+        node -> byDocument.computeIfAbsent(node.document(), any -> new ArrayList<>()).add(node));
+    others.forEach(id -> byDocument.putIfAbsent(id, List.of()));
     Change change = new Change(new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>());
-    for (DocumentId document : ready) {
-      WaitState wait = waiting.remove(document);
-      if (wait != null) {
-        waitingScopes = Optional.empty();
-        change.released().put(document, wait.visibleVersion());
-        change.records().add(StateRecord.delete(RECORD + document.hex()));
-      }
-      if (local.hidden().contains(document) && isRevealed.test(document)) {
-        local.hidden().remove(document);
-        change.released().put(document, Frontier.EMPTY);
-        change.revealed().add(document);
-        change.records().add(HiddenDocuments.deletion(document));
+    byDocument.forEach(
+        (id, blocks) -> {
+          Optional<WriteBatch.DocumentWrite> write = Optional.ofNullable(writes.get(id));
+          if (contains(id) || !waiting.blocksOf(id).isEmpty()) {
+            updateWait(id, blocks, write, change);
+          }
+          if (local.hidden().contains(id)
+              && (!blocks.isEmpty() || !contains(id))
+              && (wanted.contains(id) || isWantedWith(id, blocksOf(write)))) {
+            local.hidden().remove(id);
+            change.released().put(id, new FormerVersion(Frontier.EMPTY, Optional.empty()));
+            change.revealed().add(id);
+            change.records().add(HiddenDocuments.deletion(id));
+          }
+        });
+    setReleasing(!ready.isEmpty() || !change.released().isEmpty());
+    return change;
+  }
+
+  private static List<Block> blocksOf(Optional<WriteBatch.DocumentWrite> write) {
+    return write.map(WriteBatch.DocumentWrite::blocks).orElse(List.of());
+  }
+
+  /** Starts, advances or ends the wait of a document. */
+  private void updateWait(
+      DocumentId id, List<Node> ready, Optional<WriteBatch.DocumentWrite> write, Change change) {
+    Optional<WaitState> wait = waiting.find(id);
+    Frontier before =
+        wait.map(WaitState::visibleVersion).orElseGet(() -> write.orElseThrow().headsBefore());
+    Optional<Long> since = waiting.dependencies().sinceMillis(id);
+    if (since.isEmpty()) {
+      change.records().add(waiting.remove(id));
+    } else if (wait.isEmpty() || !ready.isEmpty()) {
+      Optional<ScopeId> scope =
+          write.map(one -> one.name().scope()).or(() -> wait.flatMap(WaitState::scope));
+      Frontier heads = extend(before, ready, node -> node.cid, node -> node.links);
+      change.records().add(waiting.put(id, new WaitState(scope, since.orElseThrow(), heads)));
+    }
+    if (since.isEmpty() || !ready.isEmpty()) {
+      Optional<CachedDocument> cached = documents.findCached(id);
+      change
+          .released()
+          .put(id, new FormerVersion(before, cached.map(CachedDocument::publishedState)));
+      advanced.add(id);
+      documents.dropDraft(id);
+      if (cached.isPresent() && !tryMerge(cached.orElseThrow(), ready, blocksOf(write))) {
+        documents.evict(id);
       }
     }
-    return change;
+  }
+
+  /**
+   * Merges released blocks into a cached document. Returns false if the document must be reloaded.
+   */
+  private boolean tryMerge(CachedDocument document, List<Node> ready, List<Block> unwritten) {
+    Map<Cid, Block> known = new HashMap<>();
+    unwritten.forEach(block -> known.put(block.cid(), block));
+    ScopeAccess access = histories.access(document.name().scope());
+    try {
+      List<Block> blocks =
+          ready.stream()
+              .map(
+                  node ->
+                      known.computeIfAbsent(
+                          node.cid, cid -> local.blocks().require(document.id(), cid).block()))
+              .sorted(Block.TOPOLOGICAL)
+              .toList();
+      // The effect of a restricted author's block depends on later blocks, which may still wait.
+      if (blocks.isEmpty()
+          || !blocks.stream().map(Block::author).allMatch(access::isFullyAuthorized)) {
+        return false;
+      }
+      document.merge(blocks);
+      documents.trimBytes();
+      return true;
+    } catch (CorruptDataException | UnusableCheckpointException e) {
+      LOG.debug("the released document {} is loaded again: {}", document.id(), e.getMessage());
+      return false;
+    }
   }
 
   /**
@@ -347,23 +396,42 @@ public final class TransactionGate {
   void onFailed() {
     local.hidden().invalidate();
     setReleasing(false);
-    isStale = true;
+    waiting.invalidate();
+    advanced.forEach(documents::evict);
+    advanced.clear();
   }
 
   /** Ends a planned change whose batch is durable. */
   void onWritten() {
     setReleasing(false);
+    advanced.clear();
   }
 
   /**
-   * Plans that documents show their latest states, and releases all documents that wait only for
-   * these documents.
+   * Reloads the state after a failed write, and returns true if the change has reached the store.
    */
-  Change planRelease(List<DocumentId> documents) {
-    List<DocumentId> forced = documents.stream().filter(this::hidesBlocksOf).toList();
-    Set<DocumentId> revealed = new HashSet<>(forced);
-    return release(
-        takeReady(forced, List.of()), id -> revealed.contains(id) || isWantedWith(id, List.of()));
+  boolean recover(Change change) {
+    advanced.addAll(change.released().keySet());
+    onFailed();
+    return change.records().stream()
+        .allMatch(
+            record ->
+                Arrays.equals(
+                    record.value().orElse(null),
+                    local.store().states().get(record.name()).orElse(null)));
+  }
+
+  /**
+   * Plans that documents show their latest states, even with parts of incomplete transactions.
+   *
+   * @param withDependents true to release also the blocks that wait only for these documents
+   */
+  Change planRelease(List<DocumentId> documents, boolean withDependents) {
+    List<Node> ready = waiting.dependencies().takeFirst(documents, since -> true);
+    if (withDependents) {
+      ready.addAll(waiting.dependencies().takeReady());
+    }
+    return release(ready, documents, Map.of(), new HashSet<>(documents));
   }
 
   /**
@@ -371,26 +439,23 @@ public final class TransactionGate {
    */
   Change planReplacement(
       Map<TransactionMarker.Dependency, List<TransactionMarker.Part>> replacements) {
-    List<DocumentId> changed = new ArrayList<>();
     replacements.forEach(
-        (outside, required) -> {
-          List<DocumentId> lacking = isEmpty() ? List.of() : dependencies.lacking(outside);
-          changed.addAll(
-              dependencies.onDocumentChanged(
-                  outside.part().document(), one -> !one.equals(outside)));
-          for (TransactionMarker.Part part : required) {
-            var dependency = new TransactionMarker.Dependency(part, outside.author());
-            lacking.forEach(
-                document -> dependencies.add(document, dependency, isMissingOrRevoked(dependency)));
-          }
-        });
-    return planRelease(List.of(), changed);
+        (outside, required) ->
+            waiting
+                .dependencies()
+                .replace(
+                    outside,
+                    required.stream()
+                        .map(part -> new TransactionMarker.Dependency(part, outside.author()))
+                        .toList(),
+                    this::isMissingOrRevoked));
+    return release(waiting.dependencies().takeReady(), List.of(), Map.of(), Set.of());
   }
 
   /** Plans that documents stop waiting for the missing parts that they refer to. */
   Change planAbandonment(List<DocumentId> documents) {
-    documents.stream().filter(this::contains).forEach(one -> dependencies.clearMissing(one));
-    return planRelease(List.of(), documents);
+    documents.forEach(waiting.dependencies()::clearMissing);
+    return release(waiting.dependencies().takeReady(), List.of(), Map.of(), Set.of());
   }
 
   /**
@@ -412,13 +477,10 @@ public final class TransactionGate {
         .visibleVersions()
         .forEach(
             (id, heads) -> {
-              long since =
-                  Optional.ofNullable(waiting().get(id))
-                      .map(WaitState::sinceMillis)
-                      .orElseGet(clock::millis);
+              long since = waiting.find(id).map(WaitState::sinceMillis).orElseGet(clock::millis);
               records.put(
                   id,
-                  toRecord(
+                  WaitingDocuments.toRecord(
                       id, new WaitState(local.name(id).map(DocumentName::scope), since, heads)));
             });
     return records;
@@ -426,130 +488,46 @@ public final class TransactionGate {
 
   /** Returns the blocks that the wait of a document hides. */
   List<Block> waitingBlocks(DocumentId document) {
-    WaitState wait = waiting().get(document);
+    WaitState wait = waiting.find(document).orElse(null);
     return wait == null ? List.of() : blocksAfter(document, wait.visibleVersion());
   }
 
   /** Reads the dependencies again at the next use, because blocks have lost or gained effect. */
   void invalidate() {
-    isStale = true;
+    waiting.invalidate();
   }
 
   /** Plans the release of the documents whose wait has expired or is no longer necessary. */
   Change planExpiry() {
-    List<DocumentId> all = new ArrayList<>(waiting().keySet());
-    List.copyOf(dependencies.referencedDocuments())
-        .forEach(document -> dependencies.onDocumentChanged(document, this::isMissingOrRevoked));
-    return planRelease(all.stream().filter(this::isWaitOver).toList(), all);
-  }
-
-  private Change planRelease(List<DocumentId> forced, List<DocumentId> changed) {
-    return release(takeReady(forced, changed), id -> isWantedWith(id, List.of()));
-  }
-
-  private Set<DocumentId> takeReady(List<DocumentId> forced, List<DocumentId> changed) {
-    Set<DocumentId> ready = new LinkedHashSet<>(forced);
-    List<DocumentId> next = new ArrayList<>(changed);
-    forced.forEach(document -> next.addAll(dependencies.remove(document)));
-    ready.addAll(dependencies.takeReady(next));
-    return ready;
-  }
-
-  private boolean isWaitOver(DocumentId document) {
-    long since = Objects.requireNonNull(waiting.get(document)).sinceMillis();
-    return Math.abs(clock.millis() - since) >= WAIT_MAX.toMillis()
-        || !dependencies.contains(document)
-        || local.name(document).isEmpty();
+    waiting.recheckMissingParts();
+    TransactionDependencies dependencies = waiting.dependencies();
+    List<DocumentId> all = documents();
+    List<DocumentId> removed = all.stream().filter(id -> local.name(id).isEmpty()).toList();
+    long now = clock.millis();
+    List<Node> ready = dependencies.takeFirst(removed, since -> true);
+    ready.addAll(
+        dependencies.takeFirst(all, since -> Math.abs(now - since) >= WAIT_MAX.toMillis()));
+    ready.addAll(dependencies.takeReady());
+    return release(ready, all, Map.of(), Set.of());
   }
 
   // ---- reading the store
 
-  private Map<DocumentId, WaitState> waiting() {
-    if (isStale) {
-      waiting.clear();
-      waitingScopes = Optional.empty();
-      dependencies = new TransactionDependencies();
-      local.store().states().forEach(RECORD, this::readRecord);
-      waiting.forEach(this::readDependencies);
-      isStale = false;
-    }
-    return waiting;
-  }
-
-  private void readRecord(String record, byte[] value) {
-    List<Cid> heads = new ArrayList<>();
-    for (int at = Long.BYTES; at + DIGEST_BYTES <= value.length; at += DIGEST_BYTES) {
-      heads.add(Cid.ofBlock(Digest.of(Arrays.copyOfRange(value, at, at + DIGEST_BYTES))));
-    }
-    DocumentId document = DocumentId.parse(record.substring(RECORD.length()));
-    waiting.put(
-        document,
-        new WaitState(
-            local.name(document).map(DocumentName::scope),
-            ByteBuffer.wrap(value).getLong(),
-            Frontier.of(heads)));
-  }
-
-  private void readDependencies(DocumentId document, WaitState wait) {
-    try {
-      List<Block> blocks = blocksAfter(document, wait.visibleVersion());
-      for (TransactionMarker.Dependency dependency :
-          local.name(document).map(name -> dependenciesOf(name, blocks)).orElse(List.of())) {
-        dependencies.add(document, dependency, isMissingOrRevoked(dependency));
-      }
-    } catch (CorruptDataException e) {
-      LOG.debug(
-          "document {} is corrupt, so it does not wait for a transaction: {}",
-          document,
-          e.getMessage());
-    }
-  }
-
-  private List<TransactionMarker.Dependency> dependenciesOf(DocumentName name, List<Block> blocks) {
-    BlockOpener opener = histories.opener(name.scope());
-    List<TransactionMarker.Dependency> required = new ArrayList<>(0);
-    ScopeAccess access = histories.access(name.scope());
-    Optional<Set<Cid>> revoked = Optional.empty();
-    for (Block block : blocks) {
-      List<TransactionMarker.Part> parts = TransactionMarker.partsIn(opener.open(block));
-      if (!parts.isEmpty() && revoked.isEmpty() && !access.isFullyAuthorized(block.author())) {
-        revoked = Optional.of(revokedBlocks(name, blocks));
-      }
-      if (!parts.isEmpty() && !revoked.orElse(Set.of()).contains(block.cid())) {
-        parts.forEach(part -> required.add(new TransactionMarker.Dependency(part, block.author())));
-      }
-    }
-    return required;
-  }
-
-  /** Returns the blocks that have no effect, among the stored blocks and some latest blocks. */
-  private Set<Cid> revokedBlocks(DocumentName name, List<Block> latest) {
-    Set<Block> all = new LinkedHashSet<>(local.blocks().history(name.documentId()));
-    all.addAll(latest);
-    return histories.access(name.scope()).revokedBlocks(List.copyOf(all));
-  }
-
   boolean isMissingOrRevoked(TransactionMarker.Dependency dependency) {
-    return isMissingOrRevoked(dependency, Map.of());
-  }
-
-  private boolean isMissingOrRevoked(
-      TransactionMarker.Dependency dependency, Map<DocumentId, WriteBatch.DocumentWrite> writes) {
-    WriteBatch.DocumentWrite write = writes.get(dependency.part().document());
-    boolean isPending = write != null && write.seq(dependency.author()) >= dependency.part().seq();
-    return (!isPending && isMissing(dependency))
-        || (storedParts.isRevoked(dependency, write == null ? List.of() : write.blocks())
-            && isExpected(dependency.part()));
+    return waiting.isMissingOrRevoked(dependency);
   }
 
   boolean isMissing(TransactionMarker.Dependency dependency) {
-    TransactionMarker.Part part = dependency.part();
-    return isExpected(part) && local.rows().seq(part.document(), dependency.author()) < part.seq();
+    return waiting.isMissing(dependency);
   }
 
-  private boolean isExpected(TransactionMarker.Part part) {
-    return scopes.find(part.scope()).isPresent()
-        && !local.tombstones().isErased(part.scope(), part.document());
+  /** Returns an uncached copy of the visible version of a document, without a stored write. */
+  CachedDocument visibleVersionBefore(WriteBatch.DocumentWrite write) {
+    Set<Cid> waitingBlocks = waiting.blocksOf(write.name().documentId());
+    Set<Cid> written = write.blocks().stream().map(Block::cid).collect(Collectors.toSet());
+    CachedDocument earlier = documents.empty(write.name());
+    earlier.mergeStored(cid -> !written.contains(cid) && !waitingBlocks.contains(cid));
+    return earlier;
   }
 
   /** Returns an uncached copy of a document at earlier heads. */
@@ -568,20 +546,11 @@ public final class TransactionGate {
    * order.
    */
   public List<Block> blocksAfter(DocumentId document, Frontier heads) {
-    Frontier latest = local.heads(document);
-    return latest.isEmpty()
-        ? List.of()
-        : Walk.missing(
-            read(document, latest.heads()),
-            read(document, heads.heads()),
-            Block.TOPOLOGICAL,
-            block -> read(document, block.links()));
+    return waiting.blocksBetween(document, heads, local.heads(document));
   }
 
-  private List<Block> read(DocumentId document, List<Cid> cids) {
-    return cids.stream()
-        .flatMap(cid -> local.blocks().get(document, cid).stream())
-        .map(SignedBlock::block)
-        .toList();
+  /** Returns the visible blocks that an earlier version lacks, in causal order. */
+  List<Block> visibleBlocksAfter(DocumentId document, Frontier heads) {
+    return waiting.blocksBetween(document, heads, visibleHeads(document));
   }
 }

@@ -1,11 +1,13 @@
 package dev.pleach.replica.internal.commit;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.CommitEvent;
@@ -34,6 +36,7 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
   private final DerivedRows derived;
   private final ChangePublisher publisher;
   private final JobRunner.Handle expiryCheck;
+  private final JobRunner.Handle dependentsCheck;
 
   /** Releases the documents whose transaction has lost or gained effect. */
   private final JobRunner.Handle rightsCheck;
@@ -58,25 +61,37 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
               releaseExpired();
               return false;
             });
-    this.expiryCheck =
-        jobs.register(
-            JobRunner.Policy.CONTINUOUS,
-            () -> {
-              releaseExpired();
-              return false;
-            });
+    BackgroundJob check =
+        () -> {
+          releaseExpired();
+          return false;
+        };
+    this.expiryCheck = jobs.register(JobRunner.Policy.CONTINUOUS, check);
+    this.dependentsCheck = jobs.register(JobRunner.Policy.CONTINUOUS, check);
   }
 
-  /** Releases documents that are about to be edited, because an edit must see what it changes. */
-  public void releaseForEdit(List<DocumentId> documents) {
+  /** Shows the latest states of documents that a subscriber writes outside its subscriptions. */
+  public void releaseUnsubscribed(List<DocumentId> documents) {
     if (documents.stream().anyMatch(gate::hidesBlocksOf)) {
-      commit(() -> gate.planRelease(documents));
+      commit(() -> gate.planRelease(documents, true));
+    }
+  }
+
+  /**
+   * Shows the latest state of a document whose visible version an author cannot continue: the
+   * document is hidden, or the author's evicted blocks have returned and wait.
+   */
+  void releaseIfEvicted(DocumentId document, AuthorId author) {
+    if (local.hidden().contains(document) || gate.hidesLastBlockOf(document, author)) {
+      // Other documents may have unwritten local blocks now, so they follow in a later task.
+      dependentsCheck.start();
+      commit(() -> gate.planRelease(List.of(document), false));
     }
   }
 
   /** Shows hidden documents. The gate decides about a waiting document when its wait ends. */
   public void reveal(List<DocumentId> documents) {
-    releaseForEdit(documents.stream().filter(one -> !gate.contains(one)).toList());
+    releaseUnsubscribed(documents.stream().filter(one -> !gate.contains(one)).toList());
   }
 
   /** Waits for other parts instead of parts that this device will not receive. */
@@ -141,7 +156,7 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
     change
         .released()
         .forEach(
-            (id, heads) -> local.name(id).ifPresent(name -> publisher.afterRelease(name, heads)));
+            (id, former) -> local.name(id).ifPresent(name -> publisher.afterRelease(name, former)));
     if (!gate.isEmpty()) {
       expiryCheck.startAfter(EXPIRY_CHECK_INTERVAL);
     }
@@ -149,11 +164,7 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
 
   /** Publishes a change whose write failed, if the change reached the store. */
   void recover(TransactionGate.Change change) {
-    gate.onFailed();
-    boolean isStored =
-        change.released().keySet().stream().noneMatch(gate::contains)
-            && change.revealed().stream().noneMatch(gate::hidesBlocksOf);
-    publish(isStored ? change : TransactionGate.Change.NONE);
+    publish(gate.recover(change) ? change : TransactionGate.Change.NONE);
   }
 
   private void commit(Supplier<TransactionGate.Change> plan) {

@@ -110,7 +110,7 @@ public final class WriteBatch {
     }
 
     boolean isStateBeforeDropped() {
-      return isStateBeforeDropped;
+      return notifiesSubscribers && isStateBeforeDropped;
     }
 
     /**

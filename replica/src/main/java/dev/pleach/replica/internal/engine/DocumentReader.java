@@ -77,6 +77,6 @@ public final class DocumentReader {
   /** Returns the canonical bytes of the state that all stored blocks of a document give. */
   public byte[] canonicalState(DocumentName name) {
     documents.trim();
-    return documents.open(name).canonicalState();
+    return documents.openLatest(name).canonicalState();
   }
 }

@@ -211,6 +211,9 @@ public final class RootHashCalculator implements ReplicaEvents.Listener {
    */
   private DocumentSnapshot readState(DocumentId id) {
     DocumentRows.Entry entry = local.rows().entry(id).orElseThrow();
+    if (documents.hasWaitingBlocks(id)) {
+      return documents.openLatest(entry.name()).snapshot();
+    }
     if (compactor.hasLongHistory(entry)) {
       documents.trim();
       return compactor.read(id).orElseThrow();

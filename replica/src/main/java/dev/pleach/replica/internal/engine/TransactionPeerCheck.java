@@ -7,6 +7,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Ticker;
 import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.commit.ExpectedParts;
 import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.commit.TransactionMarker;
 import dev.pleach.replica.internal.commit.TransactionReleaser;
@@ -14,6 +15,7 @@ import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
 import dev.pleach.replica.internal.scheduling.JobRunner;
 import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.state.PendingWork;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.nio.ByteBuffer;
@@ -63,6 +65,8 @@ final class TransactionPeerCheck implements ReplicaEvents.Listener {
   private final TransactionReleaser releaser;
   private final PeerLinks links;
   private final PeerNotices notices;
+  private final ExpectedParts expected;
+  private final PendingWork work;
   private final JobRunner.Handle check;
 
   TransactionPeerCheck(
@@ -73,7 +77,9 @@ final class TransactionPeerCheck implements ReplicaEvents.Listener {
       TransactionGate gate,
       TransactionReleaser releaser,
       PeerLinks links,
-      PeerNotices notices) {
+      PeerNotices notices,
+      ExpectedParts expected,
+      PendingWork work) {
     this.ticker = ticker;
     this.local = local;
     this.histories = histories;
@@ -81,6 +87,8 @@ final class TransactionPeerCheck implements ReplicaEvents.Listener {
     this.releaser = releaser;
     this.links = links;
     this.notices = notices;
+    this.expected = expected;
+    this.work = work;
     this.check = jobs.register(JobRunner.Policy.CONTINUOUS, this::askPeers);
     notices.setHandler(PeerNotices.Kind.WAITING, this::onPeerWaiting);
     notices.setHandler(PeerNotices.Kind.VISIBLE, this::onVisibleOnPeer);
@@ -139,16 +147,21 @@ final class TransactionPeerCheck implements ReplicaEvents.Listener {
 
   /**
    * Returns the peers that are in sync in the scopes of a document and of its missing parts. A peer
-   * that lacks one of these scopes never waits, so its state proves nothing. The same applies to
-   * the author of a revoked part.
+   * that does not sync one of these scopes does not wait, so its state proves nothing. The same
+   * applies to the author of a revoked part.
    */
   private List<PeerId> decidingPeers(DocumentId document) {
     List<PeerId> peers = new ArrayList<>();
     local
         .name(document)
         .ifPresent(name -> peers.addAll(peersWithNothingToSend(name.scope(), document)));
-    gate.scopesOfMissingParts(document)
-        .forEach(scope -> peers.retainAll(peersWithNothingToSend(scope, document)));
+    for (ScopeId scope : gate.scopesOfMissingParts(document)) {
+      if (expected.mayJoin(scope)) { // The entry of the scope in the catalogue may be lost too.
+        peers.removeIf(peer -> work.hasJoins() || !links.hasNothingToTransfer(peer));
+      } else {
+        peers.retainAll(peersWithNothingToSend(scope, document));
+      }
+    }
     for (TransactionMarker.Dependency missing : gate.missingParts(document)) {
       ScopeAccess access = histories.access(missing.part().scope());
       peers.removeIf(peer -> access.showsRevokedWrites(peer.key(), missing.author()));

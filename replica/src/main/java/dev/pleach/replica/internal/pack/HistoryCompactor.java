@@ -265,7 +265,8 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
    */
   private boolean shouldCacheState(DocumentId document) {
     return local.rows().entry(document).filter(this::hasLongHistory).isPresent()
-        && !hasWriteRule(document);
+        && !hasWriteRule(document)
+        && !documents.hasWaitingBlocks(document);
   }
 
   /**
@@ -288,8 +289,8 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
   /** Returns the state of a document, or empty if none of its blocks is stored here. */
   public Optional<DocumentSnapshot> read(DocumentId document) {
     Optional<DocumentRows.Entry> entry = local.rows().entry(document);
-    if (entry.isEmpty() || !hasLongHistory(entry.get())) {
-      return entry.map(found -> documents.open(found.name()).snapshot());
+    if (entry.isEmpty() || !hasLongHistory(entry.get()) || documents.hasWaitingBlocks(document)) {
+      return entry.map(found -> documents.openLatest(found.name()).snapshot());
     }
     Optional<DocumentSnapshot> known =
         documents

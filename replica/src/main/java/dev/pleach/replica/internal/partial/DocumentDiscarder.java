@@ -109,7 +109,7 @@ public final class DocumentDiscarder {
 
   /** Shows the latest states of documents, even if the documents wait for a transaction. */
   void revealForEdit(List<DocumentId> documents) {
-    releaser.releaseForEdit(documents);
+    releaser.releaseUnsubscribed(documents);
   }
 
   void hide(List<DocumentId> documents) {

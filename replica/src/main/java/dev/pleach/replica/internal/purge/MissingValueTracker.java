@@ -259,7 +259,7 @@ final class MissingValueTracker implements ReplicaEvents.Listener {
         return false;
       }
       documents.trim();
-      return documents.open(name.get()).state().lacksPurgedContent();
+      return documents.openLatest(name.get()).state().lacksPurgedContent();
     } catch (StoreException e) {
       return listed.contains(target);
     }

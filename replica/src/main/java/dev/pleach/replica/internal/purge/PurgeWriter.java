@@ -269,7 +269,7 @@ final class PurgeWriter {
           "the document waits for the rest of a transaction; sync, and purge again");
     }
     documents.trim();
-    CachedDocument document = documents.open(name);
+    CachedDocument document = documents.openLatest(name);
     // A concurrent edit overrides a delete, and then needs the whole deleted document.
     boolean isDeleted =
         name.rootType() == ContainerType.MAP.number() && !document.snapshot().exists();

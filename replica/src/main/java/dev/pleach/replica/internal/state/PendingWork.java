@@ -44,6 +44,10 @@ public final class PendingWork {
     var unused = ended.thenRun(() -> downloads.remove(ended));
   }
 
+  public boolean hasJoins() {
+    return !joins.isEmpty();
+  }
+
   boolean isIdle() {
     return joins.isEmpty() && downloads.isEmpty();
   }

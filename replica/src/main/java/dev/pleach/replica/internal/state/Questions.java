@@ -101,6 +101,27 @@ final class Questions implements ReplicaEvents.Listener {
         new Question(scope, flags, attachment, DocumentEntries.NONE, new CompletableFuture<>()));
   }
 
+  /**
+   * Completes with true if a peer does not offer a scope, even after its pending joins.
+   *
+   * @param shared a scope that the peer shares
+   */
+  CompletableFuture<Boolean> askWhetherDeclined(PeerId peer, ScopeId scope, ScopeId shared) {
+    Set<Flag> flags = Set.of(Flag.WAIT);
+    return links.sendsReports(peer)
+        ? enqueue(
+                peer,
+                new Question(
+                    scope,
+                    flags,
+                    Optional.empty(),
+                    DocumentEntries.NONE,
+                    new CompletableFuture<>()))
+            .thenApply(answer -> answer.has(Flag.DECLINES))
+        : ask(peer, shared, flags)
+            .thenApply(answer -> answer.has(Flag.SHARES) && !links.shares(peer, scope));
+  }
+
   /** Sends {@link DocumentEntries} to a connected peer that supports them. */
   CompletableFuture<Answer> askAboutDocuments(
       PeerId peer, ScopeId scope, Set<Flag> flags, Value.ByteString entries) {

@@ -138,6 +138,10 @@ public final class SyncStateService {
     return documents;
   }
 
+  Questions questions() {
+    return questions;
+  }
+
   public PendingWork work() {
     return work;
   }

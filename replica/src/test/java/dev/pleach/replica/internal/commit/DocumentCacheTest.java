@@ -32,7 +32,8 @@ class DocumentCacheTest {
         options,
         new HistoryReader(new LocalStore(InMemStore.create(), new ReplicaEvents()), new Scopes()),
         () -> 0,
-        Set.of());
+        Set.of(),
+        document -> Set.of());
   }
 
   private CachedDocument use(String name) {

@@ -54,19 +54,15 @@ class TransactionDependenciesProperties {
       Block block = undelivered.get(id).remove();
       undelivered.values().removeIf(Deque::isEmpty);
       stored.put(id, block.seq());
-      List<DocumentId> changed = new ArrayList<>(dependencies.onDocumentChanged(id, isMissing));
-      changed.add(id);
-      for (TransactionMarker.Part part : TransactionMarker.partsIn(block)) {
-        TransactionMarker.Dependency dependency = new TransactionMarker.Dependency(part, AUTHOR);
-        dependencies.add(id, dependency, isMissing.test(dependency));
-      }
-      dependencies.takeReady(changed);
-      stored.forEach(
-          (document, seq) ->
-              visible.put(
-                  document,
-                  dependencies.contains(document) ? visible.getOrDefault(document, 0L) : seq));
+      dependencies.addBlocks(List.of(block), 0);
+      dependencies.missingPartsIn(id).stream()
+          .filter(isMissing.negate())
+          .forEach(dependencies::resolve);
+      TransactionMarker.dependenciesIn(block)
+          .forEach(part -> dependencies.addDependency(id, block.cid(), part, isMissing.test(part)));
+      dependencies.takeReady().forEach(node -> visible.merge(node.document(), 1L, Long::sum));
 
+      assertThat(visible).isEqualTo(completeTransactions(transactions, stored));
       for (List<TransactionMarker.Part> parts : transactions) {
         assertThat(
                 parts.stream()
@@ -76,7 +72,23 @@ class TransactionDependenciesProperties {
       }
     }
     assertThat(visible).isEqualTo(stored);
-    assertThat(dependencies.referencedDocuments()).isEmpty();
+    assertThat(stored.keySet()).noneMatch(dependencies::isReferenced);
+  }
+
+  /** Applies each stored transaction whose predecessors in all its documents were applied. */
+  private static Map<DocumentId, Long> completeTransactions(
+      List<List<TransactionMarker.Part>> transactions, Map<DocumentId, Long> stored) {
+    Map<DocumentId, Long> seqs = new HashMap<>();
+    for (List<TransactionMarker.Part> parts : transactions) {
+      if (parts.stream()
+          .allMatch(
+              part ->
+                  stored.getOrDefault(part.document(), 0L) >= part.seq()
+                      && seqs.getOrDefault(part.document(), 0L) == part.seq() - 1)) {
+        parts.forEach(part -> seqs.put(part.document(), part.seq()));
+      }
+    }
+    return seqs;
   }
 
   private static List<TransactionMarker.Part> createTransaction(

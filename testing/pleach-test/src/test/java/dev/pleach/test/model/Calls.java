@@ -48,6 +48,7 @@ final class Calls {
             DocumentView.read(run, peer, intent.location())
                 .ifPresent(view -> before.put(intent, view)));
     before.values().forEach(run.conservation::onCall);
+    before.replaceAll((intent, view) -> run.visibility.baseOfWrite(view));
     Set<Role> roles = run.rights.possibleRoles(peer);
     Set<Edit> earlier = run.ledger.edits(any -> true);
     try {
@@ -82,8 +83,7 @@ final class Calls {
         (intent, view) ->
             run.check(
                 intent.target().isPresent()
-                    || edits.stream().anyMatch(edit -> edit.document.equals(view.document()))
-                    || Exemption.WAITING.covers(view.isWaiting() && !view.expected().exists()),
+                    || edits.stream().anyMatch(edit -> edit.document.equals(view.document())),
                 Invariant.DURABILITY,
                 () -> "the call has returned, but " + view + " has no new commit on the disk"));
     run.sequential.apply(before, edits);
@@ -113,9 +113,7 @@ final class Calls {
                                       .map(now -> now.expected().revoked)
                                       .orElse(Set.of()));
                       boolean exists =
-                          view.isWaiting() || found != view.expected()
-                              ? found.exists()
-                              : view.shown().isPresent();
+                          found != view.expected() ? found.exists() : view.shown().isPresent();
                       edit.kind =
                           intent.kind() == Edit.Kind.CREATE && exists
                               ? Edit.Kind.UPDATE
@@ -141,7 +139,7 @@ final class Calls {
                                       edit.past.contains(one)
                                           || view.expected().revoked.contains(one)),
                           Invariant.CAUSALITY,
-                          () -> edit + " does not follow all edits on its device");
+                          () -> edit + " does not follow all visible edits on its device");
                     }));
     return edits;
   }

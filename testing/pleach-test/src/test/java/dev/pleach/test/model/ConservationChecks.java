@@ -57,9 +57,9 @@ final class ConservationChecks {
     run.claims.checkCollectionStates(peer);
   }
 
-  /** A write must see the current state, so a call ends the wait of its documents. */
+  /** A subscriber's write ends the wait of a document that the subscriber has evicted. */
   void onCall(DocumentView view) {
-    if (view.isWaiting()) {
+    if (run.visibility.isReleasedByWrite(view)) {
       view.expected().edits.stream()
           .filter(
               edit ->

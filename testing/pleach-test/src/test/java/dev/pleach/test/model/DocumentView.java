@@ -62,9 +62,9 @@ record DocumentView(
             });
   }
 
-  /** Returns the state that a write finds, which includes the edits that wait. */
+  /** Returns the state that a write finds. */
   Optional<Document> latest(Run run) {
-    return isWaiting ? merge(run, peer, document.id(), Value.of(location().id())) : shown;
+    return run.visibility.baseOfWrite(this).shown;
   }
 
   /** Merges all commits of a document that a device stores and has not revoked. */

@@ -10,6 +10,7 @@ import dev.pleach.docdb.Stage;
 import dev.pleach.docdb.Transaction;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
+import dev.pleach.replica.Replica;
 import dev.pleach.simulator.SeededRandom;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -124,7 +125,7 @@ final class EditActions {
   /** Reads a document, unless a write would apply to a newer state than the device shows. */
   static Optional<Document> readCurrent(Run run, Peer peer, DocumentLocation location) {
     return DocumentView.read(run, peer, location)
-        .filter(view -> !view.isWaiting())
+        .filter(view -> !run.visibility.isReleasedByWrite(view))
         .flatMap(DocumentView::shown);
   }
 
@@ -388,6 +389,27 @@ final class EditActions {
     byte[] padding = new byte[isPadded ? PADDING_BYTES : 0];
     random.fill(padding);
     transfer(run, peer, location, rank, padding);
+    Peer receiver = run.drawPeer(random);
+    if (random.chance(0.3)
+        && !receiver.equals(peer)
+        && !run.has(Feature.SEQUENTIAL)
+        && syncUntilWaiting(run, peer, receiver)) {
+      transfer(run, receiver, DocumentLocation.draw(random), rank, new byte[0]);
+    }
+  }
+
+  /**
+   * Repeats ever longer meetings, and returns true as soon as the receiver has a waiting document.
+   */
+  private static boolean syncUntilWaiting(Run run, Peer sender, Peer receiver) {
+    for (int frames = 6; frames <= 16; frames += 2) {
+      NetworkActions.meetInterrupted(run, sender, receiver, frames);
+      run.conservation.check();
+      if (!run.ask(receiver, Replica::documentsAwaitingTransactions).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   static void transfer(Run run, Peer peer, DocumentLocation location, int rank, byte[] padding) {

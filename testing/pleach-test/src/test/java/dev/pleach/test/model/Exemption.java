@@ -14,7 +14,8 @@ enum Exemption {
   CUTOFF("A removed member's write can be hidden until the member's later writes arrive."),
   NO_KEY("A device cannot show a write whose key the device has not received."),
   WAITING("A document shows its earlier state while a part of a transaction is missing."),
-  SPLIT("A peer shows a part of a transaction if the peer cannot wait for the other parts."),
+  SPLIT(
+      "A peer shows a part of a transaction if the other parts are lost, erased, or not synced by the peer or its sources."),
   CONFLICT("A write to a field replaces all conflicting values that its device has received."),
   TREE_NODE("Deleting a tree node also deletes the nodes that were placed in the node."),
   ATTACHMENT("Undo does not restore the bytes of an attachment that was unused for a day.");

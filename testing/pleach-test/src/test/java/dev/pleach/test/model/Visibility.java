@@ -2,6 +2,7 @@ package dev.pleach.test.model;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.test.NetworkInspector;
@@ -80,6 +81,40 @@ final class Visibility {
         && view.shown().isEmpty()
         && view.peer().subscribed.contains(view.location().collection())
         && readRecord(view, StoreSchema.Records.HIDDEN_DOCUMENTS).isPresent();
+  }
+
+  /**
+   * Returns true if a subscriber cannot continue the visible version of a waiting document, because
+   * the document or the subscriber's own edits were evicted.
+   */
+  boolean isReleasedByWrite(DocumentView view) {
+    if (!view.isWaiting() || !view.peer().subscribed.contains(view.location().collection())) {
+      return false;
+    }
+    Set<Edit> visible = editsBeforeWait(view);
+    return isEvictedAndWaiting(view)
+        || view.lacksOwnEdits(run)
+        || view.expected().edits.stream()
+            .anyMatch(edit -> edit.author.equals(view.peer().name()) && !visible.contains(edit));
+  }
+
+  /** Returns a view of the version on which a write builds. */
+  DocumentView baseOfWrite(DocumentView view) {
+    if (!view.isWaiting()) {
+      return view;
+    }
+    boolean isReleased = isReleasedByWrite(view);
+    Set<Edit> edits = isReleased ? view.expected().edits : editsBeforeWait(view);
+    return new DocumentView(
+        view.peer(),
+        view.document(),
+        isReleased
+            ? DocumentView.merge(
+                run, view.peer(), view.document().id(), Value.of(view.location().id()))
+            : view.shown(),
+        new Expectation(edits, Ledger.select(edits, view.expected().revoked::contains)),
+        false,
+        view.isHidden());
   }
 
   private static Optional<byte[]> readRecord(DocumentView view, String prefix) {

@@ -1,0 +1,22 @@
+package dev.pleach.replica.internal.commit;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import java.util.Optional;
+
+/** Decides which missing parts of transactions are worth waiting for. Used on the engine thread. */
+public interface ExpectedParts {
+  /**
+   * Returns false if a missing part is known not to arrive. An implementation that returns true
+   * must end the wait if it learns so later. Called during a commit.
+   *
+   * @param referrer the scope of the block that refers to the part
+   * @param sender the sender of that block; empty if the block was read from the store
+   */
+  boolean expect(TransactionMarker.Dependency part, ScopeId referrer, Optional<PeerId> sender);
+
+  /** Returns true if this device may still join the scope of an expected part. */
+  default boolean mayJoin(ScopeId scope) {
+    return false;
+  }
+}

@@ -1,0 +1,322 @@
+package dev.pleach.replica.internal.state;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.replica.ReplicaPorts;
+import dev.pleach.replica.ScopeDirectory;
+import dev.pleach.replica.internal.commit.ExpectedParts;
+import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.commit.TransactionMarker;
+import dev.pleach.replica.internal.commit.TransactionMarker.Dependency;
+import dev.pleach.replica.internal.commit.TransactionReleaser;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scheduling.RetryDelays;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import dev.pleach.replica.internal.store.CommitEvent;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Finds out whether the missing parts of a transaction can arrive, and ends the wait otherwise. A
+ * part cannot arrive if this device will not join its scope, or if the sender of the other parts
+ * does not provide the scope and no connected peer has the part. Must be used only on the engine
+ * thread.
+ */
+public final class PartSources implements ExpectedParts, ReplicaEvents.Listener {
+  private static final Duration FIRST_DELAY = Duration.ofMillis(250);
+  private static final Duration DELAY_MAX = Duration.ofMinutes(10);
+
+  /** Limits the wait for peers other than the sender, because a busy peer may never be in sync. */
+  private static final Duration OTHER_PEERS_WAIT = Duration.ofMinutes(1);
+
+  private static final int CACHED_MAX = 4_096;
+
+  /** A scope with a missing part, and the scope of a block that refers to the part. */
+  private record ScopePair(ScopeId referrer, ScopeId scope) {}
+
+  private record Sender(PeerId peer, ScopePair scopes) {}
+
+  private final ReplicaPorts ports;
+  private final JobRunner jobs;
+  private final PeerId self;
+  private final Scopes scopes;
+  private final PeerLinks links;
+  private final Questions questions;
+  private final TransactionGate gate;
+  private final TransactionReleaser releaser;
+  private final Optional<ScopeDirectory> directory;
+  private final JobRunner.Handle check;
+
+  /** The scopes that this device may still join, each with its referrer. */
+  private final Map<ScopeId, ScopeId> unjoined = new TreeMap<>();
+
+  /** Caches the scopes that this device will not join. */
+  private final Set<ScopePair> unselected = new HashSet<>();
+
+  /** The parts in scopes that their sender has not shared, each with the start of its wait. */
+  private final Map<Sender, Map<Dependency, Long>> unshared = new LinkedHashMap<>();
+
+  /** The connected senders that have declined a scope. */
+  private final Set<Sender> declined = new HashSet<>();
+
+  /** The scopes and senders with an unanswered question. */
+  private final Set<Object> asked = new HashSet<>();
+
+  private Scheduler.Cancellation timer = () -> {};
+  private Duration delay = FIRST_DELAY;
+
+  /**
+   * Creates an instance.
+   *
+   * @param directory empty if only the application joins scopes
+   */
+  public PartSources(
+      ReplicaPorts ports,
+      JobRunner jobs,
+      Scopes scopes,
+      PeerLinks links,
+      SyncStateService syncState,
+      TransactionGate gate,
+      TransactionReleaser releaser,
+      Optional<ScopeDirectory> directory) {
+    this.ports = ports;
+    this.jobs = jobs;
+    this.self = new PeerId(ports.keys().peerKey().publicKey());
+    this.scopes = scopes;
+    this.links = links;
+    this.questions = syncState.questions();
+    this.gate = gate;
+    this.releaser = releaser;
+    this.directory = directory;
+    this.check = jobs.register(JobRunner.Policy.RETRYING, this::checkAll);
+  }
+
+  @Override
+  public boolean expect(Dependency part, ScopeId referrer, Optional<PeerId> sender) {
+    ScopeId scope = part.part().scope();
+    ScopePair pair = new ScopePair(referrer, scope);
+    if (!isJoined(scope)) {
+      // An import has this device as its sender, and no further scope follows an import.
+      if (directory.isEmpty() || unselected.contains(pair) || sender.equals(Optional.of(self))) {
+        return false;
+      }
+      if (unjoined.putIfAbsent(scope, referrer) == null) {
+        checkNow();
+      }
+    }
+    if (sender.isPresent() && !links.mayReceiveFrom(sender.get(), scope)) {
+      Sender key = new Sender(sender.get(), pair);
+      if (isJoined(scope) && !mayShareLater(key) && providersOf(scope).isEmpty()) {
+        return false;
+      }
+      if (!unshared.containsKey(key)) {
+        checkNow();
+      }
+      unshared.computeIfAbsent(key, any -> new LinkedHashMap<>()).put(part, ports.ticker().nanos());
+    }
+    return true;
+  }
+
+  @Override
+  public boolean mayJoin(ScopeId scope) {
+    return unjoined.containsKey(scope);
+  }
+
+  @Override
+  public void changed(CommitEvent change) {
+    if (change.from().isPresent() && !delay.equals(FIRST_DELAY) && hasWork()) {
+      checkAfter(FIRST_DELAY); // The directory may know further scopes now.
+    }
+  }
+
+  @Override
+  public void scopeJoined(ScopeId scope) {
+    unjoined.remove(scope);
+    unselected.removeIf(pair -> pair.scope().equals(scope));
+    if (hasWork()) {
+      checkNow();
+    }
+  }
+
+  @Override
+  public void peerLinked(PeerId peer) {
+    if (hasWork()) {
+      checkNow();
+    }
+  }
+
+  @Override
+  public void peerDisconnected(PeerId peer) {
+    declined.removeIf(sender -> sender.peer().equals(peer));
+  }
+
+  private boolean hasWork() {
+    return !unjoined.isEmpty() || !unshared.isEmpty();
+  }
+
+  private boolean isJoined(ScopeId scope) {
+    return scopes.find(scope).isPresent();
+  }
+
+  private boolean mayShareLater(Sender sender) {
+    PeerId peer = sender.peer();
+    ScopeId scope = sender.scopes().scope();
+    return links.isSearchingScopesFor(peer)
+        || (links.offers(peer, scope) && !links.shares(peer, scope) && !declined.contains(sender));
+  }
+
+  private List<PeerId> providersOf(ScopeId scope) {
+    return links.peersSharing(scope).stream()
+        .filter(peer -> links.mayReceiveFrom(peer, scope))
+        .toList();
+  }
+
+  private void checkNow() {
+    delay = FIRST_DELAY;
+    check.start();
+  }
+
+  private void checkAfter(Duration next) {
+    delay = next;
+    timer.cancel();
+    timer = ports.scheduler().runAfter(next, check::start);
+  }
+
+  private boolean checkAll() {
+    if (!unjoined.isEmpty()) {
+      releaser.releaseExpired(); // The erasure of a scope that was never joined has no event.
+    }
+    Set<Dependency> missing = new HashSet<>(gate.missingParts());
+    unjoined
+        .keySet()
+        .retainAll(missing.stream().map(one -> one.part().scope()).collect(Collectors.toSet()));
+    unshared.values().forEach(parts -> parts.keySet().retainAll(missing));
+    unshared.values().removeIf(Map::isEmpty);
+    if (hasWork()) {
+      checkAfter(RetryDelays.next(delay, DELAY_MAX));
+    }
+    unjoined.forEach((scope, referrer) -> askDirectory(new ScopePair(referrer, scope)));
+    List.copyOf(unshared.keySet()).forEach(this::checkSender);
+    return false;
+  }
+
+  private void askDirectory(ScopePair pair) {
+    ask(
+        pair,
+        () ->
+            scopes
+                .find(pair.referrer())
+                .map(referrer -> directory.orElseThrow().mayJoin(referrer, pair.scope()))
+                .orElseGet(() -> CompletableFuture.completedFuture(false)),
+        mayJoin -> {
+          if (!mayJoin && unjoined.remove(pair.scope()) != null) {
+            if (unselected.size() >= CACHED_MAX) {
+              unselected.clear();
+            }
+            unselected.add(pair);
+            releaser.releaseExpired();
+          }
+        });
+  }
+
+  private void checkSender(Sender sender) {
+    PeerId peer = sender.peer();
+    ScopePair pair = sender.scopes();
+    if (!isJoined(pair.scope()) || !links.shares(peer, pair.referrer())) {
+      return;
+    }
+    if (links.mayReceiveFrom(peer, pair.scope())) {
+      unshared.remove(sender);
+    } else if (mayShareLater(sender)) {
+      ask(
+          sender,
+          () -> questions.askWhetherDeclined(peer, pair.scope(), pair.referrer()),
+          isDeclined -> {
+            if (isDeclined && links.isLinked(peer) && declined.add(sender)) {
+              checkNow();
+            }
+          });
+    } else {
+      askOtherPeers(sender);
+    }
+  }
+
+  private void askOtherPeers(Sender sender) {
+    // An answer proves nothing about the parts that become missing after the question.
+    Map<Dependency, Long> parts = new LinkedHashMap<>(unshared.getOrDefault(sender, Map.of()));
+    long now = ports.ticker().nanos();
+    abandon(
+        parts.entrySet().stream()
+            .filter(part -> now - part.getValue() >= OTHER_PEERS_WAIT.toNanos())
+            .map(Map.Entry::getKey)
+            .toList());
+    ask(
+        sender,
+        () -> askWhetherDelivered(sender.scopes().scope()),
+        isDelivered -> {
+          if (isDelivered) {
+            abandon(List.copyOf(parts.keySet()));
+            checkNow();
+          }
+        });
+  }
+
+  private CompletionStage<Boolean> askWhetherDelivered(ScopeId scope) {
+    CompletionStage<Boolean> all = CompletableFuture.completedFuture(true);
+    for (PeerId peer : providersOf(scope)) {
+      all =
+          all.thenCombine(
+              questions.ask(peer, scope, Set.of()),
+              (others, answer) -> others && (answer.isInSync() || answer.has(Flag.DECLINES)));
+    }
+    return all;
+  }
+
+  private void abandon(List<Dependency> parts) {
+    Map<Dependency, List<TransactionMarker.Part>> replacements = new LinkedHashMap<>();
+    parts.stream().filter(gate::isAwaited).forEach(part -> replacements.put(part, List.of()));
+    if (!replacements.isEmpty()) {
+      releaser.replaceMissingParts(replacements);
+    }
+  }
+
+  /** Asks one question per subject at a time. The next check repeats a failed question. */
+  private void ask(
+      Object subject, Supplier<CompletionStage<Boolean>> question, Consumer<Boolean> listener) {
+    if (!asked.contains(subject)) {
+      CompletionStage<Boolean> result = question.get();
+      asked.add(subject);
+      var unused =
+          result.whenComplete(
+              (answer, failure) ->
+                  ports
+                      .scheduler()
+                      .run(
+                          () -> {
+                            asked.remove(subject);
+                            jobs.register(
+                                    JobRunner.Policy.CONTINUOUS,
+                                    () -> {
+                                      Optional.ofNullable(answer).ifPresent(listener);
+                                      return false;
+                                    })
+                                .start();
+                          }));
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package dev.pleach.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Update;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests for which collections the received part of a transaction waits. */
+class TransactionCollectionsTest {
+  /** Moves 1 from the till into a collection, which is created if necessary. */
+  private static void moveInto(Team team, String collection) {
+    Database database = team.database(team.ann);
+    database.createCollection(collection);
+    database.runInTransaction(
+        tx -> {
+          tx.collection("till").updateOne(Filter.eq("_id", "x"), Update.inc("sum", -1));
+          tx.collection(collection).insertOne(Document.of("sum", 1));
+        });
+  }
+
+  private static long total(Team team, TestDevice device) {
+    return team.database(device).localCollections().stream()
+        .flatMap(name -> team.collection(device, name).find().toList().stream())
+        .mapToLong(account -> account.int64("sum").orElseThrow())
+        .sum();
+  }
+
+  private static void awaitTill(Team team, TestDevice device, long sum) {
+    for (int steps = 0; team.sum(device, "till") != sum; steps++) {
+      assertThat(steps).isLessThan(20_000);
+      team.network.pass(Duration.ofMillis(5));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void newCollection_withInterruptionsAndRestarts_isAwaited(boolean isPrivate) {
+    try (Team team = new Team(isPrivate)) {
+      TestDevice bob = team.join("bob");
+      for (int month = 1; month <= 4; month++) {
+        moveInto(team, "month" + month);
+        for (int frames = 4; team.sum(bob, "till") != 100 - month; frames += 2) {
+          assertThat(frames).isLessThan(200);
+          team.network.meet(team.ann, bob, frames);
+          bob.restart();
+          team.network.pass(Duration.ofMinutes(1));
+          assertThat(total(team, bob)).isEqualTo(100);
+        }
+      }
+    }
+  }
+
+  @Test
+  void senderWithOneCollection_whileTheAuthorIsConnected_revealsNoPart() {
+    try (Team team = new Team(false)) {
+      TestDevice bob = team.join("bob");
+      team.join("phone", Role.WRITE, "till");
+      team.connect();
+      team.network.setFrameDelay(Duration.ofMillis(1), Duration.ofMillis(400));
+      for (int i = 1; i <= 20; i++) {
+        moveInto(team, "bank");
+        awaitTill(team, bob, 100 - i);
+        assertThat(total(team, bob)).isEqualTo(100);
+        team.network.pass(Duration.ofSeconds(2));
+      }
+    }
+  }
+
+  /** A relay never reports a document as visible, so only the catalogue can end the wait. */
+  @ParameterizedTest
+  @ValueSource(strings = {"unselected", "dropped", "erased"})
+  void collectionThatWillNotBeSynced_behindARelay_isNotAwaited(String reason) {
+    try (Team team = new Team(true)) {
+      TestDevice relay = team.join("relay", Role.RELAY, "*");
+      TestDevice bob = team.join("bob", Role.WRITE, reason.equals("unselected") ? "till" : "*");
+      moveInto(team, "march");
+      if (reason.equals("dropped")) {
+        team.database(team.ann).dropCollectionEverywhere("march");
+      } else if (reason.equals("erased")) {
+        team.database(team.ann).eraseCollection("march");
+      }
+
+      team.network.meet(team.ann, relay);
+      team.network.meet(relay, bob);
+
+      assertThat(team.sum(bob, "till")).isEqualTo(99);
+    }
+  }
+}
