@@ -11,8 +11,9 @@ export class PleachError extends Error {
    *   role), or its role does not allow the call
    * - `WrongKey`: the `encryptionKey` of `open` is wrong or missing, or the data is not encrypted
    * - `BulkWrite`: some of several writes failed; the other writes remain in effect
-   * - `Unavailable`: no connected peer has the bytes of an attachment
-   * - `Timeout`: other peers did not respond in time
+   * - `Unavailable`: no connected peer sends the bytes of an attachment
+   * - `Timeout`: other peers did not respond in time; an update or delete of a document outside the subscriptions
+   *   has then changed nothing, and can be repeated
    * - `Interrupted`: the outcome of a write is unknown; check whether the change was made. Either `close()` was
    *   called, or another tab took over during `publish` or during a write whose result is not stored, because the disk
    *   was full or a compaction followed

@@ -36,8 +36,9 @@ import java.util.function.UnaryOperator;
  * collection {@link CollectionState#PARTIAL}. Peers then send only the matching documents, and this
  * device evicts each other document once a peer with the whole collection has the document. Local
  * writes always sync. A write that names an {@code _id} first fetches its document from a connected
- * peer (docs/how-to/subscriptions.md#writing). Subscriptions save space and traffic, and are no
- * access control.
+ * peer (docs/how-to/subscriptions.md#writing). An update or delete throws {@link
+ * PeerTimeoutException} if that peer does not answer. Subscriptions save space and traffic, and are
+ * no access control.
  *
  * <p>All settings are durable, and can be changed offline and before the collection is listed. A
  * filter is a {@link Filter} or a {@link Document}. Thread-safe. The methods block, so they must

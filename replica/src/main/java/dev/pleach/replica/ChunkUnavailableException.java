@@ -2,7 +2,7 @@ package dev.pleach.replica;
 
 import dev.pleach.dag.Digest;
 
-/** Thrown if a chunk is not stored locally and no connected peer has the chunk. */
+/** Thrown if a chunk is not stored locally and no connected peer delivers the chunk. */
 public final class ChunkUnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -13,7 +13,7 @@ public final class ChunkUnavailableException extends RuntimeException {
             ? "chunk " + chunk.hex() + " is not stored locally, and no peer is connected"
             : "chunk "
                 + chunk.hex()
-                + " is not stored locally or by any of the "
+                + " is not stored locally, and was not sent by any of the "
                 + peers
                 + " peers");
   }

@@ -111,6 +111,11 @@ public final class PartialSync {
     /** Returns the state of a document at the start of the lease. */
     History history(DocumentId document);
 
+    /** Returns true if a connected peer may have a missing document, but has not answered. */
+    default boolean isUnknown(DocumentId document) {
+      return false;
+    }
+
     /**
      * Records that a durable write has set or removed fields of a document with the state {@link
      * History#EVICTED}.

@@ -99,6 +99,11 @@ public final class CallLeases {
     }
 
     @Override
+    public boolean isUnknown(DocumentId document) {
+      return outer.stream().anyMatch(one -> one.isUnknown(document));
+    }
+
+    @Override
     public void recordAssignments(DocumentId document, List<List<String>> paths) {
       inner.recordAssignments(document, paths);
     }

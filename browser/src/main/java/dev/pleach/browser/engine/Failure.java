@@ -34,6 +34,7 @@ record Failure(String kind, String message) {
     return switch (type) {
       case "IllegalArgumentException" -> "InvalidArgument";
       case "IllegalStateException" -> "InvalidState";
+      case "PeerTimeoutException" -> "Timeout";
       default ->
           type.endsWith("Exception")
               ? type.substring(0, type.length() - "Exception".length())

@@ -329,6 +329,27 @@ public final class PeerSession {
     runPendingWork();
   }
 
+  /**
+   * Sends a document before the other documents, if the document is queued for the peer at the next
+   * push.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void prioritize(DocumentId document) {
+    documents.prioritize(document);
+  }
+
+  /**
+   * Limits the length of the frames of later messages, to no less than 1,024 bytes.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void limitFrameBytes(int bytes) {
+    context.outbox().limitFrameBytes(Math.max(FRAME_BYTES_MIN, bytes));
+  }
+
   /** Schedules a document to be synced with the peer soon. */
   public void wish(DocumentId document, long nowNanos) {
     context.setNow(nowNanos);

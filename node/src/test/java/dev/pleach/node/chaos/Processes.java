@@ -15,7 +15,7 @@ import org.awaitility.core.ConditionFactory;
 /**
  * Chooses ports for child processes, sends signals to the processes, and waits for their progress.
  */
-final class Processes {
+public final class Processes {
   /** Ends only a run that hangs. The longest delay between two dials is ten minutes. */
   static final Duration TIMEOUT = Duration.ofMinutes(12);
 
@@ -43,7 +43,7 @@ final class Processes {
     }
   }
 
-  static void signal(String name, long pid) throws IOException, InterruptedException {
+  public static void signal(String name, long pid) throws IOException, InterruptedException {
     Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid).start();
     assertThat(kill.waitFor()).as("the exit code of kill -%s", name).isZero();
   }

@@ -235,7 +235,7 @@ public final class AttachmentStream extends InputStream {
         "the attachment ("
             + name
             + ") is neither on this device nor in a remote storage, and none of the connected"
-            + " peers has all of it; try again when a peer that has the attachment is"
+            + " peers has sent all of it; try again when a peer that has the attachment is"
             + " connected",
         cause);
   }

@@ -31,8 +31,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -68,13 +69,17 @@ public final class DocumentEraser {
    * device.
    */
   public long erase(List<Value> ids) {
-    return withDocuments(() -> ids, () -> eraseLocally(ids));
+    return withDocuments(() -> ids, any -> eraseLocally(ids));
   }
 
-  /** Makes documents local on a subscriber for the time of a call. */
-  private long withDocuments(Supplier<List<Value>> ids, LongSupplier call) {
+  /**
+   * Makes documents local on a subscriber for the time of a call. The call receives a check for its
+   * matches, which throws if a further named document may be on a peer that has not answered.
+   */
+  private long withDocuments(
+      Supplier<List<Value>> ids, ToLongFunction<Consumer<List<Value>>> call) {
     if (!scope.needsLeases()) {
-      return call.getAsLong();
+      return call.applyAsLong(matched -> {});
     }
     List<DocumentName> names =
         ids.get().stream()
@@ -83,7 +88,7 @@ public final class DocumentEraser {
             .toList();
     PartialSync.Lease lease = executor.awaitWrite(() -> scope.lease(names));
     try {
-      return call.getAsLong();
+      return call.applyAsLong(matched -> scope.requireAnswered(lease, ids.get(), matched));
     } finally {
       lease.release();
     }
@@ -99,9 +104,10 @@ public final class DocumentEraser {
   public long erase(Filter filter) {
     return withDocuments(
         () -> EncodedFilter.namedIds(filter),
-        () -> {
+        check -> {
           List<Value> ids = new ArrayList<>(access.ids(indexes.bind(filter)));
           ids.addAll(deletedIds(filter));
+          check.accept(ids);
           return eraseLocally(ids);
         });
   }
@@ -174,16 +180,18 @@ public final class DocumentEraser {
    * @throws PurgeIncompleteException if some documents were skipped
    */
   public long purgeHistory(Filter filter) {
-    return withDocuments(() -> EncodedFilter.namedIds(filter), () -> purgeLocally(filter));
+    return withDocuments(
+        () -> EncodedFilter.namedIds(filter), check -> purgeLocally(filter, check));
   }
 
-  private long purgeLocally(Filter filter) {
+  private long purgeLocally(Filter filter, Consumer<List<Value>> check) {
     Map<DocumentId, Value> ids = new HashMap<>();
     List<DocumentName> names = new ArrayList<>();
     for (Value id : access.ids(indexes.bind(filter))) {
       ids.put(scope.idMapper().currentName(id).documentId(), id);
       names.add(scope.idMapper().originalName(id));
     }
+    check.accept(List.copyOf(ids.values()));
     PurgeResult result;
     try {
       result = executor.awaitWrite(() -> replica.purges().purge(names));

@@ -9,10 +9,12 @@ import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.PeerTimeoutException;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.EngineThread;
 import dev.pleach.docdb.internal.limit.QuerySnapshot;
+import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.Replica;
@@ -21,8 +23,10 @@ import dev.pleach.replica.SnapshotViewFunction;
 import dev.pleach.replica.View;
 import dev.pleach.replica.ViewFunction;
 import dev.pleach.replica.ViewRow;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -256,6 +260,18 @@ public final class CollectionScope {
   public CompletionStage<PartialSync.Lease> lease(List<DocumentName> originalNames) {
     return EngineThread.lease(
         replica.partialSync(), id(), originalNames, executor.isOnEngineThread());
+  }
+
+  /** Refuses a call that would skip a named document because a peer has not answered. */
+  public void requireAnswered(PartialSync.Lease lease, List<Value> named, List<Value> matched) {
+    Set<Value> found = new HashSet<>(matched);
+    for (Value id : named) {
+      if (DocumentIds.isValid(id)
+          && !found.contains(id)
+          && lease.isUnknown(idMapper().currentName(id).documentId())) {
+        throw new PeerTimeoutException(name(), id);
+      }
+    }
   }
 
   public DocumentMaterializer materializer() {

@@ -136,6 +136,11 @@ public final class CollectionWriter {
     return lease.filter(one -> one.lacksContent(id)).isPresent();
   }
 
+  private void requireAnswered(Filter filter, List<Value> matched) {
+    lease.ifPresent(
+        one -> scope.requireAnswered(one.lease(), EncodedFilter.namedIds(filter), matched));
+  }
+
   private void onApplied(Value id, Change change, boolean isApplied) {
     lease.filter(any -> isApplied).ifPresent(one -> one.onApplied(id, change));
   }
@@ -327,15 +332,24 @@ public final class CollectionWriter {
   /** Changes the first matching document in sort order. */
   public CompletionStage<SingleResult> changeOne(Filter filter, Sort sort, Change change) {
     return submitForOne(
-        filter, Optional.empty(), writer -> writer.changeOneLocally(filter, sort, change));
+        filter, Optional.empty(), writer -> writer.changeOneLocally(filter, sort, change, false));
   }
 
-  /** Runs {@link #changeOne} within a submitted call. */
-  CompletionStage<SingleResult> changeOneLocally(Filter filter, Sort sort, Change change) {
+  /** Runs {@link #changeOne} within a submitted call. An upsert needs no answer from a peer. */
+  CompletionStage<SingleResult> changeOneLocally(
+      Filter filter, Sort sort, Change change, boolean isUpsert) {
     // The view lacks uncommitted writes, but the edit sees them, and evaluates the filter.
-    return turn.followsUncommittedWrite()
-        ? changeFound(ApiBridge.requiredId(filter).orElseThrow(), filter, sort, change)
-        : searchAndChange(filter, sort, change);
+    CompletionStage<SingleResult> changed =
+        turn.followsUncommittedWrite()
+            ? changeFound(ApiBridge.requiredId(filter).orElseThrow(), filter, sort, change)
+            : searchAndChange(filter, sort, change);
+    return changed.thenApply(
+        result -> {
+          if (!result.isMatched() && !isUpsert) {
+            requireAnswered(filter, List.of());
+          }
+          return result;
+        });
   }
 
   private CompletionStage<SingleResult> searchAndChange(Filter filter, Sort sort, Change change) {
@@ -372,15 +386,22 @@ public final class CollectionWriter {
 
   /** Changes every document that matches, in one atomic batch. */
   public CompletionStage<UpdateResult> changeAll(Filter filter, Change change) {
-    return submitForAll(filter, writer -> writer.changeAllLocally(filter, change));
+    return submitForAll(filter, writer -> writer.changeAllLocally(filter, change, false));
   }
 
   /** Runs {@link #changeAll} within a submitted call. */
-  CompletionStage<UpdateResult> changeAllLocally(Filter unboundFilter, Change change) {
+  CompletionStage<UpdateResult> changeAllLocally(
+      Filter unboundFilter, Change change, boolean isUpsert) {
     Filter filter = indexes.bind(unboundFilter);
     return engine
         .search(() -> access.ids(filter))
-        .thenCompose(ids -> changeAllFound(ids, filter, change));
+        .thenCompose(
+            ids -> {
+              if (!isUpsert) {
+                requireAnswered(filter, ids);
+              }
+              return changeAllFound(ids, filter, change);
+            });
   }
 
   private CompletionStage<UpdateResult> changeAllFound(
@@ -419,6 +440,7 @@ public final class CollectionWriter {
   }
 
   private CompletionStage<List<SingleResult>> changeEachLocally(List<Target> targets) {
+    targets.forEach(target -> requireAnswered(target.filter(), List.of()));
     List<Outcome> outcomes = targets.stream().map(target -> new Outcome(true)).toList();
     List<TwoPhaseEdit> edits = new ArrayList<>();
     for (int i = 0; i < targets.size(); i++) {

@@ -48,7 +48,7 @@ public final class UpdateRunner {
         Optional.empty(),
         local ->
             upsertIfUnmatched(
-                local.changeOneLocally(filter, sort, call),
+                local.changeOneLocally(filter, sort, call, options.isUpsert()),
                 options,
                 () -> upsert(local, filter, call)));
   }
@@ -60,7 +60,7 @@ public final class UpdateRunner {
         filter,
         local ->
             local
-                .changeAllLocally(filter, call)
+                .changeAllLocally(filter, call, options.isUpsert())
                 .thenCompose(
                     result ->
                         result.matchedCount() > 0 || !options.isUpsert()
@@ -83,7 +83,7 @@ public final class UpdateRunner {
         document.id(),
         local ->
             upsertIfUnmatched(
-                local.changeOneLocally(filter, sort, replacement),
+                local.changeOneLocally(filter, sort, replacement, options.isUpsert()),
                 options,
                 () ->
                     local.upsert(

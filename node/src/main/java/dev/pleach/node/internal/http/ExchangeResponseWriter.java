@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import dev.pleach.docdb.BulkWriteException;
+import dev.pleach.docdb.PeerTimeoutException;
 import dev.pleach.docdb.QueryMemoryException;
 import dev.pleach.docdb.RequestMemory;
 import dev.pleach.node.internal.http.AdminServer.Handler;
@@ -195,6 +196,8 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
     }
     String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
     ObjectNode body = Json.node("error", message);
+    // A bulk write may have stored its other writes, so a client must not repeat the request.
+    boolean isRepeatable = cause instanceof PeerTimeoutException;
     if (cause instanceof BulkWriteException partial) {
       body.setAll(DocumentApi.json(partial));
       cause = partial.failures().values().iterator().next();
@@ -217,7 +220,8 @@ final class ExchangeResponseWriter implements AdminServer.ResponseWriter {
     }
     if (hasStarted) {
       encoder.fail(message);
-    } else if (cause instanceof OverloadException
+    } else if (isRepeatable
+        || cause instanceof OverloadException
         || (cause instanceof QueryMemoryException exceeded && exceeded.isRetryable())) {
       error(503, body);
     } else {

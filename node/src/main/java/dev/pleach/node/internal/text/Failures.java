@@ -3,6 +3,7 @@ package dev.pleach.node.internal.text;
 import dev.pleach.crdt.EditException;
 import dev.pleach.docdb.DuplicateIdException;
 import dev.pleach.docdb.NotAMemberException;
+import dev.pleach.docdb.PeerTimeoutException;
 import dev.pleach.docdb.QueryMemoryException;
 import dev.pleach.docdb.QueryTimeoutException;
 import dev.pleach.docdb.UnknownCollectionException;
@@ -69,6 +70,7 @@ public final class Failures {
     boolean isKnown =
         isUserError
             || cause instanceof FailedException
+            || cause instanceof PeerTimeoutException
             || cause instanceof StoreException
             || cause instanceof TransportException
             || cause instanceof UncheckedIOException

@@ -28,7 +28,8 @@ public final class ChunkExchange {
 
   private final Function<Digest, Optional<byte[]>> served;
   private final ChunkFetcher fetcher;
-  private final int partBytesMax;
+  private final int frameBytesMax;
+  private int partBytesMax;
   private final LinkMonitor monitor;
   private final Ticker ticker;
   private final RequestWindow window = new RequestWindow();
@@ -55,6 +56,7 @@ public final class ChunkExchange {
     this.fetcher = fetcher;
     this.monitor = monitor;
     this.ticker = ticker;
+    this.frameBytesMax = frameBytesMax;
     this.partBytesMax = frameBytesMax - ChunkFrame.PART_HEADER_BYTES;
   }
 
@@ -66,6 +68,16 @@ public final class ChunkExchange {
     if (outgoing.size() < MAX_QUEUED_FRAMES) {
       enqueue(frame);
     }
+  }
+
+  /** Limits the length of the frames of later chunks. */
+  public void limitFrameBytes(int bytes) {
+    partBytesMax = Math.min(frameBytesMax, bytes) - ChunkFrame.PART_HEADER_BYTES;
+  }
+
+  /** Returns a frame that every peer answers: a probe whose number confirms no timeout. */
+  public static byte[] ping() {
+    return ChunkFrame.probe(0);
   }
 
   /** Returns true if a frame belongs to the chunk exchange rather than to the sync session. */
@@ -146,10 +158,15 @@ public final class ChunkExchange {
     }
   }
 
+  /** Returns the next request or notice. Such a frame may overtake the frames of the session. */
+  public Optional<byte[]> nextShortFrame() {
+    return Optional.ofNullable(outgoing.pollFirst());
+  }
+
   /** Returns the next frame to be sent, or empty if there is none. */
   public Optional<byte[]> nextFrame() {
     if (!outgoing.isEmpty()) {
-      return Optional.of(outgoing.removeFirst());
+      return nextShortFrame();
     }
     OptionalLong probe = monitor.pollProbe();
     if (probe.isPresent()) {

@@ -17,6 +17,7 @@ import dev.pleach.replica.internal.partial.PartialSyncService;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
 import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scheduling.RetryTimer;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.CommitEvent;
@@ -25,7 +26,6 @@ import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,7 +44,7 @@ import java.util.TreeMap;
  */
 final class OutsideParts implements ReplicaEvents.Listener {
   private static final Duration FIRST_DELAY = Duration.ofMillis(50);
-  private static final Duration DELAY_MAX = Duration.ofSeconds(30);
+  private static final RetryTimer.Delays DELAYS = RetryTimer.Delays.ofMillis(200, 30_000);
 
   /**
    * The wait for parts outside the subscription if only relays, which cannot read markers, serve
@@ -61,7 +61,6 @@ final class OutsideParts implements ReplicaEvents.Listener {
   private static final int NOTICES_MAX = 16;
   private static final int QUESTIONS_MAX = 64;
 
-  private final Scheduler scheduler;
   private final Ticker ticker;
   private final LocalStore local;
   private final HistoryReader histories;
@@ -74,8 +73,7 @@ final class OutsideParts implements ReplicaEvents.Listener {
   private final JobRunner.Handle asking;
   private final Map<PeerId, Set<TransactionMarker.Dependency>> unsent = new TreeMap<>();
   private final Map<DocumentId, Long> behindRelaySinceNanos = new HashMap<>();
-  private Optional<Scheduler.Cancellation> timer = Optional.empty();
-  private Duration delay = FIRST_DELAY;
+  private final RetryTimer retry;
 
   /**
    * The number of missing parts that the next question skips, so that lost parts do not block the
@@ -94,7 +92,6 @@ final class OutsideParts implements ReplicaEvents.Listener {
       PeerLinks links,
       PeerNotices notices,
       PartialSyncService partial) {
-    this.scheduler = scheduler;
     this.ticker = ticker;
     this.local = local;
     this.histories = histories;
@@ -105,6 +102,7 @@ final class OutsideParts implements ReplicaEvents.Listener {
     this.partial = partial;
     sending = jobs.register(JobRunner.Policy.CONTINUOUS, this::sendNext);
     asking = jobs.register(JobRunner.Policy.CONTINUOUS, this::askPeers);
+    retry = new RetryTimer(scheduler, DELAYS, asking::start);
     notices.setHandler(
         PeerNotices.Kind.MISSING_PARTS,
         (peer, payload) ->
@@ -255,7 +253,7 @@ final class OutsideParts implements ReplicaEvents.Listener {
   }
 
   private void askSoon() {
-    delay = FIRST_DELAY;
+    retry.resetDelay();
     if (gate.scopes().isEmpty() || !partial.hasLimits()) {
       behindRelaySinceNanos.clear();
     } else {
@@ -264,7 +262,7 @@ final class OutsideParts implements ReplicaEvents.Listener {
   }
 
   private boolean askPeers() {
-    timer.ifPresent(Scheduler.Cancellation::cancel);
+    retry.cancel();
     Map<ScopeId, List<PeerId>> servers = new HashMap<>();
     Set<TransactionMarker.Dependency> asked = new LinkedHashSet<>();
     Map<DocumentId, List<TransactionMarker.Dependency>> behindRelay = new TreeMap<>();
@@ -280,12 +278,10 @@ final class OutsideParts implements ReplicaEvents.Listener {
       }
     }
     ask(asked, servers);
-    if (!asked.isEmpty() || !behindRelay.isEmpty()) {
-      delay = Collections.min(List.of(delay.multipliedBy(4), DELAY_MAX));
-      timer =
-          Optional.of(
-              scheduler.runAfter(
-                  behindRelay.isEmpty() ? delay : Duration.ofSeconds(1), asking::start));
+    if (!behindRelay.isEmpty()) {
+      retry.scheduleAfter(Duration.ofSeconds(1));
+    } else if (!asked.isEmpty()) {
+      retry.schedule();
     }
     endOverdueWaits(behindRelay);
     return false;

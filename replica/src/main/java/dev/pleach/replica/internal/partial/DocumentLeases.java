@@ -3,12 +3,15 @@ package dev.pleach.replica.internal.partial;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.internal.scope.PeerCopy;
+import dev.pleach.replica.internal.scope.RequestOutcome;
 import dev.pleach.replica.internal.store.LocalStore;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -26,9 +29,6 @@ import java.util.function.BiConsumer;
  * be used only on the engine thread.
  */
 public final class DocumentLeases {
-  /** The longest wait for a page of documents that a peer is known to have. */
-  private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(30);
-
   /** Lets a repeated transaction, or the next keystroke, find the documents. */
   private static final Duration RELEASE_DELAY = Duration.ofMillis(500);
 
@@ -105,53 +105,73 @@ public final class DocumentLeases {
                 });
   }
 
-  /** Fetches documents page by page. Completes with false if no peer has answered in time. */
-  CompletionStage<Boolean> fetch(ScopeId scope, List<DocumentId> documents) {
-    CompletableFuture<Boolean> result = new CompletableFuture<>();
-    fetchFrom(scope, documents, 0, result);
-    return result;
+  /** Fetches documents page by page, and completes with the outcome for each document. */
+  CompletionStage<Map<DocumentId, RequestOutcome>> fetch(
+      ScopeId scope, List<DocumentId> documents) {
+    Map<DocumentId, RequestOutcome> outcomes = new HashMap<>();
+    CompletionStage<RequestOutcome> last =
+        CompletableFuture.completedFuture(RequestOutcome.ANSWERED);
+    for (int from = 0; from < documents.size(); from += PeerCopy.Inquirer.PAGE_SIZE) {
+      List<DocumentId> page =
+          documents.subList(from, Math.min(documents.size(), from + PeerCopy.Inquirer.PAGE_SIZE));
+      last =
+          last.thenCompose(
+              previous ->
+                  previous == RequestOutcome.ANSWERED
+                      ? discarder
+                          .inquirer()
+                          .locate(scope, page)
+                          .thenCompose(found -> download(scope, page, found, outcomes))
+                      : CompletableFuture.completedFuture(previous));
+    }
+    return last.thenApply(
+        outcome -> {
+          documents.forEach(document -> outcomes.putIfAbsent(document, outcome));
+          return outcomes;
+        });
   }
 
-  private void fetchFrom(
-      ScopeId scope, List<DocumentId> documents, int from, CompletableFuture<Boolean> result) {
-    if (from == documents.size()) {
-      result.complete(true);
-      return;
+  /** Downloads the documents of a page that a peer has, and records the outcomes. */
+  private CompletionStage<RequestOutcome> download(
+      ScopeId scope,
+      List<DocumentId> page,
+      PeerCopy.Locations found,
+      Map<DocumentId, RequestOutcome> outcomes) {
+    if (found.copies().isEmpty()) {
+      return CompletableFuture.completedFuture(
+          found.isAnyUnknown() ? RequestOutcome.UNKNOWN : RequestOutcome.REFUSED);
     }
-    List<DocumentId> page =
-        documents.subList(from, Math.min(documents.size(), from + PeerCopy.Inquirer.PAGE_SIZE));
-    var unused =
-        discarder
-            .inquirer()
-            .locate(scope, page)
-            .thenCompose(
-                copies -> {
-                  Map<DocumentId, Long> blocks = new LinkedHashMap<>();
-                  page.forEach(
-                      document ->
-                          copies
-                              .getOrDefault(document, List.of())
-                              .forEach(
-                                  copy ->
-                                      blocks.merge(
-                                          document,
-                                          copy.blocks().orElse(Long.MAX_VALUE),
-                                          Math::max)));
-                  blocks.values().removeIf(count -> count <= 0);
-                  return blocks.isEmpty()
-                      ? CompletableFuture.completedFuture(!copies.isEmpty())
-                      : requests.download(scope, blocks, FETCH_TIMEOUT);
-                })
-            .whenComplete(
-                (isFetched, failure) -> {
-                  if (failure != null) {
-                    result.completeExceptionally(failure);
-                  } else if (isFetched) {
-                    fetchFrom(scope, documents, from + page.size(), result);
-                  } else {
-                    result.complete(false);
-                  }
-                });
+    Map<DocumentId, Long> blocks = new LinkedHashMap<>();
+    Set<PeerId> sources = new LinkedHashSet<>();
+    for (DocumentId document : page) {
+      outcomes.put(
+          document, found.isAnyUnknown() ? RequestOutcome.UNKNOWN : RequestOutcome.ANSWERED);
+      found.copies().getOrDefault(document, List.of()).stream()
+          .filter(copy -> blocksOf(copy) > 0)
+          .max(Comparator.comparingLong(DocumentLeases::blocksOf))
+          .ifPresent(
+              copy -> {
+                blocks.put(document, blocksOf(copy));
+                sources.add(copy.peer());
+              });
+    }
+    if (blocks.isEmpty()) {
+      return CompletableFuture.completedFuture(RequestOutcome.ANSWERED);
+    }
+    CompletableFuture<RequestOutcome> result = new CompletableFuture<>();
+    sources.forEach(peer -> discarder.inquirer().startDeadline(peer, result));
+    return requests
+        .download(scope, blocks, result)
+        .thenApply(
+            outcome -> {
+              blocks.keySet().forEach(document -> outcomes.put(document, outcome));
+              return outcome;
+            });
+  }
+
+  /** A peer of an earlier release reports no number, and may have any document. */
+  private static long blocksOf(PeerCopy copy) {
+    return copy.blocks().orElse(Long.MAX_VALUE);
   }
 
   private final class Lease implements PartialSync.Lease {
@@ -161,6 +181,9 @@ public final class DocumentLeases {
 
     /** Not modified after the lease is returned. */
     private final Map<DocumentId, PartialSync.History> histories = new HashMap<>();
+
+    /** Not modified after the lease is returned. */
+    private final Map<DocumentId, RequestOutcome> outcomes = new HashMap<>();
 
     private boolean isReleased;
 
@@ -178,24 +201,33 @@ public final class DocumentLeases {
                   one ->
                       local.name(one).isEmpty() || detached.missingHistory(scope, one).isPresent())
               .toList();
-      return (asksPeers && limited.isPresent()
-              ? fetch(scope, absent)
-              : CompletableFuture.completedFuture(false))
+      return fetch(scope, asksPeers && limited.isPresent() ? absent : List.of())
           .thenAccept(
-              isFetched -> {
+              fetched -> {
+                outcomes.putAll(fetched);
                 List<DocumentId> shown = new ArrayList<>(absent);
                 documents.stream().filter(local.hidden()::contains).forEach(shown::add);
                 discarder.revealForEdit(shown);
                 documents.forEach(detached::mergeIfComplete);
                 absent.forEach(
                     document ->
-                        histories.put(document, detached.prepareWrite(scope, document, isFetched)));
+                        histories.put(
+                            document,
+                            detached.prepareWrite(
+                                scope,
+                                document,
+                                fetched.get(document) == RequestOutcome.ANSWERED)));
               });
     }
 
     @Override
     public PartialSync.History history(DocumentId document) {
       return histories.getOrDefault(document, PartialSync.History.AVAILABLE);
+    }
+
+    @Override
+    public boolean isUnknown(DocumentId document) {
+      return outcomes.get(document) == RequestOutcome.UNKNOWN;
     }
 
     @Override

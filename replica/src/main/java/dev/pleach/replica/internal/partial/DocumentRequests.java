@@ -11,9 +11,9 @@ import dev.pleach.replica.DocumentSelection;
 import dev.pleach.replica.PartialSync;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.scope.RequestOutcome;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.LocalStore;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -52,7 +52,10 @@ public final class DocumentRequests {
 
   /** A wait until each document has at least a number of blocks. */
   private record Download(
-      ScopeId scope, long since, Map<DocumentId, Long> blocks, CompletableFuture<Boolean> result) {}
+      ScopeId scope,
+      long since,
+      Map<DocumentId, Long> blocks,
+      CompletableFuture<RequestOutcome> result) {}
 
   private static final Supplier<CompletionStage<Void>> NO_RELEASE =
       () -> CompletableFuture.completedFuture(null);
@@ -127,23 +130,22 @@ public final class DocumentRequests {
 
   /**
    * Requests documents until each has the given number of blocks, or until the peers have nothing
-   * more to send. Completes with false if a document may be incomplete.
+   * more to send. The caller may end the download by completing the result.
    */
-  CompletionStage<Boolean> download(ScopeId id, Map<DocumentId, Long> blocks, Duration timeout) {
+  CompletionStage<RequestOutcome> download(
+      ScopeId id, Map<DocumentId, Long> blocks, CompletableFuture<RequestOutcome> result) {
     LimitedScope scope = limits.findPartial(id).orElse(null);
     if (scope == null) {
-      return CompletableFuture.completedFuture(false);
+      result.complete(RequestOutcome.REFUSED);
+      return result;
     }
-    Download download = new Download(id, limits.nextVersion(), blocks, new CompletableFuture<>());
-    Scheduler.Cancellation timer =
-        scheduler.runAfter(timeout, () -> download.result.complete(false));
+    Download download = new Download(id, limits.nextVersion(), blocks, result);
     downloads.add(download);
     scope.addDownload(blocks.keySet(), download.since);
     onInterestChanged.accept(id);
     checkSoon();
     return download.result.whenComplete(
-        (isComplete, failure) -> {
-          timer.cancel();
+        (outcome, failure) -> {
           downloads.remove(download);
           scope.removeDownload(blocks.keySet());
           onInterestChanged.accept(id);
@@ -167,7 +169,8 @@ public final class DocumentRequests {
                             .map(entry -> local.blocks().contains(wanted.getKey(), entry.last()))
                             .orElse(true));
     if (hasAll || !all.contains(Coverage.SYNCING)) {
-      download.result.complete(hasAll || all.first().isComplete());
+      download.result.complete(
+          hasAll || all.first().isComplete() ? RequestOutcome.ANSWERED : RequestOutcome.REFUSED);
     }
   }
 

@@ -148,6 +148,11 @@ public final class LinkSubscriptions implements SelectedReplica.DocumentLimits {
     return find(scope).map(ScopeNegotiation::isSubscriber).orElse(false);
   }
 
+  /** Returns true if this device wants only some documents of any scope. */
+  public boolean hasOwnSubscriptions() {
+    return negotiations.values().stream().anyMatch(ScopeNegotiation::isSubscriber);
+  }
+
   @Override
   public boolean isEmpty() {
     return negotiations.isEmpty();

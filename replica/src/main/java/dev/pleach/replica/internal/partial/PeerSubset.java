@@ -225,7 +225,9 @@ final class PeerSubset extends SubsetView implements InterestMatcher.Owner {
       fail(e);
     }
     while (!fetched.isEmpty() && (isWaitingForWorker() || !isSearching())) {
-      channel.pushDocument(id(), fetched.remove());
+      DocumentId document = fetched.remove();
+      channel.pushDocument(id(), document);
+      channel.prioritize(document);
     }
     if (isWaitingForWorker() || isSearching() || needsNewSearches) {
       return canSearch() || !isWaitingForWorker();
@@ -365,6 +367,7 @@ final class PeerSubset extends SubsetView implements InterestMatcher.Owner {
         if (wasReady && fetched.size() < DOCUMENTS_PER_STEP) {
           fetched.addAll(added);
         }
+        channel.prioritize(document); // A first sync may already have queued the document.
       }
       unsearchedIds.remove(idPrefix);
       return;

@@ -6,6 +6,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.scope.RequestOutcome;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
 import java.util.ArrayList;
@@ -69,8 +70,9 @@ final class RevokedWriteFetcher {
         jobs.run(JobRunner.Policy.CONTINUOUS, scan)
             .thenCompose(done -> leases.fetch(scope, found))
             .whenComplete(
-                (isFetched, failure) -> {
-                  if (failure != null || !isFetched) {
+                (outcomes, failure) -> {
+                  if (failure != null
+                      || !outcomes.values().stream().allMatch(RequestOutcome.ANSWERED::equals)) {
                     checked.remove(scope);
                   }
                 });

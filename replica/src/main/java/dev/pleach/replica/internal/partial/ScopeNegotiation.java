@@ -1,7 +1,6 @@
 package dev.pleach.replica.internal.partial;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.ExponentialBackoff;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sync.Flow;
 import dev.pleach.dag.sync.ScopeView;
@@ -9,7 +8,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.Coverage;
-import java.time.Duration;
+import dev.pleach.replica.internal.scheduling.RetryTimer;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -23,8 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ScopeNegotiation {
   private static final Logger LOG = LoggerFactory.getLogger(ScopeNegotiation.class);
-  private static final long RETRY_SECONDS_FIRST = 2;
-  private static final long RETRY_SECONDS_MAX = 30;
+  private static final RetryTimer.Delays DELAYS = RetryTimer.Delays.ofMillis(2_000, 30_000);
 
   /** The state of this device that a negotiation reads and changes. */
   interface Host {
@@ -74,8 +72,7 @@ final class ScopeNegotiation {
   private Optional<PeerSubset> subset = Optional.empty();
 
   private Flow flowToOldPeer = Flow.NONE;
-  private Optional<Scheduler.Cancellation> retry = Optional.empty();
-  private long retrySeconds = RETRY_SECONDS_FIRST;
+  private final RetryTimer retry;
   private boolean isUpdateQueued;
   private boolean isClosed;
 
@@ -92,6 +89,7 @@ final class ScopeNegotiation {
     this.limits = limits;
     this.server = server;
     this.scheduler = scheduler;
+    this.retry = new RetryTimer(scheduler, DELAYS, this::repeat);
   }
 
   // ---- the state that the session reads
@@ -200,7 +198,7 @@ final class ScopeNegotiation {
     if (!next.equals(own) || (!next.isAll() && version < limited.orElseThrow().askedSince())) {
       version = limits.nextVersion();
       firstLimitedVersion = own.isAll() ? version : firstLimitedVersion;
-      retrySeconds = RETRY_SECONDS_FIRST;
+      retry.resetDelay();
       own = next;
     }
     boolean hasOtherSubset = updateSubset(false);
@@ -212,7 +210,7 @@ final class ScopeNegotiation {
             channel.peer());
       }
       send(true);
-    } else if (retry.isEmpty()) {
+    } else if (retry.isStopped()) {
       scheduleRetry();
     }
     if (flowLimit() != before || hasOtherSubset) {
@@ -354,18 +352,16 @@ final class ScopeNegotiation {
             || (peerStatus == Coverage.PEER_INCOMPLETE
                 && theirs.isAll()
                 && limits.findPartial(scope).isPresent());
-    retry.ifPresent(Scheduler.Cancellation::cancel);
-    retry = Optional.empty();
+    retry.cancel();
     // The session reports only a suspended scope when the scope is shared again.
     boolean isReachable =
         channel.shares(scope) || (own.isAll() && host.wholeScope(scope).isPresent());
     if (!isClosed && isReachable && !isPeerOld() && (appliedByPeer < version || mayImprove)) {
-      retry = Optional.of(scheduler.runAfter(Duration.ofSeconds(retrySeconds), this::repeat));
+      retry.schedule();
     }
   }
 
   private void repeat() {
-    retrySeconds = ExponentialBackoff.next(retrySeconds, RETRY_SECONDS_MAX);
     sentVersion =
         0; // If the scope is not shared now, the interest is sent when it is shared again.
     send(true);
@@ -373,7 +369,7 @@ final class ScopeNegotiation {
 
   void close() {
     isClosed = true;
-    retry.ifPresent(Scheduler.Cancellation::cancel);
+    retry.cancel();
     boolean unused = closeSubset();
     host.onProgress();
   }

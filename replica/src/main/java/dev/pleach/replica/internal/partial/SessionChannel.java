@@ -32,4 +32,7 @@ public interface SessionChannel {
 
   /** Pushes a whole document. */
   void pushDocument(ScopeId scope, DocumentId document);
+
+  /** Lets a document overtake the other documents that wait to be pushed. */
+  void prioritize(DocumentId document);
 }

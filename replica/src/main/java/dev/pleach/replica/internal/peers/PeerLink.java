@@ -96,6 +96,9 @@ final class PeerLink {
   private final SyncStateCache syncStates;
   private final ChunkFetcher fetcher;
   private final ChunkExchange chunks;
+  private final RequestDeadlines deadlines;
+  private final FrameSizer sizer = new FrameSizer();
+  private int bytesSincePing;
   private Scheduler.@Nullable Cancellation wakeTimer;
   private boolean isTickQueued;
   private boolean isLinkedEventQueued;
@@ -170,7 +173,7 @@ final class PeerLink {
     this.statistics =
         new LinkStatistics(connection, state, Instant.ofEpochMilli(ports.wallClock().millis()));
     this.monitor = session.linkMonitor();
-    monitor.probeWhile(() -> session.isPeerServingChunks() && !connection.isLossy());
+    monitor.probeWhile(this::canProbe);
     this.chunks =
         fetcher.newExchange(
             connection.remote(),
@@ -179,6 +182,10 @@ final class PeerLink {
             ports.ticker(),
             () -> executor.run(() -> step(() -> {})),
             frame -> listener.requestReceived(this, frame));
+    this.deadlines =
+        new RequestDeadlines(
+            executor,
+            () -> sideChannel().ifPresent(channel -> channel.sendOther(ChunkExchange.ping())));
   }
 
   PeerId peer() {
@@ -206,6 +213,14 @@ final class PeerLink {
     return state;
   }
 
+  RequestDeadlines deadlines() {
+    return deadlines;
+  }
+
+  private boolean canProbe() {
+    return session.isPeerServingChunks() && !connection.isLossy();
+  }
+
   LinkStatistics statistics() {
     return statistics;
   }
@@ -220,6 +235,7 @@ final class PeerLink {
     arrivedBytes += frame.length;
     if (open) {
       statistics.recordReceived(frame.length);
+      deadlines.recordFrame();
       runGuarded(() -> receive(frame));
       subscribed.ifPresent(message -> runGuarded(() -> onSubscribed(message)));
     }
@@ -288,7 +304,19 @@ final class PeerLink {
   void writable() {
     isBlocked = false;
     if (!isYielding) {
-      step(() -> session.writable(now()));
+      step(() -> continueSending(true));
+    }
+  }
+
+  /** Requests and notices usually follow the session's frames, but do not wait for a backlog. */
+  private void continueSending(boolean hasBacklog) {
+    session.writable(now());
+    while (hasBacklog && open && !isBlocked) {
+      Optional<byte[]> frame = chunks.nextShortFrame();
+      if (frame.isEmpty()) {
+        return;
+      }
+      send(frame.get());
     }
   }
 
@@ -385,6 +413,7 @@ final class PeerLink {
       wakeTimer.cancel();
     }
     if (wasOpen) {
+      deadlines.close();
       subscriptions.close();
       fetcher.disconnected(chunks);
       listener.closed(this);
@@ -404,6 +433,11 @@ final class PeerLink {
    * that does not fit into the current time slice is sent in later ones.
    */
   private void drain() {
+    if (!subscriptions.isEmpty() && canProbe()) {
+      int bytes = sizer.frameBytesMax(now());
+      session.limitFrameBytes(bytes);
+      chunks.limitFrameBytes(bytes);
+    }
     while (open) {
       if (!isBlocked && !isYielding && executor.isTimeUp()) {
         isYielding = true;
@@ -432,7 +466,7 @@ final class PeerLink {
   private void resumeSending() {
     isYielding = false;
     if (open && !isBlocked) {
-      step(() -> session.writable(now()));
+      step(() -> continueSending(session.isSendingBlocks()));
     }
   }
 
@@ -503,14 +537,30 @@ final class PeerLink {
     }
   }
 
+  /** A subscriber adds pings to an upload, because the peer would otherwise seem to be silent. */
   private void send(byte[] frame) {
+    if (!subscriptions.isEmpty()) {
+      bytesSincePing += frame.length;
+      if (bytesSincePing > sizer.frameBytesMax(now())) {
+        bytesSincePing = frame.length;
+        if (canProbe() && subscriptions.hasOwnSubscriptions()) {
+          transmit(ChunkExchange.ping());
+        }
+      }
+    }
+    transmit(frame);
+  }
+
+  private void transmit(byte[] frame) {
     statistics.recordSent(frame.length);
-    monitor.recordSent(frame, now());
+    long now = now();
+    monitor.recordSent(frame, now);
     sliceResult.recordSent(frame.length);
     if (!connection.send(frame)) {
       isBlocked = true;
       session.blocked();
     }
+    sizer.recordSent(frame.length, isBlocked, now);
   }
 
   private void onStored(Delivery delivery, DeliveryResult result) {
@@ -625,6 +675,11 @@ final class PeerLink {
       if (session.flow(scope).sends()) {
         input(scope, () -> session.listed(document, now()));
       }
+    }
+
+    @Override
+    public void prioritize(DocumentId document) {
+      session.prioritize(document);
     }
 
     /** Stores no received blocks, so that no commit changes the subsets during the call. */

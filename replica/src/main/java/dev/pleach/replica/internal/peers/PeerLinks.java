@@ -10,12 +10,14 @@ import dev.pleach.replica.internal.chunk.ChunkExchange;
 import dev.pleach.replica.internal.dial.Replicators;
 import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.scope.StoredReplica;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Answers queries about the connected peers, from a live view of the links that {@link
@@ -98,6 +100,30 @@ public final class PeerLinks {
                     && !link.subscriptions().isPeerPartial(scope))
         .map(PeerLink::peer)
         .toList();
+  }
+
+  /** Returns true if a peer serves the subscriptions of a scope, or is about to confirm them. */
+  public boolean mayServeSubscriptions(PeerId peer, ScopeId scope) {
+    return mayReceiveFrom(peer, scope)
+        && find(peer)
+            .map(PeerLink::subscriptions)
+            .filter(one -> one.isSubscriber(scope) && !one.isPeerPartial(scope))
+            .isPresent();
+  }
+
+  /**
+   * Runs an idempotent action if a peer is silent for too long or disconnects before a request
+   * completes. See {@link RequestDeadlines}.
+   */
+  public void startDeadline(
+      PeerId peer, CompletableFuture<?> request, Duration silenceMax, Runnable onExpired) {
+    find(peer)
+        .ifPresentOrElse(link -> link.deadlines().start(request, silenceMax, onExpired), onExpired);
+  }
+
+  /** Returns true if a deadline has expired, and a further request would end in the same way. */
+  public boolean isUnresponsive(PeerId peer) {
+    return find(peer).filter(link -> link.deadlines().isUnresponsive()).isPresent();
   }
 
   public List<PeerId> peersSharing(ScopeId scope) {

@@ -47,7 +47,8 @@ public final class PeerNetwork {
     notices = new PeerNotices(executor, byPeer);
     requests =
         new RequestExchange(
-            ports,
+            executor,
+            ports.entropy(),
             (peer, frame) ->
                 links.sideChannel(peer).ifPresent(channel -> channel.sendOther(frame)));
     pools =
@@ -87,7 +88,6 @@ public final class PeerNetwork {
     updater.close();
     pools.close();
     acks.close();
-    requests.close();
     connections.closeAll();
   }
 

@@ -11,7 +11,7 @@ import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
-import dev.pleach.replica.internal.scheduling.RetryDelays;
+import dev.pleach.replica.internal.scheduling.RetryTimer;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.CommitSequence;
@@ -50,8 +50,7 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
    */
   private static final int MAX_QUERIED_DOCUMENTS = 128;
 
-  private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(1);
-  private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(30);
+  private static final RetryTimer.Delays DELAYS = RetryTimer.Delays.ofMillis(1_000, 30_000);
 
   private final EngineExecutor executor;
   private final JobRunner jobs;
@@ -61,8 +60,7 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
   private final Set<Wait> waits = new LinkedHashSet<>();
   private final Map<DocumentId, Set<Requirement>> byDocument = new HashMap<>();
   private final Map<ScopeId, Set<Requirement>> byScope = new LinkedHashMap<>();
-  private Optional<Scheduler.Cancellation> queryTimer = Optional.empty();
-  private Duration retryDelay = FIRST_RETRY_DELAY;
+  private final RetryTimer queryTimer;
   private boolean isQueryImminent;
 
   private static final class Wait {
@@ -120,6 +118,7 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
     this.store = store;
     this.replica = replica;
     this.links = links;
+    this.queryTimer = new RetryTimer(executor, DELAYS, this::queryPeers);
   }
 
   /**
@@ -276,21 +275,15 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
     var unused = wait.result.whenComplete((any, failure) -> timer.cancel());
     if (!isQueryImminent) {
       isQueryImminent = true;
-      retryDelay = FIRST_RETRY_DELAY;
-      scheduleQuery(Duration.ZERO);
+      queryTimer.resetDelay();
+      queryTimer.scheduleAfter(Duration.ZERO);
     }
-  }
-
-  private void scheduleQuery(Duration delay) {
-    queryTimer.ifPresent(Scheduler.Cancellation::cancel);
-    queryTimer = Optional.of(executor.runAfter(delay, this::queryPeers));
   }
 
   private void queryPeers() {
     isQueryImminent = false;
     if (!waits.isEmpty()) {
-      scheduleQuery(retryDelay);
-      retryDelay = RetryDelays.next(retryDelay, MAX_RETRY_DELAY);
+      queryTimer.schedule();
       links
           .apply(byScope.keySet())
           .forEach(link -> unacknowledged(link).forEach(link::requestDocumentState));
@@ -343,7 +336,7 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
     if (requirement.acknowledgedBy.add(peer)
         && wait.met.merge(peer, 1, Integer::sum) == wait.requirements.size()
         && wait.isMet()) {
-      retryDelay = FIRST_RETRY_DELAY;
+      queryTimer.resetDelay();
       executor.run(() -> end(wait, true)); // not in the middle of a session's step
     }
   }
@@ -386,7 +379,7 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
   }
 
   void close() {
-    queryTimer.ifPresent(Scheduler.Cancellation::cancel);
+    queryTimer.cancel();
     List.copyOf(waits)
         .forEach(wait -> wait.result.completeExceptionally(new ReplicaClosedException()));
   }

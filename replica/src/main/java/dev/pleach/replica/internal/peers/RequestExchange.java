@@ -1,17 +1,15 @@
 package dev.pleach.replica.internal.peers;
 
 import dev.pleach.dag.sync.FrameCodec;
+import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.ReplicaClosedException;
-import dev.pleach.replica.ReplicaPorts;
+import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.dial.Replicators;
+import dev.pleach.replica.internal.scheduling.RetryTimer;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,15 +35,12 @@ public final class RequestExchange {
   private static final byte REQUEST = 3;
   private static final byte RESPONSE = 4;
   private static final int HEADER_BYTES = 2 + Long.BYTES;
-  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+  private static final RetryTimer.Delays DELAYS = RetryTimer.Delays.ofMillis(2_000, 2_000);
 
-  @SuppressWarnings("ArrayRecordComponent") // sent unchanged, never compared
-  private record PendingRequest(
-      PeerId peer, byte[] frame, CompletableFuture<Optional<byte[]>> result) {}
-
-  private final ReplicaPorts ports;
+  private final Scheduler scheduler;
+  private final Entropy entropy;
   private final BiConsumer<PeerId, byte[]> send;
-  private final Map<Long, PendingRequest> pending = new LinkedHashMap<>();
+  private final PeerRequests<byte[], Optional<byte[]>> requests;
   private final Set<PeerId> peersBeingAnswered = new HashSet<>();
   private volatile Optional<BiFunction<PeerId, byte[], CompletionStage<byte[]>>> handler =
       Optional.empty();
@@ -55,8 +50,10 @@ public final class RequestExchange {
    *
    * @param send sends a frame to a peer, if that is currently possible
    */
-  RequestExchange(ReplicaPorts ports, BiConsumer<PeerId, byte[]> send) {
-    this.ports = ports;
+  RequestExchange(Scheduler scheduler, Entropy entropy, BiConsumer<PeerId, byte[]> send) {
+    this.scheduler = scheduler;
+    this.entropy = entropy;
+    this.requests = new PeerRequests<>(scheduler);
     this.send = send;
   }
 
@@ -68,25 +65,30 @@ public final class RequestExchange {
       PeerId peer, byte[] request, Duration timeout, CompletableFuture<Optional<byte[]>> result) {
     byte[] random =
         new byte[Long.BYTES]; // random, so that responses from before a restart never match
-    ports.entropy().fill(random);
+    entropy.fill(random);
     long number = ByteBuffer.wrap(random).getLong();
-    pending.put(number, new PendingRequest(peer, frame(REQUEST, number, request), result));
-    sendWithRetry(number, timeout);
-  }
-
-  private void sendWithRetry(long number, Duration remaining) {
-    PendingRequest one = pending.get(number);
-    if (one == null) {
+    byte[] frame = frame(REQUEST, number, request);
+    if (timeout.compareTo(Duration.ZERO) <= 0) {
+      result.complete(Optional.empty());
       return;
     }
-    if (remaining.compareTo(Duration.ZERO) <= 0 || one.result().isDone()) {
-      pending.remove(number);
-      one.result().complete(Optional.empty());
-      return;
-    }
-    send.accept(one.peer(), one.frame());
-    Duration pause = remaining.compareTo(RETRY_INTERVAL) < 0 ? remaining : RETRY_INTERVAL;
-    ports.scheduler().runAfter(pause, () -> sendWithRetry(number, remaining.minus(pause)));
+    // Any thread may cancel the result, but the request must end on the engine thread.
+    CompletableFuture<Optional<byte[]>> ended = new CompletableFuture<>();
+    requests.send(
+        peer,
+        number,
+        DELAYS,
+        () -> send.accept(peer, frame),
+        response -> scheduler.run(() -> result.complete(Optional.of(response))),
+        ended);
+    Scheduler.Cancellation timer =
+        scheduler.runAfter(timeout, () -> result.complete(Optional.empty()));
+    var unused =
+        result.whenComplete(
+            (response, failure) -> {
+              timer.cancel();
+              scheduler.run(() -> ended.complete(Optional.empty()));
+            });
   }
 
   /**
@@ -94,9 +96,7 @@ public final class RequestExchange {
    * the next retry.
    */
   void onHandshake(PeerId peer) {
-    List.copyOf(pending.values()).stream()
-        .filter(one -> one.peer().equals(peer))
-        .forEach(one -> send.accept(peer, one.frame()));
+    requests.repeatNow(peer);
   }
 
   private static byte[] frame(byte kind, long number, byte[] bytes) {
@@ -119,12 +119,10 @@ public final class RequestExchange {
     }
     long number = ByteBuffer.wrap(frame).getLong(2);
     byte[] bytes = Arrays.copyOfRange(frame, HEADER_BYTES, frame.length);
-    PendingRequest one = pending.get(number);
-    if (frame[1] == RESPONSE && one != null && one.peer().equals(peer)) {
-      pending.remove(number);
-      ports.scheduler().run(() -> one.result().complete(Optional.of(bytes)));
+    if (frame[1] == RESPONSE) {
+      requests.receive(peer, number, bytes);
     } else if (frame[1] == REQUEST && handler.isPresent() && peersBeingAnswered.add(peer)) {
-      ports.scheduler().run(() -> handleRequest(peer, number, bytes));
+      scheduler.run(() -> handleRequest(peer, number, bytes));
     }
   }
 
@@ -134,8 +132,7 @@ public final class RequestExchange {
             .thenCompose(function -> function.apply(peer, request))
             .thenApply(answer -> frame(RESPONSE, number, answer))
             .whenComplete(
-                (frame, failure) ->
-                    ports.scheduler().run(() -> sendResponse(peer, frame, failure)));
+                (frame, failure) -> scheduler.run(() -> sendResponse(peer, frame, failure)));
   }
 
   private void sendResponse(PeerId peer, byte @Nullable [] frame, @Nullable Throwable failure) {
@@ -145,11 +142,5 @@ public final class RequestExchange {
     } else {
       LOG.warn("a request from {} is not answered: {}", peer, Replicators.messageOf(failure));
     }
-  }
-
-  void close() {
-    List<PendingRequest> all = List.copyOf(pending.values());
-    pending.clear();
-    all.forEach(one -> one.result().completeExceptionally(new ReplicaClosedException()));
   }
 }

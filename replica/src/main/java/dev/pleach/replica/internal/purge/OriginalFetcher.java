@@ -6,7 +6,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.internal.peers.LinkUpdater;
-import dev.pleach.replica.internal.scheduling.RetryDelays;
+import dev.pleach.replica.internal.scheduling.RetryTimer;
 import dev.pleach.replica.internal.scope.BlockOpener;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.ArrivalOrderReader;
@@ -30,7 +30,8 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
   /** A purge that only waits for its heads usually gets them before this delay has passed. */
   private static final Duration FIRST_DELAY = Duration.ofSeconds(2);
 
-  private static final Duration DELAY_MAX = Duration.ofHours(1);
+  private static final RetryTimer.Delays DELAYS =
+      new RetryTimer.Delays(FIRST_DELAY, Duration.ofHours(1));
   private static final Duration PAGE_DELAY = Duration.ofMillis(200);
   private static final int PAGE_BLOCKS = 1_024;
   private static final long PAGE_BYTES = 4 << 20;
@@ -42,11 +43,14 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
   private final Predicate<Target> isBeingApplied;
   private final Map<Target, Fetch> fetches = new LinkedHashMap<>();
 
-  private static final class Fetch {
-    Scheduler.Cancellation timer = () -> {};
-    Duration delay = FIRST_DELAY;
+  private final class Fetch {
+    final RetryTimer timer;
     long nextOrdinal;
     boolean hasRequested;
+
+    Fetch(Target target) {
+      timer = new RetryTimer(scheduler, DELAYS, () -> requestPage(target, this));
+    }
   }
 
   /**
@@ -70,9 +74,9 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
 
   /** Starts to request the originals of a document, or resets the delay of the requests. */
   void start(Target target) {
-    Fetch fetch = fetches.computeIfAbsent(target, any -> new Fetch());
-    fetch.delay = FIRST_DELAY;
-    schedule(target, fetch, FIRST_DELAY);
+    Fetch fetch = fetches.computeIfAbsent(target, Fetch::new);
+    fetch.timer.resetDelay();
+    fetch.timer.scheduleAfter(FIRST_DELAY);
   }
 
   void stop(Target target) {
@@ -87,8 +91,8 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
   public void peerLinked(PeerId peer) {
     fetches.forEach(
         (target, fetch) -> {
-          fetch.delay = FIRST_DELAY;
-          schedule(target, fetch, PAGE_DELAY);
+          fetch.timer.resetDelay();
+          fetch.timer.scheduleAfter(PAGE_DELAY);
         });
   }
 
@@ -97,19 +101,13 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
   public void changed(CommitEvent change) {
     if (!fetches.isEmpty() && change.added().stream().anyMatch(one -> one.block().isStub())) {
       Target target = new Target(change.scope(), change.document());
-      Optional.ofNullable(fetches.get(target))
-          .ifPresent(fetch -> schedule(target, fetch, fetch.delay));
+      Optional.ofNullable(fetches.get(target)).ifPresent(fetch -> fetch.timer.schedule());
     }
-  }
-
-  private void schedule(Target target, Fetch fetch, Duration delay) {
-    fetch.timer.cancel();
-    fetch.timer = scheduler.runAfter(delay, () -> requestPage(target, fetch));
   }
 
   private void requestPage(Target target, Fetch fetch) {
     if (isBeingApplied.test(target)) {
-      schedule(target, fetch, FIRST_DELAY);
+      fetch.timer.scheduleAfter(FIRST_DELAY);
       return;
     }
     boolean hasMore;
@@ -120,10 +118,9 @@ final class OriginalFetcher implements ReplicaEvents.Listener {
       fetch.hasRequested = true; // The store may be readable at the next attempt.
     }
     if (hasMore) {
-      schedule(target, fetch, PAGE_DELAY);
+      fetch.timer.scheduleAfter(PAGE_DELAY);
     } else if (fetch.hasRequested) {
-      schedule(target, fetch, fetch.delay);
-      fetch.delay = RetryDelays.next(fetch.delay, DELAY_MAX);
+      fetch.timer.schedule();
       fetch.nextOrdinal = 0;
       fetch.hasRequested = false;
     } else {

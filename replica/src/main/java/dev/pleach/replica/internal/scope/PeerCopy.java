@@ -6,6 +6,7 @@ import dev.pleach.port.PeerId;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -26,6 +27,13 @@ public record PeerCopy(
     boolean isMatching,
     boolean isAccepted) {
   /**
+   * The answers of the peers about some documents.
+   *
+   * @param isAnyUnknown true if a peer has not answered, and may therefore have further copies
+   */
+  public record Locations(Map<DocumentId, List<PeerCopy>> copies, boolean isAnyUnknown) {}
+
+  /**
    * Asks the connected peers about documents. The results never fail, and omit the peers that do
    * not answer in time. Must be used only on the engine thread.
    */
@@ -34,8 +42,10 @@ public record PeerCopy(
     int PAGE_SIZE = 256;
 
     /** Asks the peers that store the whole scope which of the documents they have. */
-    CompletionStage<Map<DocumentId, List<PeerCopy>>> locate(
-        ScopeId scope, List<DocumentId> documents);
+    CompletionStage<Locations> locate(ScopeId scope, List<DocumentId> documents);
+
+    /** Applies the deadline of {@link #locate} to a download from a peer. */
+    void startDeadline(PeerId peer, CompletableFuture<RequestOutcome> download);
 
     /**
      * Asks all peers to keep the documents. The result is empty if no peer accepts anything in the

@@ -7,6 +7,7 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scope.PeerCopy;
+import dev.pleach.replica.internal.scope.RequestOutcome;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import dev.pleach.replica.internal.store.BlockKey;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -27,7 +28,7 @@ import java.util.concurrent.CompletionStage;
  * thread.
  */
 final class DocumentQuestions implements PeerCopy.Inquirer {
-  /** The longest time for which a write waits for a peer's answer. */
+  /** The longest time for which a write waits for a silent peer. */
   private static final Duration LOCATE_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration ACCEPTANCE_TIMEOUT = Duration.ofSeconds(30);
@@ -37,12 +38,6 @@ final class DocumentQuestions implements PeerCopy.Inquirer {
   private final PeerLinks links;
   private final Questions questions;
   private final DeletionPolicy policy;
-
-  /**
-   * The peers whose answer is overdue. They are not asked again, so a dead connection delays only
-   * one write.
-   */
-  private final Set<PeerId> overdue = new HashSet<>();
 
   DocumentQuestions(
       Scheduler scheduler,
@@ -58,12 +53,23 @@ final class DocumentQuestions implements PeerCopy.Inquirer {
   }
 
   @Override
-  public CompletionStage<Map<DocumentId, List<PeerCopy>>> locate(
-      ScopeId scope, List<DocumentId> documents) {
+  public CompletionStage<PeerCopy.Locations> locate(ScopeId scope, List<DocumentId> documents) {
     Round round = new Round(scope, documents, false);
+    Scheduler.Cancellation timer = scheduler.runAfter(LOCATE_TIMEOUT, round::acceptAnyCopy);
+    List<PeerId> peers =
+        links.peersSharing(scope).stream()
+            .filter(peer -> links.mayServeSubscriptions(peer, scope))
+            .toList();
     return round
-        .start(links.peersServingSubscriptions(scope), LOCATE_TIMEOUT)
-        .thenApply(done -> round.copies);
+        .start(peers, LOCATE_TIMEOUT)
+        .thenRun(timer::cancel)
+        .thenApply(done -> new PeerCopy.Locations(round.copies, round.isAnyUnknown));
+  }
+
+  @Override
+  public void startDeadline(PeerId peer, CompletableFuture<RequestOutcome> download) {
+    links.startDeadline(
+        peer, download, LOCATE_TIMEOUT, () -> download.complete(RequestOutcome.UNKNOWN));
   }
 
   @Override
@@ -86,6 +92,8 @@ final class DocumentQuestions implements PeerCopy.Inquirer {
     final CompletableFuture<Void> result = new CompletableFuture<>();
 
     boolean isAnyKeeping;
+    boolean isAnyUnknown;
+    boolean acceptsAnyCopy;
 
     Round(ScopeId scope, List<DocumentId> documents, boolean isForEviction) {
       this.scope = scope;
@@ -93,40 +101,59 @@ final class DocumentQuestions implements PeerCopy.Inquirer {
       this.isForEviction = isForEviction;
     }
 
-    CompletionStage<Void> start(List<PeerId> connected, Duration timeout) {
-      List<PeerId> peers = connected.stream().filter(peer -> !overdue.contains(peer)).toList();
+    CompletionStage<Void> start(List<PeerId> peers, Duration silenceMax) {
       if (peers.isEmpty() || documents.isEmpty()) {
         return CompletableFuture.completedFuture(null);
       }
       awaited.addAll(peers);
-      Scheduler.Cancellation timer =
-          scheduler.runAfter(
-              timeout,
-              () -> {
-                overdue.addAll(awaited);
-                result.complete(null);
-              });
       for (PeerId peer : peers) {
-        var unused =
-            ask(peer)
-                .whenComplete(
-                    (found, failure) ->
-                        scheduler.run(() -> onAnswered(peer, failure == null ? found : Map.of())));
+        if (links.isUnresponsive(peer)) {
+          onUnknown(peer); // A dead connection therefore delays only one write.
+        } else {
+          CompletableFuture<Map<DocumentId, PeerCopy>> answer = ask(peer);
+          links.startDeadline(peer, answer, silenceMax, () -> onUnknown(peer));
+          var unused =
+              answer.whenComplete(
+                  (found, failure) ->
+                      scheduler.run(
+                          failure == null ? () -> onAnswered(peer, found) : () -> onUnknown(peer)));
+        }
       }
-      return result.thenRun(timer::cancel);
+      return result;
+    }
+
+    /** Stops waiting for slow peers as soon as other peers have all documents. */
+    void acceptAnyCopy() {
+      acceptsAnyCopy = true;
+      completeIfDecided();
+    }
+
+    private void onUnknown(PeerId peer) {
+      isAnyUnknown |= awaited.remove(peer);
+      completeIfDecided();
     }
 
     private void onAnswered(PeerId peer, Map<DocumentId, PeerCopy> found) {
-      overdue.remove(peer);
-      awaited.remove(peer);
-      if (!result.isDone()) {
+      // A peer that has just connected may have turned out to be partial.
+      boolean counts =
+          isForEviction || !links.isLinked(peer) || links.mayServeSubscriptions(peer, scope);
+      if (awaited.remove(peer) && counts && !result.isDone()) {
         found.forEach(
             (document, copy) ->
                 copies.computeIfAbsent(document, any -> new ArrayList<>()).add(copy));
       }
-      if (awaited.isEmpty()) {
+      completeIfDecided();
+    }
+
+    private void completeIfDecided() {
+      if (awaited.isEmpty() || (acceptsAnyCopy && documents.stream().allMatch(this::isFound))) {
         result.complete(null);
       }
+    }
+
+    private boolean isFound(DocumentId document) {
+      return copies.getOrDefault(document, List.of()).stream()
+          .anyMatch(copy -> copy.blocks().orElse(0) > 0);
     }
 
     private CompletableFuture<Map<DocumentId, PeerCopy>> ask(PeerId peer) {
@@ -136,6 +163,7 @@ final class DocumentQuestions implements PeerCopy.Inquirer {
             ? askInGroups(peer, flags)
             : askByScope(peer, flags);
       } catch (StoreException e) {
+        isAnyUnknown = true;
         return CompletableFuture.completedFuture(Map.of());
       }
     }

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.ReplicaClosedException;
@@ -13,13 +14,17 @@ import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Completes the waits of {@code awaitInSync}. Must be used only on the engine thread. */
 public final class InSyncWaits implements ReplicaEvents.Listener {
-  /** The time after which a peer's missing answer no longer delays a wait. */
+  /**
+   * The time after which a peer's missing answer no longer delays a wait, if another peer has
+   * answered.
+   */
   private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
 
   private final ReplicaPorts ports;
@@ -67,9 +72,12 @@ public final class InSyncWaits implements ReplicaEvents.Listener {
                 joined -> {
                   long changes = membershipChanges;
                   return askAll()
-                      .thenCompose(answered -> sessionsInSync(sinceNanos))
-                      .thenCompose(synced -> work.afterJoins())
-                      .thenApply(synced -> changes == membershipChanges);
+                      .thenCompose(
+                          isConfirmed ->
+                              sessionsInSync(sinceNanos)
+                                  .thenCompose(synced -> work.afterJoins())
+                                  .thenApply(
+                                      synced -> isConfirmed && changes == membershipChanges));
                 })
             .whenComplete(
                 (isStable, failure) -> {
@@ -89,8 +97,10 @@ public final class InSyncWaits implements ReplicaEvents.Listener {
     return result;
   }
 
-  private CompletableFuture<Void> askAll() {
+  /** Completes with false if every peer that counts as in sync has stayed silent. */
+  private CompletableFuture<Boolean> askAll() {
     CompletableFuture<Void> answered = CompletableFuture.completedFuture(null);
+    Set<PeerId> silent = new HashSet<>();
     for (PeerStatus peer : links.status()) {
       if (peer.isInSync() && !peer.shared().isEmpty() && links.sendsReports(peer.peer())) {
         CompletableFuture<Answer> answer =
@@ -98,11 +108,26 @@ public final class InSyncWaits implements ReplicaEvents.Listener {
         Scheduler.Cancellation timer =
             ports
                 .scheduler()
-                .runAfter(ANSWER_TIMEOUT, () -> answer.complete(Answer.none(peer.peer())));
+                .runAfter(
+                    ANSWER_TIMEOUT,
+                    () -> {
+                      if (!answer.isDone()) {
+                        silent.add(peer.peer());
+                        answer.complete(Answer.none(peer.peer()));
+                      }
+                    });
         answered = answered.thenCompose(previous -> answer.thenRun(timer::cancel));
       }
     }
-    return answered;
+    return answered.thenApply(
+        all ->
+            silent.isEmpty()
+                || links.status().stream()
+                    .anyMatch(
+                        peer ->
+                            peer.isInSync()
+                                && !peer.shared().isEmpty()
+                                && !silent.contains(peer.peer())));
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.scheduling.RetryDelays;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.function.Predicate;
  */
 final class Inquiries implements ReplicaEvents.Listener {
   private static final Duration FIRST_DELAY = Duration.ofMillis(250);
+  private static final Duration DELAY_MAX = Duration.ofSeconds(30);
 
   private final Scheduler scheduler;
   private final PeerLinks links;
@@ -137,7 +139,8 @@ final class Inquiries implements ReplicaEvents.Listener {
           && !answer.has(Flag.DECLINES)
           && links.shares(peer, scope)) {
         // The session reports no further comparison if it already believes to be in sync.
-        retries.put(peer, scheduler.runAfter(delay, () -> ask(peer, Questions.nextDelay(delay))));
+        retries.put(
+            peer, scheduler.runAfter(delay, () -> ask(peer, RetryDelays.next(delay, DELAY_MAX))));
       }
     }
 

@@ -7,10 +7,10 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.attachment.LocalAttachment;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.PeerNotices;
-import dev.pleach.replica.internal.scheduling.RetryDelays;
+import dev.pleach.replica.internal.peers.PeerRequests;
+import dev.pleach.replica.internal.scheduling.RetryTimer;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
 import dev.pleach.replica.internal.store.ReplicaEvents;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -34,27 +34,42 @@ final class Questions implements ReplicaEvents.Listener {
    */
   static final int SENT_MAX = 48;
 
-  private static final Duration RETRY_DELAY_MIN = Duration.ofSeconds(2);
-  private static final Duration RETRY_DELAY_MAX = Duration.ofSeconds(30);
+  /** The part of {@link #SENT_MAX} that other questions, such as those of uploads, cannot use. */
+  private static final int URGENT_RESERVE = 8;
 
-  /** The first delay for a question for whose answer a write waits. */
-  private static final Duration URGENT_RETRY_DELAY = Duration.ofMillis(350);
+  private static final RetryTimer.Delays DELAYS = RetryTimer.Delays.ofMillis(2_000, 30_000);
+
+  /** The delays of a question for whose answer a write waits. */
+  private static final RetryTimer.Delays URGENT_DELAYS = RetryTimer.Delays.ofMillis(350, 30_000);
 
   private record Question(
       ScopeId scope,
       Set<Flag> flags,
       Optional<LocalAttachment> attachment,
       Value.ByteString documents,
-      CompletableFuture<Answer> result) {}
+      CompletableFuture<Answer> result) {
+    boolean isUrgent() {
+      return !documents.equals(DocumentEntries.NONE) && !flags.contains(Flag.KEEP);
+    }
+  }
 
   private record Sent(Question question, ScopeReport report, long sequence) {}
 
   private static final class PeerQueue {
+    final Deque<Question> urgent = new ArrayDeque<>();
     final Deque<Question> waiting = new ArrayDeque<>();
     final Map<Long, Sent> sent = new LinkedHashMap<>();
+
+    boolean canSend() {
+      return urgent.isEmpty() ? !waiting.isEmpty() && hasCapacity() : sent.size() < SENT_MAX;
+    }
+
+    boolean hasCapacity() {
+      return sent.size() < SENT_MAX - URGENT_RESERVE;
+    }
   }
 
-  private final Scheduler scheduler;
+  private final PeerRequests<ScopeReport, Answer> requests;
   private final PeerLinks links;
   private final PeerNotices notices;
   private final ScopeReporter reporter;
@@ -73,14 +88,16 @@ final class Questions implements ReplicaEvents.Listener {
       PeerNotices notices,
       ScopeReporter reporter,
       EarlierPeers earlierPeers) {
-    this.scheduler = scheduler;
+    this.requests = new PeerRequests<>(scheduler);
     this.links = links;
     this.notices = notices;
     this.reporter = reporter;
     this.earlierPeers = earlierPeers;
     notices.setHandler(
         PeerNotices.Kind.ANSWER,
-        (peer, payload) -> ScopeReport.decode(payload).ifPresent(report -> onAnswer(peer, report)));
+        (peer, payload) ->
+            ScopeReport.decode(payload)
+                .ifPresent(report -> requests.receive(peer, report.number(), report)));
   }
 
   CompletableFuture<Answer> ask(PeerId peer, ScopeId scope, Set<Flag> flags) {
@@ -134,66 +151,45 @@ final class Questions implements ReplicaEvents.Listener {
 
   private CompletableFuture<Answer> enqueue(PeerId peer, Question question) {
     PeerQueue queue = queues.computeIfAbsent(peer, any -> new PeerQueue());
-    queue.waiting.add(question);
+    (question.isUrgent() ? queue.urgent : queue.waiting).add(question);
     sendWaiting(peer, queue);
     return question.result;
   }
 
   /** Returns false while a further question would have to wait for earlier answers. */
   boolean hasCapacity(PeerId peer) {
-    return Optional.ofNullable(queues.get(peer))
-        .map(queue -> queue.sent.size() < SENT_MAX)
-        .orElse(true);
+    return Optional.ofNullable(queues.get(peer)).map(PeerQueue::hasCapacity).orElse(true);
   }
 
   private void sendWaiting(PeerId peer, PeerQueue queue) {
-    while (queue.sent.size() < SENT_MAX && !queue.waiting.isEmpty()) {
-      Question question = queue.waiting.remove();
+    while (queue.canSend()) {
+      Question question = (queue.urgent.isEmpty() ? queue.waiting : queue.urgent).remove();
       if (!question.result.isDone()) {
         ScopeReport report =
             reporter
                 .create(++lastNumber, peer, question.scope, question.flags, question.attachment)
                 .withDocuments(question.documents);
-        queue.sent.put(lastNumber, new Sent(question, report, reporter.commitSequence()));
+        Sent sent = new Sent(question, report, reporter.commitSequence());
+        queue.sent.put(lastNumber, sent);
         var unused =
             question.result.whenComplete(
                 (answer, cancelled) -> {
                   queue.sent.remove(report.number());
                   sendWaiting(peer, queue);
                 });
-        send(
+        requests.send(
             peer,
-            report,
-            question.result,
-            report.has(Flag.DOCUMENTS) && !report.has(Flag.KEEP)
-                ? URGENT_RETRY_DELAY
-                : RETRY_DELAY_MIN);
+            report.number(),
+            question.isUrgent() ? URGENT_DELAYS : DELAYS,
+            () -> notices.send(peer, PeerNotices.Kind.QUESTION, report.encode()),
+            answer -> onAnswer(peer, sent, answer),
+            question.result);
       }
     }
   }
 
-  private void send(
-      PeerId peer, ScopeReport report, CompletableFuture<Answer> result, Duration delay) {
-    notices.send(peer, PeerNotices.Kind.QUESTION, report.encode());
-    Scheduler.Cancellation timer =
-        scheduler.runAfter(
-            delay,
-            () -> {
-              if (!result.isDone()) {
-                send(peer, report, result, nextDelay(delay));
-              }
-            });
-    var unused = result.whenComplete((answer, cancelled) -> timer.cancel());
-  }
-
-  static Duration nextDelay(Duration delay) {
-    return RetryDelays.next(delay, RETRY_DELAY_MAX);
-  }
-
-  private void onAnswer(PeerId peer, ScopeReport report) {
-    PeerQueue queue = queues.get(peer);
-    Sent sent = queue == null ? null : queue.sent.get(report.number());
-    if (sent != null && sent.report.scope().equals(report.scope())) {
+  private void onAnswer(PeerId peer, Sent sent, ScopeReport report) {
+    if (sent.report.scope().equals(report.scope())) {
       Answer current = reporter.receive(peer, report);
       sent.question.result.complete(
           (current.isInSync()
@@ -218,10 +214,12 @@ final class Questions implements ReplicaEvents.Listener {
   public void peerDisconnected(PeerId peer) {
     PeerQueue queue = queues.remove(peer);
     if (queue != null) {
-      List<Question> all = new ArrayList<>(queue.waiting);
+      List<Question> unsent = new ArrayList<>(queue.urgent);
+      unsent.addAll(queue.waiting);
+      queue.urgent.clear();
       queue.waiting.clear();
-      queue.sent.values().forEach(sent -> all.add(sent.question));
-      all.forEach(question -> question.result.complete(Answer.none(peer)));
+      unsent.forEach(question -> question.result.complete(Answer.none(peer)));
+      requests.abandon(peer, Answer.none(peer));
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.pleach.docdb.DuplicateIdException;
 import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.NotAMemberException;
+import dev.pleach.docdb.PeerTimeoutException;
 import dev.pleach.docdb.PurgeIncompleteException;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.replica.NotAllowedException;
@@ -27,6 +28,7 @@ final class Refusals {
     return isAboutRights(thrown)
         || isAboutContent(thrown)
         || isAboutEviction(thrown)
+        || thrown instanceof PeerTimeoutException
         || thrown instanceof PurgeIncompleteException
         || thrown instanceof UnknownCollectionException;
   }
@@ -52,6 +54,9 @@ final class Refusals {
    */
   static boolean isJustified(
       Run run, RuntimeException thrown, Set<Role> roles, Map<Intent, DocumentView> before) {
+    if (thrown instanceof PeerTimeoutException) {
+      return run.has(Feature.FRAME_LOSS) || run.has(Feature.CRASHES);
+    }
     if (isAboutRights(thrown)) {
       boolean isAboutRule =
           run.has(Feature.WRITE_RULES)

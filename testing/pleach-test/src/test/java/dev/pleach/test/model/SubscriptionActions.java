@@ -4,6 +4,7 @@ import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Expression;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.PeerTimeoutException;
 import dev.pleach.docdb.RemoteResult;
 import dev.pleach.docdb.Subscriptions;
 import dev.pleach.replica.Coverage;
@@ -161,6 +162,25 @@ final class SubscriptionActions {
           result.equals(new RemoteResult(all, Coverage.COMPLETE)),
           Invariant.TRUTHFUL_STATUS,
           () -> peer + " gets " + result + " instead of " + all);
+      if (result.isComplete()) {
+        checkSilentPeers(run, peer, name);
+      }
     }
+  }
+
+  /**
+   * Deletes an id that no device has, which a subscriber cannot know while its peers are silent.
+   */
+  private static void checkSilentPeers(Run run, Peer peer, String name) {
+    run.log("the connections pause, and " + peer + " deletes an unused id of " + name);
+    run.network.pauseConnections(Duration.ofSeconds(5));
+    boolean isReported = false;
+    try {
+      peer.database().collection(name).deleteOne(Filter.eq("_id", "unused"));
+    } catch (PeerTimeoutException e) {
+      isReported = true;
+    }
+    run.check(isReported, Invariant.CALL_RESULT, () -> peer + " takes silence for absence");
+    run.network.settle();
   }
 }

@@ -140,6 +140,10 @@ public final class DocumentExchangeManager {
     pusher.add(scope, document);
   }
 
+  public void prioritize(DocumentId document) {
+    pusher.prioritize(document);
+  }
+
   /** Pushes the blocks that are newer than the peer's state, which is hashed under the key. */
   public void pushNewer(SharedScope scope, DocumentId document, StateKey key, long state8) {
     if (!byDocument.containsKey(document)) {

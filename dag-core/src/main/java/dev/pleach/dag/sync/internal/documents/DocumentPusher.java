@@ -17,9 +17,11 @@ import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -40,6 +42,7 @@ final class DocumentPusher implements BulkSource {
 
   private static final int LARGE_PACK_BYTES = 16_384;
   private static final int LARGE_PACKS_MAX = 64;
+  private static final int PRIORITIZED_MAX = 256;
 
   /** An additional document with the same id prefix as a queue entry. */
   private record Collision(PushQueue.Entry entry, DocumentId document) {}
@@ -52,6 +55,9 @@ final class DocumentPusher implements BulkSource {
   private final Consumer<DocumentId> open;
   private final PushQueue queue = new PushQueue();
   private final Deque<Collision> collisions = new ArrayDeque<>();
+
+  /** The id prefixes that move to the front before the next push, in one pass over the queue. */
+  private final Set<Long> prioritized = new HashSet<>();
 
   /** The block count of each document whose newer blocks were recently sent in a large pack. */
   private final Map<DocumentId, Long> countsAfterLargePack = new BoundedFifoMap<>(LARGE_PACKS_MAX);
@@ -111,6 +117,12 @@ final class DocumentPusher implements BulkSource {
         && context.link().isTransferring(context.now());
   }
 
+  void prioritize(DocumentId document) {
+    if (prioritized.size() < PRIORITIZED_MAX) {
+      prioritized.add(document.prefix64());
+    }
+  }
+
   int size() {
     return queue.size() + collisions.size();
   }
@@ -142,6 +154,10 @@ final class DocumentPusher implements BulkSource {
     if (!collisions.isEmpty()) {
       Collision next = collisions.removeFirst();
       return messageOf(next.entry(), next.document(), now);
+    }
+    if (!prioritized.isEmpty()) {
+      queue.moveToFront(prioritized);
+      prioritized.clear();
     }
     PushQueue.Entry entry = queue.remove();
     SharedScope scope = entry.kind().scope();

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A FIFO queue of documents to push. An entry takes only 20 bytes, because a new replica lacks
@@ -47,12 +48,32 @@ final class PushQueue {
     if (size == doc8s.length) {
       grow();
     }
-    int at = (first + size) % doc8s.length;
+    set(size++, indexOf(kind), doc8, state8);
+    return true;
+  }
+
+  /** Moves the entries with some id prefixes to the front, and otherwise preserves the order. */
+  void moveToFront(Set<Long> prefixes) {
+    List<Entry> moved = new ArrayList<>();
+    for (int i = size - 1; i >= 0; i--) {
+      int from = (first + i) % doc8s.length;
+      if (prefixes.contains(doc8s[from])) {
+        moved.add(new Entry(distinctKinds.get(kinds[from]), doc8s[from], state8s[from]));
+      } else {
+        set(i + moved.size(), kinds[from], doc8s[from], state8s[from]);
+      }
+    }
+    int position = moved.size();
+    for (Entry entry : moved) {
+      set(--position, indexOf(entry.kind()), entry.doc8(), entry.state8());
+    }
+  }
+
+  private void set(int position, int kind, long doc8, long state8) {
+    int at = (first + position) % doc8s.length;
     doc8s[at] = doc8;
     state8s[at] = state8;
-    kinds[at] = indexOf(kind);
-    size++;
-    return true;
+    kinds[at] = kind;
   }
 
   private int indexOf(Kind kind) {

@@ -71,6 +71,7 @@ public final class Outbox {
   private final Map<BulkSource, Long> deficits = new IdentityHashMap<>();
   private ExchangeCredit connection;
   private int frameBytesMax;
+  private int driverFrameBytesMax = Integer.MAX_VALUE;
   private long nextNumber;
   private long attachedBytes;
   private boolean isHelloQueued;
@@ -92,6 +93,10 @@ public final class Outbox {
     connection = granted;
     connection.spend(attachedBytes);
     attachedBytes = 0;
+  }
+
+  public void limitFrameBytes(int bytes) {
+    driverFrameBytesMax = bytes;
   }
 
   // ---- queueing
@@ -285,7 +290,8 @@ public final class Outbox {
   }
 
   private void splitIntoFrames(Priority priority, byte[] bytes) {
-    frames(priority).addAll(FrameCodec.cut(bytes, nextNumber++, frameBytesMax));
+    frames(priority)
+        .addAll(FrameCodec.cut(bytes, nextNumber++, Math.min(frameBytesMax, driverFrameBytesMax)));
   }
 
   private Optional<byte[]> nextMessage(Priority priority, long now) {

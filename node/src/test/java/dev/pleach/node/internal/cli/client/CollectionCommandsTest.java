@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.pleach.node.CommandRun;
+import dev.pleach.node.chaos.Processes;
 import dev.pleach.node.internal.cli.console.DropWarning;
 import dev.pleach.node.internal.process.NodeProcess;
 import java.nio.file.Path;
@@ -41,8 +42,19 @@ class CollectionCommandsTest {
     return NodeProcess.start(folder.resolve(name), folder.resolve(name + ".log"), List.of(options));
   }
 
+  private void assertSilenceIsReported(NodeProcess server, NodeProcess phone) throws Exception {
+    Processes.signal("STOP", server.pid());
+    try {
+      var result = runUnchecked(phone, "doc", "delete", "jobs", "{\"_id\": 44}", "--partial");
+      assertThat(result.messages()).contains("document 44", "did not answer");
+      assertThat(result.exitCode()).isEqualTo(1);
+    } finally {
+      Processes.signal("CONT", server.pid());
+    }
+  }
+
   @Test
-  void subscription_commands_syncOnlyTheChosenDocuments() {
+  void subscription_commands_syncOnlyTheChosenDocuments() throws Exception {
     try (NodeProcess server = start("server", "--listen", "/ip4/127.0.0.1/tcp/0")) {
       run(server, "database", "create");
       run(server, "collection", "create", "jobs");
@@ -81,6 +93,7 @@ class CollectionCommandsTest {
                 runUnchecked(phone, "subscription", "query", "typo", "{}", "--wait", "0")
                     .exitCode())
             .isEqualTo(1);
+        assertSilenceIsReported(server, phone);
         run(phone, "subscription", "sync-all", "jobs");
         assertThat(run(phone, "doc", "find", "jobs", "--wait", "60").values()).hasSize(3);
       }

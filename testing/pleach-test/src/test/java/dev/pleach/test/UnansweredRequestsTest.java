@@ -1,0 +1,230 @@
+package dev.pleach.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.Update;
+import dev.pleach.docdb.UpdateOptions;
+import dev.pleach.docdb.WriteModel;
+import dev.pleach.replica.Coverage;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests that a late or missing answer never counts as an absent document. Times are virtual. */
+class UnansweredRequestsTest {
+  private static final Filter REMOTE = Filter.eq("_id", "remote");
+  private static final Update INCREMENT = Update.inc("n", 1);
+  private static final Duration FEW_SECONDS = Duration.ofSeconds(4);
+
+  private final TestNetwork network = TestNetwork.of(1);
+  private final Pleach server = network.device("server").pleach();
+  private final Pleach phone = network.device("phone").pleach();
+  private final Database office = server.createDatabase();
+  private final Collection there = office.createCollection("jobs");
+  private final Random random = new Random(1);
+  private Collection here;
+
+  enum Load {
+    DOWNLOAD,
+    UPLOAD,
+    FIRST_SYNC,
+    UNSENT_WRITES
+  }
+
+  @BeforeEach
+  void subscribe() {
+    there.insertMany(
+        List.of(Document.of("_id", "remote"), Document.of("_id", "local", "mine", true)));
+    Database joined = phone.join(office.invite(), "phone", List.of());
+    joined.subscriptions("jobs").subscribe("mine", Filter.eq("mine", true));
+    network.settle();
+    here = joined.collection("jobs");
+  }
+
+  @AfterEach
+  void close() {
+    network.close();
+  }
+
+  private byte[] bytes(int length) {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    return bytes;
+  }
+
+  /** Starts a transfer that takes four minutes at 100 kbit/s. */
+  private void start(Load load) throws IOException {
+    network.limitBandwidth(12_500);
+    if (load == Load.DOWNLOAD || load == Load.UPLOAD) {
+      Attachment file =
+          (load == Load.DOWNLOAD ? server : phone)
+              .attachments()
+              .put(new ByteArrayInputStream(bytes(3_000_000)), "video/mp4");
+      var unused = (load == Load.DOWNLOAD ? phone : server).attachments().fetchAsync(file);
+    } else {
+      network.disconnectAll();
+      (load == Load.FIRST_SYNC ? there : here)
+          .insertMany(
+              IntStream.range(0, 30)
+                  .mapToObj(id -> Document.of("_id", id, "mine", true, "body", bytes(100_000)))
+                  .toList());
+      network.heal();
+    }
+    long before = network.bytesSent();
+    while (network.bytesSent() - before < 50_000) {
+      network.pass(Duration.ofMillis(100));
+    }
+  }
+
+  private Duration time(Runnable call) {
+    Duration start = network.elapsed();
+    call.run();
+    return network.elapsed().minus(start);
+  }
+
+  private static void assertUnknown(Runnable call) {
+    assertThatThrownBy(call::run)
+        .hasMessageContainingAll("\"remote\"", "did not answer", "repeat the call");
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @EnumSource
+  void update_duringTransfer_overtakesTheTransfer(Load load) throws IOException {
+    start(load);
+    Duration time =
+        time(() -> assertThat(here.updateOne(REMOTE, INCREMENT).matchedCount()).isOne());
+    System.out.printf("%s: %d ms%n", load, time.toMillis());
+    assertThat(time).isLessThan(Duration.ofMinutes(1));
+  }
+
+  @Tag("long")
+  @Test
+  void update_subscribedDocumentsStillQueued_overtakeTheFirstSync() throws IOException {
+    start(Load.FIRST_SYNC);
+    assertThat(here.updateMany(Filter.in("_id", 0, 7, 15, 29), INCREMENT).matchedCount())
+        .isEqualTo(4);
+    assertThat(here.countDocuments()).isLessThan(16);
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @EnumSource
+  void update_linkDiesDuringTransfer_throwsAfterSeconds(Load load) throws IOException {
+    start(load);
+    network.pauseConnections(Duration.ofMinutes(1));
+    assertThat(time(() -> assertUnknown(() -> here.updateOne(REMOTE, INCREMENT))))
+        .isLessThan(FEW_SECONDS);
+  }
+
+  @Tag("long")
+  @Test
+  void close_insertWaitsBehindATransfer_storesTheInsert() throws IOException {
+    start(Load.FIRST_SYNC);
+    var insert = here.insertOneAsync(Document.of("_id", "new", "mine", true));
+    phone.close();
+    assertThat(insert.toCompletableFuture()).isCompleted();
+  }
+
+  @Test
+  void writes_silentPeer_areStoredOrThrow() {
+    network.pauseConnections(Duration.ofSeconds(20));
+    Duration start = network.elapsed();
+    assertUnknown(() -> here.updateOne(REMOTE, INCREMENT));
+    assertUnknown(() -> here.updateMany(Filter.in("_id", "local", "remote"), INCREMENT));
+    assertUnknown(() -> here.replaceOne(REMOTE, Document.EMPTY));
+    assertUnknown(() -> here.deleteOne(REMOTE));
+    assertUnknown(() -> here.deleteMany(REMOTE));
+    assertUnknown(() -> here.erase(REMOTE));
+    assertUnknown(() -> here.purgeHistory(REMOTE));
+    assertUnknown(
+        () ->
+            phone
+                .database(office.id())
+                .runInTransaction(all -> all.collection("jobs").deleteOne(REMOTE)));
+    assertUnknown(
+        () ->
+            here.bulkWrite(
+                List.of(
+                    WriteModel.updateOne(Filter.eq("_id", "local"), INCREMENT),
+                    WriteModel.deleteOne(REMOTE))));
+    here.insertOne(Document.of("_id", "new", "n", 1));
+    here.updateOne(REMOTE, INCREMENT, UpdateOptions.upsert());
+    assertThat(network.elapsed().minus(start)).isLessThan(FEW_SECONDS);
+
+    network.settle();
+    assertThat(there.countDocuments(Filter.eq("n", 1))).isEqualTo(3);
+    assertThat(here.deleteOne(Filter.eq("_id", "unused")).deletedCount()).isZero();
+    network.disconnectAll();
+    network.settle();
+    assertThat(here.deleteOne(Filter.eq("_id", "unused")).deletedCount()).isZero();
+  }
+
+  /** The question takes the first 200 ms, and the download takes the next 200 ms. */
+  @ParameterizedTest
+  @CsvSource({"50, true", "50, false", "250, true", "250, false"})
+  void update_linkFailsDuringTheCall_throwsAfterSeconds(int millis, boolean closes) {
+    network.setFrameDelay(Duration.ofMillis(100), Duration.ofMillis(100));
+    network
+        .environment()
+        .timeline()
+        .after(
+            Duration.ofMillis(millis),
+            closes
+                ? network::disconnectAll
+                : () -> network.pauseConnections(Duration.ofMinutes(1)));
+    assertThat(time(() -> assertUnknown(() -> here.updateOne(REMOTE, INCREMENT))))
+        .isLessThan(FEW_SECONDS);
+  }
+
+  @Test
+  void update_beforeThePeerConfirmsTheSubscription_fetchesTheDocument() {
+    network.disconnectAll();
+    network.settle();
+    network.setFrameDelay(Duration.ofMillis(300), Duration.ofMillis(300));
+    network.heal();
+    while (phone.database(office.id()).subscriptions("jobs").coverage() == Coverage.OFFLINE) {
+      network.pass(Duration.ofMillis(50));
+    }
+    assertThat(here.updateOne(REMOTE, INCREMENT).matchedCount()).isOne();
+  }
+
+  @Test
+  void update_oneOfTwoPeersIsSilent_usesTheOtherPeerButProvesNoAbsence() {
+    TestDevice second = network.device("second");
+    second.pleach().join(office.invite());
+    network.settle();
+    network.await(phone.replica().disconnect(second.peerId()));
+    network.pauseConnections(Duration.ofMinutes(1));
+    phone.database(office.id()).addReplicator(second.address(), List.of("jobs"));
+    network.pass(Duration.ofSeconds(5));
+    assertThat(here.updateOne(REMOTE, INCREMENT).matchedCount()).isOne();
+    assertThatThrownBy(() -> here.deleteOne(Filter.eq("_id", "unused")))
+        .hasMessageContaining("did not answer");
+  }
+
+  @Test
+  void awaitInSync_onlyPeerIsSilent_keepsWaiting() {
+    network.pauseConnections(Duration.ofSeconds(80));
+    there.insertOne(Document.of("_id", "new", "mine", true));
+    network.await(phone.replica().awaitInSync());
+    assertThat(here.findById("new")).isPresent();
+  }
+}
