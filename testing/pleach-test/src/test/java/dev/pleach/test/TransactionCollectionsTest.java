@@ -61,8 +61,11 @@ class TransactionCollectionsTest {
   void senderWithOneCollection_whileTheAuthorIsConnected_revealsNoPart() {
     try (Team team = new Team(false)) {
       TestDevice bob = team.join("bob");
-      team.join("phone", Role.WRITE, "till");
+      TestDevice phone = team.join("phone", Role.WRITE, "till");
       team.connect();
+      team.network.await(bob.pleach().replica().connect(phone.address()));
+      team.network.settle();
+      team.network.setFrameLoss(0.3);
       team.network.setFrameDelay(Duration.ofMillis(1), Duration.ofMillis(400));
       for (int i = 1; i <= 20; i++) {
         moveInto(team, "bank");

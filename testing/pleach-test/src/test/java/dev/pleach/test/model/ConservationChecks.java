@@ -60,12 +60,9 @@ final class ConservationChecks {
   /** A subscriber's write ends the wait of a document that the subscriber has evicted. */
   void onCall(DocumentView view) {
     if (run.visibility.isReleasedByWrite(view)) {
+      Set<Edit> visible = run.visibility.editsBeforeWait(view);
       view.expected().edits.stream()
-          .filter(
-              edit ->
-                  edit.write.isEmpty()
-                      || !showsInEarlierState(view, edit)
-                      || !view.expected().isInEffect(edit))
+          .filter(edit -> !visible.contains(edit))
           .forEach(edit -> split.add(edit.call));
     }
   }
@@ -142,17 +139,15 @@ final class ConservationChecks {
 
   private void checkTransactions(Peer peer, List<DocumentView> views) {
     Set<Edit> merged = new LinkedHashSet<>();
-    views.stream()
-        .filter(view -> !view.isWaiting())
-        .forEach(
-            view ->
-                merged.addAll(
-                    Ledger.select(
-                        view.expected().edits, edit -> !view.expected().revoked.contains(edit))));
+    for (DocumentView view : views) {
+      Set<Edit> visible =
+          view.isWaiting() ? run.visibility.editsBeforeWait(view) : view.expected().edits;
+      merged.addAll(Ledger.select(visible, edit -> !view.expected().revoked.contains(edit)));
+    }
     for (Edit part : merged) {
       for (Edit other : part.call) {
         if (!merged.contains(other)
-            && views.stream().noneMatch(view -> showsInEarlierState(view, other))) {
+            && views.stream().noneMatch(view -> isRevokedOrEvictedWhileWaiting(view, other))) {
           checkMissingPart(peer, views, part, other);
         }
       }
@@ -194,17 +189,9 @@ final class ConservationChecks {
             .isEmpty();
   }
 
-  /**
-   * Returns true if a document waits for a later transaction, and is evicted or does not lack the
-   * content of an edit.
-   */
-  private boolean showsInEarlierState(DocumentView view, Edit edit) {
-    List<Write> shown = run.model.writesIn(view.shown().orElse(Document.EMPTY));
+  private static boolean isRevokedOrEvictedWhileWaiting(DocumentView view, Edit edit) {
     return view.isWaiting()
         && view.expected().edits.contains(edit)
-        && (!view.expected().isInEffect(edit)
-            || edit.write.stream().allMatch(shown::contains)
-            || (view.shown().isEmpty()
-                && view.peer().subscribed.contains(view.location().collection())));
+        && (view.expected().revoked.contains(edit) || Visibility.isEvictedAndWaiting(view));
   }
 }

@@ -65,7 +65,7 @@ final class Visibility {
   }
 
   /** Reads the record of a wait, which consists of a time and the digests of the visible heads. */
-  private Set<Edit> editsBeforeWait(DocumentView view) {
+  Set<Edit> editsBeforeWait(DocumentView view) {
     byte[] wait = readRecord(view, StoreSchema.Records.WAITING_DOCUMENTS).orElseThrow();
     List<Cid> heads = new ArrayList<>();
     for (int at = Long.BYTES; at < wait.length; at += DIGEST_BYTES) {
