@@ -861,6 +861,9 @@ public final class Collection {
    * is shorter than the limit if the documents are large. The feed contains only committed changes,
    * also inside a transaction.
    *
+   * <p>After the collection was erased, the feed returns one {@link FeedEntry.Kind#RESET}, and then
+   * throws {@link UnknownCollectionException}.
+   *
    * <p>After the first call, this device keeps the {@code _id} of an erased document of this
    * collection for seven days, or until {@link Pleach#compact}.
    *

@@ -37,6 +37,7 @@ import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.docdb.internal.update.UpdateParser;
 import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.watch.FeedPage;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -621,6 +622,29 @@ public final class Database implements JsonConvertible {
   /** Opens an existing collection without blocking. See {@link #collection(String)}. */
   public CompletionStage<Collection> collectionAsync(String name) {
     return open(collections().opener(), name);
+  }
+
+  /**
+   * Reads the change feed of a collection like {@link Collection#changes(String, int, Duration)}. A
+   * reader that restarts should use this method, because it also returns the {@link
+   * FeedEntry.Kind#RESET} of a collection that was erased in the meantime, for which {@link
+   * #collection(String)} throws.
+   *
+   * @throws UnknownCollectionException if the collection does not exist, and there is no erasure to
+   *     report
+   */
+  public List<FeedEntry> changes(String collection, String position, int limit, Duration timeout) {
+    try {
+      return collection(collection).changes(position, limit, timeout);
+    } catch (UnknownCollectionException e) {
+      Catalogue catalogue = collections().catalogue();
+      if (position.equals(FeedEntry.START)
+          || collections().states().isListed(collection)
+          || catalogue.timesErased(collection) == 0) {
+        throw e;
+      }
+      return FeedPage.FINAL_RESET;
+    }
   }
 
   private CompletionStage<Collection> open(CollectionOpener opener, String name) {

@@ -129,6 +129,30 @@ class ChangeFeedTest {
   }
 
   @Test
+  void changes_peerErasesTheCollection_resetsOnceAlsoAfterARestart() {
+    insert("a");
+    read();
+    Collection orders = orders();
+    TestDevice bob = network.device("bob");
+    Database ofBob = bob.pleach().join(database(ann).invite());
+    network.settle();
+    ofBob.eraseCollection("orders");
+    network.settle();
+
+    List<FeedEntry> last = orders.changes(position, 9);
+    assertThat(last).map(FeedEntry::kind).containsExactly(FeedEntry.Kind.RESET);
+    String end = last.get(0).position();
+    assertThatThrownBy(() -> orders.changes(end, 9)).isInstanceOf(UnknownCollectionException.class);
+
+    ann.restart();
+    assertThat(database(ann).changes("orders", position, 9, Duration.ZERO)).isEqualTo(last);
+    assertThatThrownBy(() -> database(ann).changes("orders", end, 9, Duration.ZERO))
+        .isInstanceOf(UnknownCollectionException.class);
+    assertThatThrownBy(() -> database(ann).changes("misspelled", position, 9, Duration.ZERO))
+        .isInstanceOf(UnknownCollectionException.class);
+  }
+
+  @Test
   void changes_collectionIsErased_keepsNoIdAndResets() {
     insert("person@example.org");
     read();
@@ -138,7 +162,7 @@ class ChangeFeedTest {
     database(ann).eraseCollection("orders");
     network.settle();
 
-    assertThatThrownBy(() -> network.await(waiting)).isInstanceOf(UnknownCollectionException.class);
+    assertThat(network.await(waiting)).map(FeedEntry::kind).containsExactly(FeedEntry.Kind.RESET);
     assertThat(ann.diskContains("person@example.org")).isFalse();
     assertThat(read()).containsExactly("RESET");
   }

@@ -80,7 +80,7 @@ public final class Catalogue {
     return listing.isPresent();
   }
 
-  int timesErased(String name) {
+  public int timesErased(String name) {
     return knownSecrets.hasAll() ? replica.erasures().timesErased(entryName(name)) : 0;
   }
 

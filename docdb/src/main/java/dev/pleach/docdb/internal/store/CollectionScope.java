@@ -39,6 +39,7 @@ public final class CollectionScope {
   private final EngineInvoker executor;
   private final OpenResources resources;
   private final WriteRules rules;
+  private final DatabaseSecrets secrets;
   private final DatabaseId database;
   private final String name;
   private final ScopeMembership membership;
@@ -65,6 +66,7 @@ public final class CollectionScope {
     this.resources = resources;
     this.rules = rules;
     this.name = name;
+    this.secrets = secrets;
     database = secrets.database();
     membership = secrets.membership(name);
     idSecret = secrets.documentSecret(name);
@@ -193,6 +195,14 @@ public final class CollectionScope {
   /** Returns true after {@link #close}, for example when the collection was evicted or dropped. */
   public boolean isClosed() {
     return closed;
+  }
+
+  /**
+   * Returns true if the name no longer denotes this scope, because of an erasure or its revocation.
+   * Thread-safe.
+   */
+  public boolean isErased() {
+    return !secrets.known().has(name) || !secrets.membership(name).scopeId().equals(id());
   }
 
   /** Opens a view of the documents, and completes when the view is up to date. */

@@ -21,11 +21,16 @@ import java.util.concurrent.CompletionStage;
 
 /** Collects the entries for one call of {@link dev.pleach.docdb.Collection#changes}. */
 public final class FeedPage implements Feeds.Visitor {
+  /** The last page of an erased collection. The next read starts without a position, and fails. */
+  public static final List<FeedEntry> FINAL_RESET =
+      List.of(new FeedEntry(FeedEntry.START, FeedEntry.Kind.RESET, Value.NULL, Optional.empty()));
+
   /** A page ends early when its documents need this much heap. */
   private static final long HEAP_BYTES_MAX = 8 << 20;
 
   private final CollectionScope scope;
   private final Replica replica;
+  private final String start;
   private final int limit;
   private final List<FeedEntry> entries = new ArrayList<>();
   private final CompletableFuture<List<FeedEntry>> result = new CompletableFuture<>();
@@ -33,7 +38,8 @@ public final class FeedPage implements Feeds.Visitor {
   private volatile boolean isTimeUp;
   private long heapBytes;
 
-  private FeedPage(CollectionScope scope, Replica replica, int limit) {
+  private FeedPage(CollectionScope scope, Replica replica, String start, int limit) {
+    this.start = start;
     this.scope = scope;
     this.replica = replica;
     this.limit = limit;
@@ -46,8 +52,11 @@ public final class FeedPage implements Feeds.Visitor {
       throw new IllegalArgumentException(
           "the limit must be from 1 to " + FeedEntry.LIMIT_MAX + " entries, got " + limit);
     }
+    if (scope.isClosed() && needsReset(scope, position)) {
+      return CompletableFuture.completedFuture(FINAL_RESET);
+    }
     scope.requireOpen();
-    FeedPage page = new FeedPage(scope, replica, limit);
+    FeedPage page = new FeedPage(scope, replica, position, limit);
     return replica.withDeadline(
         timeout,
         deadline -> {
@@ -71,14 +80,27 @@ public final class FeedPage implements Feeds.Visitor {
             .whenComplete(
                 (step, failure) -> {
                   if (scope.isClosed() || failure instanceof UnknownScopeException) {
-                    result.completeExceptionally(
-                        ApiBridge.newUnknownCollectionException(scope.name()));
+                    endAfterRemoval();
                   } else if (failure != null) {
                     result.completeExceptionally(failure);
                   } else {
                     continueAfter(step);
                   }
                 });
+  }
+
+  private static boolean needsReset(CollectionScope scope, String position) {
+    return !position.equals(FeedEntry.START) && scope.isErased();
+  }
+
+  private void endAfterRemoval() {
+    try {
+      if (needsReset(scope, start)) {
+        result.complete(FINAL_RESET);
+      }
+    } finally { // The read must also end if the store fails.
+      result.completeExceptionally(ApiBridge.newUnknownCollectionException(scope.name()));
+    }
   }
 
   private void continueAfter(Feeds.Step step) {

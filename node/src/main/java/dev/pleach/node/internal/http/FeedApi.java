@@ -6,6 +6,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.FeedEntry;
+import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
@@ -62,6 +63,11 @@ final class FeedApi {
       out.interruptAtShutdown();
       out.sendEncoded(
           RequestLimiter.current().await(() -> poll.awaitPage(Duration.ofMillis(millis))));
+    } catch (UnknownCollectionException e) {
+      // Only the database can report that the collection was erased.
+      List<FeedEntry> last =
+          databases.database(request).changes(e.collection(), position, 1, Duration.ZERO);
+      out.sendEncoded(last.stream().map(entry -> Json.encode(json(entry))).toList());
     }
   }
 

@@ -144,6 +144,11 @@ class DocumentRoutesTest {
         .containsExactly("erased");
     post(400, "doc/changes", "'maxAwaitTimeMS':60001");
     post(400, "doc/changes", "'position':'7'");
+
+    node.client().call("collection/erase", Json.node("collection", collection));
+    assertThat(post(200, "doc/changes", "'position':'" + position + "'").findValuesAsText("kind"))
+        .containsExactly("reset");
+    post(400, "doc/changes", "'position':''");
   }
 
   private void assertDocuments(String expected) {
