@@ -11,7 +11,10 @@ public enum ChangeCause {
    */
   RELEASED,
 
-  /** A peer or an archive supplied the blocks that were corrupt in the store. */
+  /**
+   * A peer or an archive supplied the blocks that were corrupt in the store. The change includes
+   * all changes that the document has had while it was corrupt.
+   */
   REPAIRED,
 
   /**

@@ -13,7 +13,9 @@ import java.util.List;
  * @param scope the scope of the document
  * @param document the document
  * @param isLocal whether this replica made the change
- * @param before the merged state before the change; the empty state if the document is new
+ * @param before the visible state before the change, whether or not the document was cached; the
+ *     empty state if the document is new, or if the subscriber's visitor has skipped the document
+ *     as corrupt
  * @param after the merged state after the change
  * @param heads the visible heads after the change; empty if the document was erased
  * @param added the blocks that became visible, in causal order

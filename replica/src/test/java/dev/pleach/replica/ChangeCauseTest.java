@@ -2,10 +2,15 @@ package dev.pleach.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.crdt.Path;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.Value;
 import dev.pleach.port.CorruptDataException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the cause that subscribers receive with each kind of change. */
 class ChangeCauseTest {
@@ -108,6 +113,39 @@ class ChangeCauseTest {
 
     assertThat(device.causesOf("a")).containsExactly(ChangeCause.COMMITTED, ChangeCause.REPAIRED);
     assertThat(device.store.corruptBlocks()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void subscriber_documentChangesWhileCorrupt_receivesOneChangeFromItsLastState(boolean isCached) {
+    DocumentId id = SubscribedReplica.id("a");
+    sender.setTitle("a", "one").join();
+    device.receive(sender, "a");
+    for (int i = 0; i < 20; i++) {
+      sender.setTitle("a", "title " + i).join();
+    }
+    device.receive(sender, "a");
+    DocumentSnapshot last = device.changesOf("a").get(1).after();
+    device.store.corrupt(sender.storedBlocks(id).get(0).block().cid());
+    if (!isCached) {
+      device.crash();
+    }
+    device
+        .replica
+        .engine
+        .localStore()
+        .corruption()
+        .reportSuspect(id, new CorruptDataException("the test has corrupted a block"));
+    device.scheduler.runUntilIdle();
+    device.changes.clear();
+
+    sender.setTitle("a", "new").join();
+    device.receive(Histories.name("a"), sender.storedBlocks(id).subList(21, 22));
+    device.receive(sender, "a");
+
+    assertThat(device.causesOf("a")).containsExactly(ChangeCause.REPAIRED);
+    assertThat(device.changes.get(0).before().toValue()).isEqualTo(last.toValue());
+    assertThat(device.changes.get(0).after().get(Path.of("title"))).contains(Value.of("new"));
   }
 
   @Test

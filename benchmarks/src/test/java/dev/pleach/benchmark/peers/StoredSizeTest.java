@@ -205,7 +205,7 @@ class StoredSizeTest {
     benchmarkReplica.close();
     Map<String, Long> bytes = meter.bytesByTable(store);
     long history = sum(bytes, StoreMeter.BLOCKS, "pack", "seq");
-    long withState = history + sum(bytes, "tip", "doc", "shown");
+    long withState = history + sum(bytes, "tip", "doc");
     long all = bytes.values().stream().mapToLong(Long::longValue).sum();
     assertThat(100 * history / inputBytes)
         .as("history size for %d input bytes", inputBytes)

@@ -3,6 +3,7 @@ package dev.pleach.dag.member;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.SigningKey;
@@ -45,6 +46,22 @@ public final class Keyring {
   /** Creates an empty keyring for the device with this peer key. */
   public Keyring(SigningKey peerKey) {
     agreementKeys.add(AgreementKey.ofSeed(peerKey.seed()));
+  }
+
+  private Keyring(Keyring source) {
+    keys.putAll(source.keys);
+    shared.addKeysOf(source.shared);
+    hasKeyPerCollection = source.hasKeyPerCollection;
+  }
+
+  /**
+   * Returns a keyring that is only for decrypting, with the keys that this keyring has now.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Keyring snapshot() {
+    return new Keyring(this);
   }
 
   /**

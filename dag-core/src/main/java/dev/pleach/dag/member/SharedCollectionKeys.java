@@ -33,6 +33,13 @@ final class SharedCollectionKeys {
     }
   }
 
+  void addKeysOf(SharedCollectionKeys source) {
+    source.keys.forEach(
+        (scope, byId) ->
+            byId.forEach(
+                (id, candidates) -> candidates.forEach(key -> add(scope, id, key.secret()))));
+  }
+
   private void add(ScopeId scope, int id, byte[] secret) {
     List<ContentKey> known =
         keys.computeIfAbsent(scope, any -> new HashMap<>())

@@ -8,12 +8,15 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Update;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
+import dev.pleach.replica.internal.store.Compression;
 import dev.pleach.replica.internal.store.StoreSchema.Tables;
 import dev.pleach.simulator.SeededRandom;
 import dev.pleach.simulator.SimulatedDisk;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -73,15 +76,34 @@ class DiskContainsTest {
     return rows;
   }
 
+  /** Returns a snapshot with the secret, in the layout of earlier releases. */
+  private List<IndexRow> snapshotRows() {
+    byte[] document = Arrays.copyOf(rows(Tables.CHECKPOINTS).get(0).key(), 32);
+    byte[] deflated = Compression.deflate(secret.getBytes(StandardCharsets.UTF_8));
+    byte[] all = ByteBuffer.allocate(36 + deflated.length).position(36).put(deflated).array();
+    List<IndexRow> rows = new ArrayList<>();
+    for (int at = 0; at < all.length; at += IndexRow.VALUE_BYTES_MAX) {
+      byte[] key = ByteBuffer.allocate(33).put(document).put((byte) rows.size()).array();
+      rows.add(
+          IndexRow.put(
+              Tables.SNAPSHOTS,
+              key,
+              Arrays.copyOfRange(all, at, Math.min(all.length, at + IndexRow.VALUE_BYTES_MAX))));
+    }
+    return rows;
+  }
+
   private void eraseAllBut(List<IndexRow> rows) {
     notes().erase(ID);
     assertThat(ann.diskContains(secret.substring(0, 40))).isFalse();
     ann.stop();
-    ann.disk().open().commit(new Batch(List.of(), List.of(), rows, List.of()));
+    try (var store = ann.disk().open()) {
+      store.commit(new Batch(List.of(), List.of(), rows, List.of()));
+    }
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {Tables.PACKS, Tables.CHECKPOINTS, Tables.SNAPSHOTS})
+  @ValueSource(strings = {Tables.PACKS, Tables.CHECKPOINTS})
   void diskContains_valueOnlyInCompressedRows_isTrue(String table) {
     eraseAllBut(rows(table));
 
@@ -89,8 +111,19 @@ class DiskContainsTest {
   }
 
   @Test
+  void diskContains_snapshotOfAnEarlierRelease_isTrueUntilTheNextStart() {
+    eraseAllBut(snapshotRows());
+    assertThat(ann.diskContains(secret)).isTrue();
+
+    ann.start();
+    network.settle();
+
+    assertThat(ann.diskContains(secret.substring(0, 40))).isFalse();
+  }
+
+  @Test
   void diskContains_onlyTheFirstRowRemains_findsTheStart() {
-    eraseAllBut(rows(Tables.SNAPSHOTS).subList(0, 1));
+    eraseAllBut(snapshotRows().subList(0, 1));
 
     assertThat(ann.diskContains(secret.substring(0, 40))).isTrue();
   }

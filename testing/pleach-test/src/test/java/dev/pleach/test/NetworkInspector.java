@@ -3,8 +3,11 @@ package dev.pleach.test;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.Batch;
+import dev.pleach.replica.Replica;
 import dev.pleach.replica.Thresholds;
+import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.simulator.SimulatedDisk;
+import java.lang.reflect.Field;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -56,5 +59,20 @@ public final class NetworkInspector {
   /** Returns the records and content objects of a folder. */
   public static List<byte[]> files(TestNetwork network, String address) {
     return network.environment().folder(address).files();
+  }
+
+  /** Empties the document cache of a replica, without a task and without advancing the time. */
+  public static void emptyCache(Replica replica) {
+    ((DocumentCache) field(field(replica, "engine"), "documents")).evictAll();
+  }
+
+  private static Object field(Object owner, String name) {
+    try {
+      Field field = owner.getClass().getDeclaredField(name);
+      field.setAccessible(true);
+      return field.get(owner);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
   }
 }

@@ -88,12 +88,14 @@ final class DocumentIdFinder {
     return found;
   }
 
-  /** Returns true, once, if a block has the {@code _id} that an earlier search has missed. */
+  /** Returns true if a block has the {@code _id} that an earlier search has missed. */
   boolean suppliesMissingId(Block block) {
     ScopeSecret secret = missing.isEmpty() ? null : missing.get(block.document());
-    return secret != null
-        && findIn(secret, List.of(block)).isPresent()
-        && missing.remove(block.document()) != null;
+    return secret != null && findIn(secret, List.of(block)).isPresent();
+  }
+
+  void clearMissing(DocumentId document) {
+    missing.remove(document);
   }
 
   private Optional<Value> findInStore(ScopeSecret secret, DocumentId document) {

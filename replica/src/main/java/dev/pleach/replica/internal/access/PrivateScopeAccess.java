@@ -17,6 +17,7 @@ import dev.pleach.dag.member.Seen;
 import dev.pleach.replica.MemberRule;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeIndex;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +33,8 @@ import java.util.stream.Stream;
 final class PrivateScopeAccess implements ScopeAccess {
   private final LocalMemberLog log;
   private final ScopeId scope;
+  private final LocalStore local;
+  private final BlockViews views;
 
   private final RevocationFilter revocations;
 
@@ -42,6 +45,8 @@ final class PrivateScopeAccess implements ScopeAccess {
   PrivateScopeAccess(LocalMemberLog log, ScopeId scope, LocalStore local, BlockViews views) {
     this.log = log;
     this.scope = scope;
+    this.local = local;
+    this.views = views;
     this.revocations = new RevocationFilter(log, scope);
     this.rules = new RuleFilter(log, scope, local, () -> views.opener(scope, this));
   }
@@ -359,5 +364,43 @@ final class PrivateScopeAccess implements ScopeAccess {
   @Override
   public boolean lacksRuleInput(DocumentId document) {
     return rules.lacksInput(document);
+  }
+
+  @Override
+  public void onReauthorized(DocumentId document) {
+    rules.clearMissingId(document);
+  }
+
+  @Override
+  public Optional<RightsSnapshot> rights() {
+    return Optional.of(log.rights());
+  }
+
+  @Override
+  public Optional<RightsTransition> transition() {
+    return log.transition();
+  }
+
+  @Override
+  public boolean hasSameEffect(RightsSnapshot earlier, DocumentId document) {
+    return earlier == log.rights()
+        || earlier.hasSameEffect(log.rights(), scope, authorsOf(document));
+  }
+
+  /** Returns the authors of a document and of its purge records. */
+  private Stream<AuthorId> authorsOf(DocumentId document) {
+    Stream<DocumentId> records =
+        local.purges().entries(new PurgeIndex.Target(scope, document)).stream()
+            .map(PurgeIndex.Entry::id);
+    return Stream.concat(Stream.of(document), records)
+        .flatMap(one -> local.rows().tips(one).stream())
+        .map(Tip::author);
+  }
+
+  @Override
+  public ScopeAccess withRights(RightsSnapshot earlier) {
+    ScopeAccess copy = new PrivateScopeAccess(log.withRights(earlier), scope, local, views);
+    rules.writeRule().ifPresent(copy::setWriteRule);
+    return copy;
   }
 }

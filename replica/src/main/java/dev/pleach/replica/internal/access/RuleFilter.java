@@ -66,6 +66,10 @@ final class RuleFilter {
     writeRule = Optional.of(rule);
   }
 
+  Optional<MemberRule> writeRule() {
+    return writeRule;
+  }
+
   boolean hasWriteRule() {
     return writeRule.isPresent();
   }
@@ -89,6 +93,10 @@ final class RuleFilter {
 
   boolean suppliesMissingId(Block block) {
     return ids.suppliesMissingId(block);
+  }
+
+  void clearMissingId(DocumentId document) {
+    ids.clearMissing(document);
   }
 
   /** Throws {@link NotAllowedException} if a rule forbids a block of a local edit. */

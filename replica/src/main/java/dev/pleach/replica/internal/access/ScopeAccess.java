@@ -261,4 +261,33 @@ public interface ScopeAccess {
   default boolean lacksRuleInput(DocumentId document) {
     return false;
   }
+
+  /** Records that a document is merged again because of {@link #authorizesEarlierBlocks}. */
+  default void onReauthorized(DocumentId document) {}
+
+  /** Returns the current rights, or empty if the effect of a block never changes. */
+  default Optional<RightsSnapshot> rights() {
+    return Optional.empty();
+  }
+
+  /** Returns the change of rights for which documents are still being reevaluated. */
+  default Optional<RightsTransition> transition() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns false if the stored blocks of a document may have had another effect with earlier
+   * rights.
+   */
+  default boolean hasSameEffect(RightsSnapshot earlier, DocumentId document) {
+    return true;
+  }
+
+  /**
+   * Returns an instance with earlier rights, which is only for merging documents in the current
+   * task.
+   */
+  default ScopeAccess withRights(RightsSnapshot earlier) {
+    return this;
+  }
 }

@@ -26,7 +26,7 @@ public final class CheckpointTable {
   /**
    * The maximum size of a root or a page, in bytes, which bounds the time for writing a checkpoint.
    */
-  static final int BYTES_MAX = 2 << 20;
+  static final int BYTES_MAX = 8 << 20;
 
   private static final String TABLE = StoreSchema.Tables.CHECKPOINTS;
   private static final int ID_BYTES = 32;

@@ -19,6 +19,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.internal.access.RightsSnapshot;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.checkpoint.Checkpoints;
 import dev.pleach.replica.internal.checkpoint.UnusableCheckpointException;
@@ -80,6 +81,9 @@ public final class CachedDocument {
   private MergedState<?, ?, ?> merged;
   private NextParents parents = new NextParents();
 
+  /** The latest rights that are known to give the merged state. */
+  private Optional<RightsSnapshot> rights;
+
   /** The number of events that were restored from a checkpoint. */
   private int restoredEvents;
 
@@ -123,6 +127,7 @@ public final class CachedDocument {
     this.id = name.documentId();
     this.name = name;
     this.access = access;
+    this.rights = access.rights();
     this.clock = clock;
     this.author = author;
     this.entropy = entropy;
@@ -309,7 +314,7 @@ public final class CachedDocument {
         0);
   }
 
-  int restoredEvents() {
+  public int restoredEvents() {
     return restoredEvents;
   }
 
@@ -340,7 +345,8 @@ public final class CachedDocument {
     releasePayloadsIfLarge();
   }
 
-  private void replay(Predicate<Cid> isSelected) {
+  /** Merges like {@link #mergeStored}, but without a checkpoint. */
+  void replay(Predicate<Cid> isSelected) {
     histories.forEachPage(name, (page, isExcluded) -> mergePage(page, isSelected, isExcluded));
     publishedState = snapshot();
     if (weight > retainedWeightMax() && retainedWeight < weight - DOCUMENT_WEIGHT) {
@@ -379,6 +385,15 @@ public final class CachedDocument {
    */
   boolean isInterrupted() {
     return merged.isInterrupted() || (restoredEvents > 0 && checkpoints.isDiscarded(id));
+  }
+
+  /** Returns false if rights have changed so that a load may give another state. */
+  boolean revalidateRights() {
+    if (rights.isPresent() && !access.hasSameEffect(rights.get(), id)) {
+      return false;
+    }
+    rights = access.rights();
+    return true;
   }
 
   /**

@@ -13,12 +13,14 @@ import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeIndex;
 import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +40,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   private final DocumentCache documents;
   private final PinnedDocuments pins;
   private final TransactionGate gate;
+  private final PublishedStates published;
   private final DocumentListeners documentListeners;
   private final ReplicaEvents events;
   private long retainedWeight;
@@ -48,6 +51,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
       DocumentCache documents,
       PinnedDocuments pins,
       TransactionGate gate,
+      PublishedStates published,
       DocumentListeners documentListeners,
       ReplicaEvents events) {
     this.local = local;
@@ -55,6 +59,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
     this.documents = documents;
     this.pins = pins;
     this.gate = gate;
+    this.published = published;
     this.documentListeners = documentListeners;
     this.events = events;
   }
@@ -69,48 +74,96 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   /** Records the state of a watched document before the store changes. */
   void beforeNewBlocks(DocumentId id, WriteBatch.DocumentWrite write) {
     DocumentName name = write.name();
-    if (needsStates(name, id)) {
+    if (!hasSubscribers(name)) {
+      return;
+    }
+    if (local.corruption().isCorrupt(id)) {
+      published.postpone(id, published.versionOf(name));
+      return;
+    }
+    if (write.isNew()) {
+      write.stateBefore(documents.emptyState(name));
+      return;
+    }
 
-      write.stateBefore(
-          write.isNew()
-              ? documents.emptyState(name)
-              : write.storedState().orElseGet(() -> documents.open(name).publishedState()));
-      if (!write.isNew()
-          && write.storedState().isEmpty()
-          && histories.access(name.scope()) != ScopeAccess.PUBLIC) {
-        // The state may reflect a change of rights of which subscribers were not notified yet.
-        write.stateBefore().ifPresent(state -> beforeVisibilityChange(name, state));
-      }
-      long weight =
-          write.isNew()
-              ? 0
-              : documents.findCached(id).map(CachedDocument::containerWeight).orElse(0L);
-      if (weight > 0 && retainedWeight > RETAINED_WEIGHT_MAX) {
-        write.dropStateBefore();
-      }
-      retainedWeight += weight;
+    DocumentSnapshot before =
+        published
+            .findOutdated(name)
+            .or(write::storedState)
+            .orElseGet(() -> documents.open(name).publishedState());
+    write.stateBefore(before);
+
+    if (write.storedState().isEmpty() && histories.access(name.scope()) != ScopeAccess.PUBLIC) {
+      // The views may not reflect a change of rights yet.
+      beforeVisibilityChange(name, before);
+    }
+    long weight = documents.findCached(id).map(CachedDocument::containerWeight).orElse(0L);
+    if (weight > 0 && retainedWeight > RETAINED_WEIGHT_MAX) {
+      write.dropStateBefore();
+    }
+    retainedWeight += weight;
+    documents.trimBytes();
+  }
+
+  /** Retains the states that new blocks change before a later commit reevaluates the documents. */
+  void beforeWrite(DocumentId id, WriteBatch.DocumentWrite write) {
+    DocumentName name = write.name();
+    ScopeAccess access = histories.access(name.scope());
+    if (name.rootType() == PurgeRecord.ROOT_TYPE) {
+      write.blocks().stream()
+          .flatMap(block -> PurgeRecord.of(name, block).stream())
+          .flatMap(record -> local.name(record.target()).stream())
+          .filter(this::mayHaveProvisionalStubs)
+          .forEach(this::retainState);
+    } else if (access != ScopeAccess.PUBLIC
+        && !write.isNew()
+        && needsStates(name, id)
+        && write.blocks().stream().anyMatch(access::authorizesEarlierBlocks)) {
+      retainState(name);
+    }
+  }
+
+  /**
+   * Records the new state of a retained document, because a load after the write would anticipate
+   * the reevaluation.
+   */
+  void recordStateAfter(DocumentId id, WriteBatch.DocumentWrite write) {
+    if (published.isRetained(id) && write.stateBefore().isPresent()) {
+      CachedDocument document = documents.open(write.name());
+      document.merge(write.blocks());
+      write.stateAfter(document.snapshot());
       documents.trimBytes();
     }
+  }
+
+  private boolean mayHaveProvisionalStubs(DocumentName name) {
+    return local.purges().isUnfinished(new PurgeIndex.Target(name.scope(), name.documentId()));
   }
 
   /** Computes the earlier state of a document that became watched while its commit was in doubt. */
   void beforeRecoveredBlocks(DocumentId id, WriteBatch.DocumentWrite write) {
     DocumentName name = write.name();
     if (write.stateBefore().isEmpty() && needsStates(name, id)) {
-      write.stateBefore(gate.visibleVersionBefore(write).snapshot());
+      write.stateBefore(published.stateBefore(write));
     }
   }
 
+  /**
+   * The changes of a corrupt document are published after its repair, even if the document is
+   * cached.
+   */
   private boolean needsStates(DocumentName name, DocumentId id) {
-    return documentListeners.hasActiveListener(name.scope(), id) && isWatchedAndReadable(name, id);
+    return hasSubscribers(name) && !local.corruption().isCorrupt(id);
   }
 
+  /** Updates the cache, and notifies subscribers unless an earlier call has done so. */
   void afterNewBlocks(DocumentId id, WriteBatch.DocumentWrite write, boolean isLocal) {
     DocumentName name = write.name();
     retainedWeight = 0;
+    published.resetIfUnwatched(name);
     Optional<DocumentSnapshot> before =
         write.isStateBeforeDropped()
-            ? Optional.of(gate.visibleVersionBefore(write).snapshot())
+            ? Optional.of(published.stateBefore(write))
             : write.stateBefore();
     documents.dropDraft(id); // A suspended request has not seen these blocks.
 
@@ -122,6 +175,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
     if (before.isPresent()) {
       DocumentSnapshot after =
           write.stateAfter().orElseGet(() -> documents.open(name).publishedState());
+      published.onPublished(name, after);
       documentListeners.notifyListeners(
           new DocumentChange(
               name.scope(),
@@ -132,6 +186,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
               gate.contains(id) ? gate.visibleHeads(id) : write.heads(),
               decrypt(name, write.blocks()),
               ChangeCause.COMMITTED));
+      write.skipNotification();
     }
   }
 
@@ -141,17 +196,24 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   void afterRelease(DocumentName name, TransactionGate.FormerVersion former) {
     DocumentId id = name.documentId();
     documents.findCached(id).ifPresent(document -> document.mergeDurable(List.of()));
-    if (isWatched(name)) {
+    PublishedStates.Version version = published.versionOf(name, former.heads());
+    if (isWatched(name) && local.corruption().isCorrupt(id)) {
+      published.postpone(id, version);
+    } else if (!published.resetIfUnwatched(name) && isWatched(name)) {
       try {
         notifySubscribers(
             ChangeCause.RELEASED,
             name,
             false,
-            former.state().orElseGet(() -> gate.mergeUpTo(name, former.heads()).snapshot()),
+            former
+                .state()
+                .filter(any -> !published.isOutdated(name))
+                .orElseGet(() -> published.stateAt(name, version)),
             documents.open(name).snapshot(),
             gate.visibleBlocksAfter(id, former.heads()));
         documents.trimBytes();
       } catch (CorruptDataException e) {
+        published.postpone(id, version);
         logUnreadable(id, e);
       }
     }
@@ -165,14 +227,27 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
     events.notifyListeners(listener -> listener.beforeDocumentRemoved(name));
   }
 
-  /** Returns the visible state of a watched and readable document, without caching the document. */
+  /** Returns the state that subscribers last received, without caching the document. */
+  private DocumentSnapshot publishedState(DocumentName name) {
+    return published.findOutdated(name).orElseGet(() -> currentState(name));
+  }
+
+  private DocumentSnapshot currentState(DocumentName name) {
+    return documents
+        .findCached(name.documentId())
+        .map(CachedDocument::publishedState)
+        .orElseGet(() -> documents.readWithoutCaching(name));
+  }
+
+  /** Returns the published state of a watched and readable document. */
   Optional<DocumentSnapshot> stateIfWatched(DocumentName name) {
+    return readIfWatched(name, this::publishedState);
+  }
+
+  private Optional<DocumentSnapshot> readIfWatched(
+      DocumentName name, Function<DocumentName, DocumentSnapshot> read) {
     try {
-      return isWatched(name)
-          ? gate.visibleVersion(name.documentId())
-              .map(CachedDocument::snapshot)
-              .or(() -> Optional.of(documents.readWithoutCaching(name)))
-          : Optional.empty();
+      return isWatched(name) ? Optional.of(read.apply(name)) : Optional.empty();
     } catch (CorruptDataException e) {
       LOG.debug(
           "subscribers get no change of the corrupt document {}: {}",
@@ -189,12 +264,13 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
 
   void afterRemoval(
       ChangeCause cause, DocumentName name, DocumentSnapshot before, boolean isLocal) {
+    published.remove(name.documentId());
     notifySubscribers(cause, name, isLocal, before, documents.empty(name).snapshot(), List.of());
   }
 
   /** Publishes a document that takes the place of an erased one with the state {@code before}. */
   void afterReplacement(DocumentName name, Optional<DocumentSnapshot> before, boolean isLocal) {
-    stateIfWatched(name)
+    readIfWatched(name, this::currentState)
         .ifPresent(
             after ->
                 notifySubscribers(
@@ -213,71 +289,79 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   }
 
   /**
-   * Returns the state that the subscribers of a document last received, or empty if there are none.
+   * Retains the published state of a document, which cannot be merged again after the next commit.
    */
-  Optional<DocumentSnapshot> beforePurge(DocumentName name) {
-    return isWatchedAndReadable(name, name.documentId()) ? stateIfWatched(name) : Optional.empty();
+  void retainState(DocumentName name) {
+    if (needsStates(name, name.documentId())) {
+      stateIfWatched(name).ifPresent(state -> published.retain(name.documentId(), state));
+    }
   }
 
   /**
    * Evicts a document whose stubs have changed. Subscribers are notified only if its state has
    * changed.
    */
-  void afterPurge(DocumentName name, Optional<DocumentSnapshot> before) {
-    DocumentId id = name.documentId();
-    documents.evict(id);
-    if (before.isEmpty() && !pins.contains(id)) {
-      return;
-    }
-    try {
-      DocumentSnapshot latest = documents.open(name).snapshot();
-      DocumentSnapshot after = gate.visibleVersion(id).map(CachedDocument::snapshot).orElse(latest);
-      if (before.isPresent()
-          && !Arrays.equals(before.get().canonicalBytes(), after.canonicalBytes())) {
-        notifySubscribers(ChangeCause.REEVALUATED, name, false, before.get(), after, List.of());
-      }
-      documents.trimBytes();
-    } catch (StoreException e) {
-      logUnreadable(id, e);
-    }
+  void afterPurge(DocumentName name) {
+    republish(ChangeCause.REEVALUATED, name, gate.visibleHeads(name.documentId()), true);
   }
 
   // ---- reevaluations and repairs
 
-  /** Evicts a document. A watched or pinned document is merged again from the store. */
-  void reload(DocumentId document) {
-    Optional<DocumentSnapshot> before = documents.cachedState(document);
-    documents.evict(document);
-    republish(ChangeCause.REEVALUATED, document, before);
+  /**
+   * Evicts a document. A watched or pinned document is merged again from the store.
+   *
+   * @param formerHeads the visible heads before the reevaluation
+   */
+  void afterReevaluation(DocumentName name, Frontier formerHeads) {
+    republish(ChangeCause.REEVALUATED, name, formerHeads, false);
   }
 
   @Override
   public void changed(CommitEvent change) {
     if (change.cause() == ChangeCause.REPAIRED) {
-      republish(ChangeCause.REPAIRED, change.document(), documents.cachedState(change.document()));
+      DocumentId id = change.document();
+      local
+          .name(id)
+          .ifPresent(name -> republish(ChangeCause.REPAIRED, name, gate.visibleHeads(id), false));
+    } else if (change.isRemoval()) {
+      change.documents().forEach(published::remove);
     }
   }
 
-  private void republish(ChangeCause cause, DocumentId id, Optional<DocumentSnapshot> cached) {
-    Optional<DocumentName> name =
-        local.name(id).filter(found -> isWatchedAndReadable(found, id) || pins.contains(id));
-    if (name.isEmpty()) {
+  private void republish(
+      ChangeCause cause, DocumentName name, Frontier formerHeads, boolean skipsEqualState) {
+    DocumentId id = name.documentId();
+    documents.evict(id);
+    boolean notifies = !published.resetIfUnwatched(name) && isWatched(name);
+    PublishedStates.Version version = published.versionOf(name, formerHeads);
+    if (notifies && local.corruption().isCorrupt(id)) {
+      published.postpone(id, version);
+    }
+    if (local.corruption().isCorrupt(id) || !(notifies || pins.contains(id))) {
       return;
     }
     try {
-      DocumentSnapshot before = cached.orElseGet(() -> documents.empty(name.get()).snapshot());
-      DocumentSnapshot latest = documents.open(name.get()).snapshot();
-      DocumentSnapshot after = gate.visibleVersion(id).map(CachedDocument::snapshot).orElse(latest);
-      notifySubscribers(cause, name.get(), false, before, after, List.of());
+      documents.open(name);
+      if (notifies) {
+        DocumentSnapshot before = published.stateAt(name, version);
+        DocumentSnapshot after = currentState(name);
+        published.reset(name);
+        if (!skipsEqualState || !Arrays.equals(before.canonicalBytes(), after.canonicalBytes())) {
+          notifySubscribers(cause, name, false, before, after, List.of());
+        }
+      }
+      documents.trimBytes();
+    } catch (CorruptDataException e) {
+      published.postpone(id, version);
+      logUnreadable(id, e);
     } catch (StoreException e) {
+      published.reset(name); // No repair follows, so views must not read the earlier state.
       logUnreadable(id, e);
     }
   }
 
-  /** A corrupt document that is not cached is published after its repair. */
-  private boolean isWatchedAndReadable(DocumentName name, DocumentId id) {
-    return isWatched(name)
-        && (!local.corruption().isCorrupt(id) || documents.findCached(id).isPresent());
+  private boolean hasSubscribers(DocumentName name) {
+    return documentListeners.hasActiveListener(name.scope(), name.documentId()) && isWatched(name);
   }
 
   /** Subscribers are not notified of purge records, which have no state, or of hidden documents. */
@@ -296,6 +380,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
       List<Block> added) {
     DocumentId id = name.documentId();
     Frontier heads = cause == ChangeCause.ERASED ? Frontier.EMPTY : gate.visibleHeads(id);
+    published.onPublished(name, after);
     documentListeners.notifyListeners(
         new DocumentChange(
             name.scope(), id, isLocal, before, after, heads, decrypt(name, added), cause));

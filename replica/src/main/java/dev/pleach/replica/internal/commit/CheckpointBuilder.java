@@ -20,6 +20,12 @@ import org.jspecify.annotations.Nullable;
  * revocation between two steps cannot leave a stale state. Must be used only on the engine thread.
  */
 public final class CheckpointBuilder {
+  /**
+   * A checkpoint with a larger root, in bytes, advances only by whole steps, because each step
+   * rewrites the root.
+   */
+  private static final int SMALL_ROOT_BYTES_MAX = 2 << 20;
+
   private final HistoryReader histories;
   private final LocalStore local;
   private final DocumentCache documents;
@@ -82,6 +88,10 @@ public final class CheckpointBuilder {
             .filter(content -> documents.checkpoints().passesSample(name.documentId(), content))
             .filter(built::restore);
     long from = built.events().size() + 1L;
+    if (earlier.filter(content -> content.bytes() > SMALL_ROOT_BYTES_MAX).isPresent()
+        && entry.ordinal() - from + 1 < local.thresholds().checkpointStepBlocks()) {
+      return false;
+    }
     List<Block> blocks =
         reader.isOrdered() && from <= entry.ordinal()
             ? reader.readFrom(from, local.thresholds().checkpointStepBlocks())

@@ -52,6 +52,9 @@ public final class Committer {
   private final TransactionReleaser releaser;
   private final Reevaluator reevaluator;
 
+  /** The write batches of the last commit, until all are published. */
+  private List<WriteBatch> stored = List.of();
+
   public Committer(
       LocalStore local,
       Scopes scopes,
@@ -113,7 +116,7 @@ public final class Committer {
   }
 
   /** Resolves in-doubt commits, unless the store accepts no writes yet. */
-  void tryRecoverInDoubtCommits() {
+  public void tryRecoverInDoubtCommits() {
     try {
       pipeline.recoverInDoubtCommits();
     } catch (StoreException e) {
@@ -213,7 +216,9 @@ public final class Committer {
     Optional<DocumentId> affected =
         access == ScopeAccess.PUBLIC ? Optional.empty() : reauthorizedBy(write, access);
     if (affected.isPresent()) {
+      access.onReauthorized(affected.get());
       try {
+        notifySubscribersOfWholeCommit(from);
         Set<Cid> added = write.blocks().stream().map(Block::cid).collect(Collectors.toSet());
         reevaluator.reevaluate(
             List.of(affected.get()),
@@ -234,7 +239,28 @@ public final class Committer {
    * published.
    */
   public void trim() {
+    stored = List.of();
     documents.trim();
+  }
+
+  /**
+   * A reevaluation may concern any document of the commit, so its events must follow all events of
+   * the commit.
+   */
+  private void notifySubscribersOfWholeCommit(Optional<PeerId> from) {
+    List<WriteBatch> writeBatches = stored;
+    stored = List.of();
+    for (WriteBatch writeBatch : writeBatches) {
+      writeBatch
+          .documentWrites()
+          .forEach(
+              (id, write) -> {
+                if (write.stateBefore().isPresent() || write.isStateBeforeDropped()) {
+                  publisher.afterNewBlocks(id, write, from.isEmpty());
+                  documents.trimBytes();
+                }
+              });
+    }
   }
 
   /** Returns the document in which new blocks may give earlier blocks effect. */
@@ -310,6 +336,8 @@ public final class Committer {
 
     @Override
     public Batch toBatch() {
+      writeBatches.forEach(
+          writeBatch -> writeBatch.documentWrites().forEach(publisher::beforeWrite));
       writeBatches.forEach(writeBatch -> writeBatch.packLongRuns(local));
       replica.drainUnwritten().forEach(writeBatches.get(0)::put);
       author.unwrittenRecord().ifPresent(writeBatches.get(0)::put);
@@ -317,6 +345,8 @@ public final class Committer {
       List<Batch> parts = new ArrayList<>();
       parts.add(WriteBatch.toBatch(writeBatches, sequence));
       gateChange = gate.plan(writeBatches, from);
+      writeBatches.forEach(
+          writeBatch -> writeBatch.documentWrites().forEach(publisher::recordStateAfter));
       parts.addAll(derived.forNewBlocks(writeBatches, this::changesVisibleState, from.isPresent()));
       if (!gateChange.records().isEmpty()) {
         parts.add(releaser.toBatch(gateChange, writeBatches));
@@ -333,6 +363,7 @@ public final class Committer {
     /** Peers compare the scope summaries, so the summaries are updated before any notification. */
     @Override
     public void publish() {
+      stored = writeBatches;
       writeBatches.forEach(WriteBatch::onWritten);
       author.onRecordWritten();
       writeBatches.forEach(writeBatch -> writeBatch.documentWrites().forEach(this::updateSummary));
@@ -352,6 +383,7 @@ public final class Committer {
         publishRecovered(unpublished.element());
         unpublished.remove();
       }
+      stored = List.of();
     }
 
     /** Finds out whether the batch was stored, and updates the state in memory accordingly. */
@@ -363,6 +395,7 @@ public final class Committer {
               .allMatch(write -> local.heads(write.name().documentId()).equals(write.heads()));
       isResolved = true;
       if (isStored) {
+        stored = writeBatches;
         unpublished.addAll(writes);
         for (WriteBatch writeBatch : writeBatches) {
           writeBatch.documentWrites().keySet().forEach(documents::evict);

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds the updates of views and of cached snapshots to a batch, so that derived data never
- * disagrees with the documents. Must be used only on the engine thread.
+ * Adds the updates of views and of checkpoints to a batch, so that derived data never disagrees
+ * with the documents. Must be used only on the engine thread.
  */
 public final class DerivedRows {
   private static final Logger LOG = LoggerFactory.getLogger(DerivedRows.class);
@@ -41,13 +41,13 @@ public final class DerivedRows {
   private final HistoryReader histories;
   private final TransactionGate gate;
   private final IndexMaintainer indexes;
-  private final Function<DocumentId, List<IndexRow>> snapshotDeletions;
+  private final Function<DocumentId, List<IndexRow>> stateDeletions;
   private final Function<Collection<DocumentName>, List<IndexRow>> feedRemovals;
 
   /**
    * Creates an instance.
    *
-   * @param snapshotDeletions returns the deletions of a document's cached snapshot
+   * @param stateDeletions returns the deletions of a document's checkpoint
    * @param feedRemovals returns the rows that report removed documents in the change feeds
    */
   public DerivedRows(
@@ -55,13 +55,13 @@ public final class DerivedRows {
       HistoryReader histories,
       TransactionGate gate,
       IndexMaintainer indexes,
-      Function<DocumentId, List<IndexRow>> snapshotDeletions,
+      Function<DocumentId, List<IndexRow>> stateDeletions,
       Function<Collection<DocumentName>, List<IndexRow>> feedRemovals) {
     this.documents = documents;
     this.histories = histories;
     this.gate = gate;
     this.indexes = indexes;
-    this.snapshotDeletions = snapshotDeletions;
+    this.stateDeletions = stateDeletions;
     this.feedRemovals = feedRemovals;
   }
 
@@ -132,7 +132,7 @@ public final class DerivedRows {
    */
   Batch forVisibilityChange(Collection<DocumentName> removed, Collection<DocumentName> visible) {
     List<IndexRow> deletions = new ArrayList<>();
-    removed.forEach(name -> deletions.addAll(snapshotDeletions(name.documentId())));
+    removed.forEach(name -> deletions.addAll(stateDeletions(name.documentId())));
     deletions.addAll(indexes.delete(removed));
     deletions.addAll(feedRemovals.apply(removed));
     List<PendingDocument> pending = new ArrayList<>();
@@ -152,8 +152,8 @@ public final class DerivedRows {
         changed.stream().filter(name -> !indexes.isIndexed(name.scope())).toList());
   }
 
-  List<IndexRow> snapshotDeletions(DocumentId document) {
-    return snapshotDeletions.apply(document);
+  List<IndexRow> stateDeletions(DocumentId document) {
+    return stateDeletions.apply(document);
   }
 
   private Optional<PendingDocument> pending(WriteBatch.DocumentWrite write, boolean isRemote) {

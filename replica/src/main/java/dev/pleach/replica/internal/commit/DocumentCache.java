@@ -24,10 +24,10 @@ import java.util.stream.Stream;
 
 /**
  * Caches the merged states of documents, and evicts the least recently used ones. A state is a pure
- * function of the document's blocks, so an eviction costs only time. If a document is evicted while
- * it has blocks in an unwritten write batch, the document is reloaded with those blocks. A cached
- * document lacks its blocks that wait for a transaction, so reads and local edits see the same
- * version. Must be used only on the engine thread.
+ * function of the document's blocks and the current rights, so an eviction costs only time. If a
+ * document is evicted while it has blocks in an unwritten write batch, the document is reloaded
+ * with those blocks. A cached document lacks its blocks that wait for a transaction, so reads and
+ * local edits see the same version. Must be used only on the engine thread.
  */
 public final class DocumentCache {
   /**
@@ -118,14 +118,21 @@ public final class DocumentCache {
 
   /** Returns an uncached document without blocks. */
   CachedDocument empty(DocumentName name) {
+    return empty(name, histories);
+  }
+
+  /**
+   * Returns an uncached document without blocks, which reads its blocks and rights from a reader.
+   */
+  CachedDocument empty(DocumentName name, HistoryReader reader) {
     return new CachedDocument(
         name,
         author,
         entropy,
         types.of(name.rootType()),
         checkpoints,
-        histories.access(name.scope()),
-        histories,
+        reader.access(name.scope()),
+        reader,
         clock);
   }
 
@@ -172,13 +179,12 @@ public final class DocumentCache {
         .snapshot();
   }
 
-  /** Returns the state of a document if the document is cached. */
-  public Optional<DocumentSnapshot> cachedState(DocumentId document) {
-    return findCached(document).map(CachedDocument::snapshot);
+  public boolean contains(DocumentId document) {
+    return findCached(document).isPresent();
   }
 
   /** Returns the state of a document without blocks. */
-  DocumentSnapshot emptyState(DocumentName name) {
+  public DocumentSnapshot emptyState(DocumentName name) {
     return emptyStates.computeIfAbsent(name.rootType(), any -> empty(name).snapshot());
   }
 
@@ -261,7 +267,7 @@ public final class DocumentCache {
       extendRetention(document, cached.loadNanos);
     }
     CachedDocument found = cache.get(document);
-    if (found != null && found.isInterrupted()) {
+    if (found != null && (found.isInterrupted() || !found.revalidateRights())) {
       evict(document);
       return Optional.empty();
     }

@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal.commit;
 
-import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.SignedBlock;
@@ -17,9 +16,10 @@ import dev.pleach.replica.internal.store.PurgeRecord.Heights;
 import dev.pleach.replica.internal.store.Tombstones;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -35,8 +35,8 @@ public final class PurgeCommit {
   private final DocumentRemoval removal;
   private final Map<DocumentName, BlockReplacement> replacements = new LinkedHashMap<>();
 
-  /** The documents to merge again, each with the state that its subscribers last received. */
-  private final Map<DocumentName, Optional<DocumentSnapshot>> reevaluated = new LinkedHashMap<>();
+  /** The documents to merge again. */
+  private final Set<DocumentName> reevaluated = new LinkedHashSet<>();
 
   private long bytesRead;
 
@@ -68,6 +68,7 @@ public final class PurgeCommit {
         BlockReplacement.of(local, name.documentId(), heights, from, replace);
     bytesRead += replacement.bytesRead();
     if (!replacement.after().isEmpty()) {
+      publisher.retainState(name);
       replacements.put(name, replacement);
       // The counters tell the remote storages to delete originals, or to be checked for missing
       // originals.
@@ -87,7 +88,8 @@ public final class PurgeCommit {
 
   /** Merges a stored document again after the commit, and updates its views and subscribers. */
   public void reevaluate(DocumentName name) {
-    reevaluated.computeIfAbsent(name, publisher::beforePurge);
+    publisher.retainState(name);
+    reevaluated.add(name);
   }
 
   /**
@@ -128,10 +130,10 @@ public final class PurgeCommit {
     @Override
     public Batch toBatch() {
       commitNumber = CommitSequence.read(local.store().indexes()).next().current();
-      List<DocumentId> ids = reevaluated.keySet().stream().map(DocumentName::documentId).toList();
+      List<DocumentId> ids = reevaluated.stream().map(DocumentName::documentId).toList();
       List<IndexRow> rows = new ArrayList<>(new ChangeLog(local.store().indexes()).listAgain(ids));
-      ids.forEach(id -> rows.addAll(derived.snapshotDeletions(id)));
-      rows.addAll(derived.closedViewDeletions(reevaluated.keySet()));
+      ids.forEach(id -> rows.addAll(derived.stateDeletions(id)));
+      rows.addAll(derived.closedViewDeletions(reevaluated));
       List<Batch> parts =
           new ArrayList<>(
               List.of(new Batch(List.of(), List.of(), rows, List.of()), removalCommit.toBatch()));
@@ -163,13 +165,11 @@ public final class PurgeCommit {
           (name, one) ->
               publisher.notifyListeners(
                   listener -> listener.blocksReplaced(name.scope(), one.before(), one.after())));
-      reevaluated
-          .keySet()
-          .forEach(
-              name ->
-                  publisher.notifyListeners(
-                      CommitEvent.of(
-                          ChangeCause.REEVALUATED, name.scope(), List.of(name.documentId()))));
+      reevaluated.forEach(
+          name ->
+              publisher.notifyListeners(
+                  CommitEvent.of(
+                      ChangeCause.REEVALUATED, name.scope(), List.of(name.documentId()))));
     }
   }
 }

@@ -2,7 +2,9 @@ package dev.pleach.replica.internal.commit;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Frontier;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
@@ -13,6 +15,7 @@ import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeIndex;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +50,7 @@ public final class Reevaluator {
     this.publisher = publisher;
   }
 
-  /** Enters the documents in the change log, deletes their cached snapshots, and publishes them. */
+  /** Enters the documents in the change log, deletes their checkpoints, and publishes them. */
   public void reevaluate(List<DocumentId> changed) {
     pipeline.commit(new Reevaluation(changed, Map::of));
     documents.trim();
@@ -75,6 +78,7 @@ public final class Reevaluator {
     private final Set<DocumentId> changed;
     private final Supplier<Map<DocumentId, StateRecord>> planWaits;
     private Map<DocumentId, StateRecord> waits = Map.of();
+    private final Map<DocumentName, Frontier> formerHeads = new LinkedHashMap<>();
     private long commitNumber;
 
     Reevaluation(List<DocumentId> changed, Supplier<Map<DocumentId, StateRecord>> planWaits) {
@@ -86,13 +90,14 @@ public final class Reevaluator {
     public Batch toBatch() {
       waits = planWaits.get();
       changed.addAll(waits.keySet());
+      changed.forEach(
+          id -> local.name(id).ifPresent(name -> formerHeads.put(name, gate.visibleHeads(id))));
       commitNumber = CommitSequence.read(local.store().indexes()).next().current();
       List<IndexRow> rows =
           new ArrayList<>(new ChangeLog(local.store().indexes()).listAgain(changed));
-      changed.forEach(document -> rows.addAll(derived.snapshotDeletions(document)));
+      changed.forEach(document -> rows.addAll(derived.stateDeletions(document)));
       // A value may have been visible until now, so its retention period begins again.
-      changed.stream()
-          .flatMap(document -> local.name(document).stream())
+      formerHeads.keySet().stream()
           .map(name -> new PurgeIndex.Target(name.scope(), name.documentId()))
           .forEach(target -> rows.addAll(local.arrivals().deletions(target)));
       return new Batch(List.of(), List.of(), rows, List.copyOf(waits.values()));
@@ -104,14 +109,10 @@ public final class Reevaluator {
       if (!waits.isEmpty()) {
         gate.invalidate();
       }
-      changed.forEach(publisher::reload);
-      for (DocumentId document : changed) {
-        local
-            .name(document)
-            .ifPresent(
-                name ->
-                    publisher.notifyListeners(
-                        CommitEvent.of(ChangeCause.REEVALUATED, name.scope(), List.of(document))));
+      formerHeads.forEach(publisher::afterReevaluation);
+      for (DocumentName name : formerHeads.keySet()) {
+        publisher.notifyListeners(
+            CommitEvent.of(ChangeCause.REEVALUATED, name.scope(), List.of(name.documentId())));
       }
     }
 

@@ -58,9 +58,10 @@ public record StandaloneCommitter(
     var derived =
         new DerivedRows(
             documents, histories, gate, new NoIndexes(), id -> List.of(), names -> List.of());
+    var listeners = new DocumentListeners();
+    var published = new PublishedStates(histories, documents, gate, listeners);
     var publisher =
-        new ChangePublisher(
-            local, histories, documents, pins, gate, new DocumentListeners(), events);
+        new ChangePublisher(local, histories, documents, pins, gate, published, listeners, events);
     var releaser = new TransactionReleaser(local, gate, pipeline, derived, publisher, jobs);
     var reevaluator = new Reevaluator(local, documents, gate, pipeline, derived, publisher);
     return new StandaloneCommitter(

@@ -34,7 +34,6 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -238,7 +237,7 @@ public final class TransactionGate {
     writes.forEach(
         (id, write) -> {
           if (contains(id) || change.released().containsKey(id)) {
-            write.deferNotification();
+            write.skipNotification();
           }
         });
     return change;
@@ -519,15 +518,6 @@ public final class TransactionGate {
 
   boolean isMissing(TransactionMarker.Dependency dependency) {
     return waiting.isMissing(dependency);
-  }
-
-  /** Returns an uncached copy of the visible version of a document, without a stored write. */
-  CachedDocument visibleVersionBefore(WriteBatch.DocumentWrite write) {
-    Set<Cid> waitingBlocks = waiting.blocksOf(write.name().documentId());
-    Set<Cid> written = write.blocks().stream().map(Block::cid).collect(Collectors.toSet());
-    CachedDocument earlier = documents.empty(write.name());
-    earlier.mergeStored(cid -> !written.contains(cid) && !waitingBlocks.contains(cid));
-    return earlier;
   }
 
   /** Returns an uncached copy of a document at earlier heads. */

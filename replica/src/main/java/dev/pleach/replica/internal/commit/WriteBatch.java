@@ -143,10 +143,10 @@ public final class WriteBatch {
     }
 
     /**
-     * Defers the notification of subscribers until the {@link TransactionGate} releases the
-     * document.
+     * Prevents the notification of subscribers, because they were notified, or because the {@link
+     * TransactionGate} publishes the blocks.
      */
-    void deferNotification() {
+    void skipNotification() {
       notifiesSubscribers = false;
     }
 

@@ -11,6 +11,7 @@ import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.ContentKey;
 import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.MemberState;
+import dev.pleach.dag.member.Role;
 import dev.pleach.dag.member.Seen;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
@@ -68,6 +69,9 @@ final class AuthorizationReevaluator {
 
   private final Reevaluator reevaluator;
   private final Function<ScopeId, BackgroundJob> reauthorizePurges;
+
+  /** Contains a log once for each unfinished run. */
+  private final List<LocalMemberLog> runningLogs = new ArrayList<>();
 
   /**
    * Creates an idle instance.
@@ -140,17 +144,39 @@ final class AuthorizationReevaluator {
   }
 
   void reevaluateIfNeeded(LocalMemberLog log) {
+    log.beginScan();
+    try {
+      startRuns(log, log.transition().orElseThrow().onScansStarting(log.state()));
+    } finally {
+      log.endScan();
+    }
+  }
+
+  private void startRuns(LocalMemberLog log, MemberState lastScanned) {
     events.notifyListeners(listener -> listener.memberLogChanged(log.database()));
     reevaluateUndecrypted(log);
     List<Cid> heads = log.log().heads();
     List<Cid> evaluatedHeads = readEvaluatedHeads(recordName(log));
     MissingKeys missingKeys =
-        MissingKeys.of(log, log.isLimited() ? scopes(log) : List.of(), local.store());
+        MissingKeys.of(
+            log,
+            log.role().filter(Role::mayRead).isPresent() ? scopes(log) : List.of(),
+            local.store());
     if (heads.equals(evaluatedHeads) && missingKeys.record().isEmpty()) {
       return;
     }
     MemberState before =
         log.log().knows(evaluatedHeads) ? log.log().at(evaluatedHeads) : log.log().at(List.of());
+    Run run = newRun(log, before, missingKeys);
+    if (runningLogs.contains(log)) {
+      // An unfinished run has applied rights that this change may take back.
+      start(log, scansOf(newRun(log, lastScanned, missingKeys)));
+    }
+    start(run);
+  }
+
+  private Run newRun(LocalMemberLog log, MemberState before, MissingKeys missingKeys) {
+    List<Cid> heads = log.log().heads();
     MemberState now = log.state();
     Run all = new Run(log, authors(before), before, now, heads, missingKeys, List.of(), Set.of());
     List<ScopeId> affected =
@@ -160,9 +186,8 @@ final class AuthorizationReevaluator {
                     missingKeys.scopesWithNewKeys().contains(scope)
                         || authors(now).stream().anyMatch(author -> all.differs(author, scope)))
             .toList();
-    start(
-        new Run(
-            log, all.knownAuthors(), before, now, heads, missingKeys, affected, new HashSet<>()));
+    return new Run(
+        log, all.knownAuthors(), before, now, heads, missingKeys, affected, new HashSet<>());
   }
 
   /** A block gains effect when its key arrives, and its transaction marker becomes readable. */
@@ -236,13 +261,13 @@ final class AuthorizationReevaluator {
         };
     boolean isAffected = authors(run.now()).stream().anyMatch(author -> run.differs(author, scope));
     start(
+        log,
         isAffected
             ? List.of(BackgroundJob.scanning(from -> step(run, scope, from)), finish)
             : List.of(finish));
   }
 
-  /** Scans the scopes, and then records the heads. The next start repeats an unfinished run. */
-  private void start(Run run) {
+  private List<BackgroundJob> scansOf(Run run) {
     List<BackgroundJob> parts = new ArrayList<>();
     run.scopes()
         .forEach(scope -> parts.add(BackgroundJob.scanning(from -> step(run, scope, from))));
@@ -250,15 +275,30 @@ final class AuthorizationReevaluator {
       // An erasure that has lost its effect may concern any scope of the database.
       scopes(run.log()).forEach(scope -> parts.add(reauthorizePurges.apply(scope)));
     }
+    return parts;
+  }
+
+  /** Scans the scopes, and then records the heads. The next start repeats an unfinished run. */
+  private void start(Run run) {
+    List<BackgroundJob> parts = scansOf(run);
     parts.add(
         () -> {
           recordCompletion(run);
           return false;
         });
-    start(parts);
+    start(run.log(), parts);
   }
 
-  private void start(List<BackgroundJob> parts) {
+  private void start(LocalMemberLog log, List<BackgroundJob> scans) {
+    log.beginScan();
+    runningLogs.add(log);
+    List<BackgroundJob> parts = new ArrayList<>(scans);
+    parts.add(
+        () -> {
+          runningLogs.remove(log);
+          log.endScan();
+          return false;
+        });
     var unused =
         jobs.runNow(JobRunner.Policy.RETRYING, BackgroundJob.inOrder(parts))
             .whenComplete(

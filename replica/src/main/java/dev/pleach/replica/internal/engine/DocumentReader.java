@@ -6,14 +6,16 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.replica.internal.commit.CachedDocument;
 import dev.pleach.replica.internal.commit.DocumentCache;
+import dev.pleach.replica.internal.commit.PublishedStates;
 import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.pack.HistoryCompactor;
-import dev.pleach.replica.internal.store.Tombstones;
+import dev.pleach.replica.internal.store.LocalStore;
 import java.util.Optional;
 
 /**
  * Decides which state of a document a reader sees. The <i>visible</i> state leaves out the received
- * parts of an incomplete transaction; the <i>latest</i> state includes all stored blocks.
+ * parts of an incomplete transaction, and the changes of which subscribers are not notified yet;
+ * the <i>latest</i> state includes all stored blocks.
  *
  * <p>{@code visible} and {@code latest} may load a document into the cache but never evict one, so
  * they are safe during a commit. The other methods trim the cache first. Must be used only on the
@@ -21,24 +23,35 @@ import java.util.Optional;
  */
 public final class DocumentReader {
   private final DocumentCache documents;
-  private final HistoryCompactor snapshots;
+  private final HistoryCompactor compactor;
   private final TransactionGate gate;
-  private final Tombstones tombstones;
+  private final PublishedStates published;
+  private final LocalStore local;
 
   DocumentReader(
       DocumentCache documents,
-      HistoryCompactor snapshots,
+      HistoryCompactor compactor,
       TransactionGate gate,
-      Tombstones tombstones) {
+      PublishedStates published,
+      LocalStore local) {
     this.documents = documents;
-    this.snapshots = snapshots;
+    this.compactor = compactor;
     this.gate = gate;
-    this.tombstones = tombstones;
+    this.published = published;
+    this.local = local;
   }
 
   /** Returns the visible state, or empty if the document has no stored block. */
   public Optional<DocumentSnapshot> visible(DocumentId document) {
-    return gate.visibleVersion(document).map(CachedDocument::snapshot).or(() -> latest(document));
+    return local
+        .rows()
+        .entry(document)
+        .map(
+            entry ->
+                published
+                    .findOutdated(entry.name())
+                    .or(() -> gate.visibleVersion(document).map(CachedDocument::snapshot))
+                    .orElseGet(() -> compactor.read(entry)));
   }
 
   /**
@@ -47,13 +60,17 @@ public final class DocumentReader {
    * @param originalName the name of the document before any erasure
    */
   <V> V visible(DocumentName originalName, DataType<?, V, ?> type) {
-    DocumentName name = tombstones.current(originalName);
+    DocumentName name = local.tombstones().current(originalName);
     return gate.visibleVersion(name.documentId()).orElseGet(() -> documents.open(name)).view(type);
   }
 
   /** Returns the latest state, or empty if the document has no stored block. */
   Optional<DocumentSnapshot> latest(DocumentId document) {
-    return snapshots.read(document);
+    return local.rows().entry(document).map(compactor::read);
+  }
+
+  DocumentSnapshot emptyState(DocumentName name) {
+    return documents.emptyState(name);
   }
 
   /** Returns the visible state of a document. Must not be called during a commit. */

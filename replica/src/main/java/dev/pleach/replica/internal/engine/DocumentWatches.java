@@ -6,13 +6,16 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.CorruptDataException;
+import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.Subscription;
 import dev.pleach.replica.internal.commit.DocumentListeners;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -47,10 +50,36 @@ public final class DocumentWatches {
   public Subscription subscribe(
       ScopeId scope, BiConsumer<DocumentId, DocumentSnapshot> visitor, DocumentListener listener) {
     scopes.require(scope);
+    Set<DocumentId> skipped = new HashSet<>();
     for (DocumentId document : local.documentsOf(scope)) {
-      readIfIntact(document).ifPresent(state -> visitor.accept(document, state));
+      readIfIntact(document)
+          .ifPresentOrElse(state -> visitor.accept(document, state), () -> skipped.add(document));
     }
-    return subscribe(scope, listener);
+    return subscribe(
+        scope,
+        skipped.isEmpty()
+            ? listener
+            : change ->
+                listener.changed(
+                    skipped.remove(change.document()) ? asNewDocument(change) : change));
+  }
+
+  /**
+   * Returns the change for a subscriber that has not received the document, because the document
+   * was corrupt.
+   */
+  private DocumentChange asNewDocument(DocumentChange change) {
+    DocumentSnapshot empty =
+        local.name(change.document()).map(reader::emptyState).orElse(change.after());
+    return new DocumentChange(
+        change.scope(),
+        change.document(),
+        change.isLocal(),
+        empty,
+        change.after(),
+        change.heads(),
+        change.added(),
+        change.cause());
   }
 
   public Subscription subscribe(ScopeId scope, DocumentListener listener) {

@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The result of checking which content keys a limited reader lacks in its scopes. The reader may
- * have merged documents without those keys, and may have stopped before the keys arrived, so the
- * missing keys are persisted.
+ * The result of checking which content keys a reader lacks in its scopes. The reader may have
+ * merged documents without those keys, and may have stopped before the keys arrived, so the missing
+ * keys are persisted.
  *
  * <p>The state record is named {@code missed/} plus the id of the member log's scope in
  * hexadecimal. For each key, the record contains the scope id (32 bytes) and the key id (4 bytes).

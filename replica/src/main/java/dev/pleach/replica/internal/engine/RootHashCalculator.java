@@ -216,7 +216,7 @@ public final class RootHashCalculator implements ReplicaEvents.Listener {
     }
     if (compactor.hasLongHistory(entry)) {
       documents.trim();
-      return compactor.read(id).orElseThrow();
+      return compactor.read(entry);
     }
     return documents.readWithoutCaching(entry.name());
   }

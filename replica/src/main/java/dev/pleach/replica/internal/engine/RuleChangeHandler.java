@@ -137,6 +137,7 @@ public final class RuleChangeHandler implements ReplicaEvents.Listener {
     for (Map.Entry<ScopeId, Set<Cid>> entry : known.entrySet()) {
       Set<Cid> now = records.extensionsOf(entry.getKey());
       if (!now.equals(entry.getValue()) && scopes.find(entry.getKey()).isPresent()) {
+        log.beginScan();
         scans.add(new Scan(log, entry.getKey(), entry.getValue(), now));
         entry.setValue(now);
       }
@@ -177,6 +178,9 @@ public final class RuleChangeHandler implements ReplicaEvents.Listener {
     if (scopes.find(scan.scope()).isEmpty()) {
       // The scan is repeated when the scope is joined again.
       Objects.requireNonNull(covered.get(scan.log().database())).put(scan.scope(), scan.before());
+      scans.stream()
+          .filter(one -> one.scope().equals(scan.scope()))
+          .forEach(one -> one.log().endScan());
       scans.removeIf(one -> one.scope().equals(scan.scope()));
       position = new byte[0];
       return !scans.isEmpty();
@@ -201,7 +205,7 @@ public final class RuleChangeHandler implements ReplicaEvents.Listener {
                     StateRecord.put(
                         recordPrefix(scan.log()) + scan.scope().hex(), digests.array()))));
     position = new byte[0];
-    scans.remove();
+    scans.remove().log().endScan();
     return !scans.isEmpty();
   }
 

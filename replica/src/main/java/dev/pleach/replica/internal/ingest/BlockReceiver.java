@@ -284,6 +284,7 @@ public final class BlockReceiver implements BlockSink {
    */
   private Optional<ValidatedDelivery> validate(
       Delivery delivery, PeerId from, SignatureBatches signatures, JoinedDeliveries joined) {
+    recoverBeforeMemberEntries(delivery.scope());
     Optional<ScopeAccess> scopeAccess = accessOf.apply(delivery.scope());
     WriteBatch validated = committer.newWriteBatch();
     Optional<DocumentName> name =
@@ -347,6 +348,15 @@ public final class BlockReceiver implements BlockSink {
     WriteBatch batch = validated.withoutUnauthenticated();
     committer.prepare(batch);
     return Optional.of(new ValidatedDelivery(delivery, malformed, repaired.size(), report, batch));
+  }
+
+  /**
+   * Validating an entry changes the rights, which must not affect the events of an earlier commit.
+   */
+  private void recoverBeforeMemberEntries(ScopeId scope) {
+    if (scopes.find(scope).filter(ScopeMembership::isMemberLog).isPresent()) {
+      committer.tryRecoverInDoubtCommits();
+    }
   }
 
   /**

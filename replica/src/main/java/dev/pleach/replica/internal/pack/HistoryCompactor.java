@@ -11,8 +11,10 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Ticker;
 import dev.pleach.replica.internal.checkpoint.CheckpointTable;
+import dev.pleach.replica.internal.commit.CachedDocument;
 import dev.pleach.replica.internal.commit.CheckpointBuilder;
 import dev.pleach.replica.internal.commit.DocumentCache;
+import dev.pleach.replica.internal.migration.OldStatesCleanup;
 import dev.pleach.replica.internal.scheduling.BackgroundJob;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
@@ -25,10 +27,8 @@ import dev.pleach.replica.internal.store.StoreSchema;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -36,10 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Packs the blocks of documents some seconds after they were written, advances their checkpoints,
- * and caches the state of documents that have been idle for the same time. The work runs one step
- * per time slice. On close, the remaining work is done as far as time allows. Must be used only on
- * the engine thread.
+ * Packs the blocks of documents some seconds after they were written, and advances their
+ * checkpoints. The work runs one step per time slice. On close, the remaining work is done as far
+ * as time allows. Must be used only on the engine thread.
  */
 public final class HistoryCompactor implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryCompactor.class);
@@ -61,15 +60,12 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
   private final DocumentCache documents;
 
   private final Packer packer;
-  private final SnapshotCache snapshots;
+
   private final CheckpointBuilder checkpoints;
   private final Duration idleDelay;
 
-  /**
-   * The documents with a long history whose state is not cached, each with the time of its last
-   * change.
-   */
-  private final Map<DocumentId, Long> changed = new LinkedHashMap<>();
+  /** The documents with a long history that wait for the next round. */
+  private final Set<DocumentId> changed = new LinkedHashSet<>();
 
   /** The documents whose blocks are being packed. */
   private final Set<DocumentId> queue = new LinkedHashSet<>();
@@ -77,9 +73,7 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
   /** The packed documents whose checkpoints are being advanced. */
   private final Set<DocumentId> checkpointQueue = new LinkedHashSet<>();
 
-  private long roundStartNanos;
   private boolean isPacking;
-  private boolean isClosing;
 
   public HistoryCompactor(
       EngineExecutor executor,
@@ -100,7 +94,6 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
 
     this.packer =
         new Packer(local.store(), local.rows(), executor, local.thresholds().packBlocksMin());
-    this.snapshots = new SnapshotCache(local.store());
   }
 
   /**
@@ -167,15 +160,15 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
   }
 
   private void markChanged(DocumentId document) {
-    changed.put(document, ticker.nanos());
+    changed.add(document);
     packing.startAfter(idleDelay);
   }
 
   /** Packs the documents that had changed when the round began, and then plans the next round. */
   private boolean packStep() {
     if (!isPacking) {
-      roundStartNanos = ticker.nanos();
-      queue.addAll(changed.keySet());
+      queue.addAll(changed);
+      changed.clear();
     }
     isPacking = workNext();
     if (!isPacking && !changed.isEmpty()) {
@@ -235,50 +228,9 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
     return false;
   }
 
-  /**
-   * Finishes a document that has nothing left to pack. Caches its state, unless the document is
-   * still changing.
-   */
   private void onPacked(DocumentId document) {
     queue.remove(document);
     checkpointQueue.add(document);
-    Long since = changed.get(document);
-    if (since != null
-        && !isClosing
-        && (ticker.nanos() - since < idleDelay.toNanos()
-            || (isPacking && since - roundStartNanos > 0))) {
-      return;
-    }
-    changed.remove(document);
-    try {
-      if (!local.corruption().isCorrupt(document) && shouldCacheState(document)) {
-        documents.cachedState(document).ifPresent(state -> snapshots.put(document, state));
-      }
-    } catch (StoreException e) {
-      LOG.debug("cannot cache the state of {}", document, e);
-    }
-  }
-
-  /**
-   * Returns true if a document's state should be cached. A document with few blocks is merged on
-   * every read, however large the blocks are.
-   */
-  private boolean shouldCacheState(DocumentId document) {
-    return local.rows().entry(document).filter(this::hasLongHistory).isPresent()
-        && !hasWriteRule(document)
-        && !documents.hasWaitingBlocks(document);
-  }
-
-  /**
-   * Returns true if the document's scope has a write rule. The state of such a document is not
-   * cached, because the rule may change.
-   */
-  private boolean hasWriteRule(DocumentId document) {
-    return local
-        .rows()
-        .entry(document)
-        .filter(entry -> scopes.access(entry.name().scope()).hasWriteRule())
-        .isPresent();
   }
 
   /** Returns true if a document has enough blocks for a pack. */
@@ -286,29 +238,23 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
     return entry.blockCount() >= local.thresholds().packBlocksMin();
   }
 
-  /** Returns the state of a document, or empty if none of its blocks is stored here. */
-  public Optional<DocumentSnapshot> read(DocumentId document) {
-    Optional<DocumentRows.Entry> entry = local.rows().entry(document);
-    if (entry.isEmpty() || !hasLongHistory(entry.get()) || documents.hasWaitingBlocks(document)) {
-      return entry.map(found -> documents.openLatest(found.name()).snapshot());
+  /** Returns the state of a document. A missing or outdated checkpoint is built later. */
+  public DocumentSnapshot read(DocumentRows.Entry entry) {
+    DocumentId id = entry.name().documentId();
+    boolean isLongLoad = hasLongHistory(entry) && !documents.contains(id);
+    CachedDocument document = documents.openLatest(entry.name());
+    if (isLongLoad && document.restoredEvents() < entry.blockCount()) {
+      markChanged(id);
     }
-    Optional<DocumentSnapshot> known =
-        documents
-            .cachedState(document)
-            .or(() -> hasWriteRule(document) ? Optional.empty() : snapshots.find(document));
-    if (known.isPresent()) {
-      return known;
-    }
-    markChanged(document);
-    return Optional.of(documents.open(entry.get().name()).snapshot());
+    return document.snapshot();
   }
 
   /**
-   * Returns the rows that delete the cached state and the checkpoint of a document, for use when
-   * its state has changed. A new checkpoint is built later.
+   * Returns the rows that delete the stored states of a document whose blocks change their effect.
+   * A new checkpoint is built later.
    */
-  public List<IndexRow> snapshotCacheDeletes(DocumentId document) {
-    List<IndexRow> rows = snapshots.deletions(document);
+  public List<IndexRow> stateDeletions(DocumentId document) {
+    List<IndexRow> rows = OldStatesCleanup.snapshotDeletions(local.store(), document);
     if (rows.addAll(new CheckpointTable(local.store().indexes()).deleteAll(document))) {
       markChanged(document);
     }
@@ -317,8 +263,7 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
 
   /** Packs the remaining documents, as far as time allows. */
   public void close() {
-    isClosing = true;
-    queue.addAll(changed.keySet());
+    queue.addAll(changed);
     long end = ticker.nanos() + CLOSE_TIMEOUT.toNanos();
     while ((ticker.nanos() < end || packer.isBuilding()) && workNext()) {
       LOG.trace("packed while closing");

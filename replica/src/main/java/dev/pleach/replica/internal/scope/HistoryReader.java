@@ -9,6 +9,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.Thresholds;
+import dev.pleach.replica.internal.access.RightsSnapshot;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -22,17 +23,28 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Reads the blocks of documents, and decrypts them. Must be used only on the engine thread. */
 public final class HistoryReader {
   private final LocalStore local;
-  private final Scopes scopes;
+  private final Function<ScopeId, ScopeAccess> accessOf;
 
   public HistoryReader(LocalStore local, Scopes scopes) {
+    this(local, scopes::access);
+  }
+
+  private HistoryReader(LocalStore local, Function<ScopeId, ScopeAccess> accessOf) {
     this.local = local;
-    this.scopes = scopes;
+    this.accessOf = accessOf;
+  }
+
+  /** Returns a reader for one scope that applies earlier rights, for use in the current task. */
+  public HistoryReader withRights(ScopeId scope, RightsSnapshot rights) {
+    ScopeAccess earlier = access(scope).withRights(rights);
+    return new HistoryReader(local, any -> earlier);
   }
 
   public LocalStore local() {
@@ -45,7 +57,7 @@ public final class HistoryReader {
 
   /** Returns the access rules of a document's scope. A document that is not stored has no rules. */
   public ScopeAccess access(DocumentId document) {
-    return local.name(document).map(name -> scopes.access(name.scope())).orElse(ScopeAccess.PUBLIC);
+    return local.name(document).map(name -> access(name.scope())).orElse(ScopeAccess.PUBLIC);
   }
 
   /** Returns all stored blocks in causal order. A block stays encrypted if its key is missing. */
@@ -71,12 +83,12 @@ public final class HistoryReader {
 
   /** Returns the access rules of a scope. */
   public ScopeAccess access(ScopeId scope) {
-    return scopes.access(scope);
+    return accessOf.apply(scope);
   }
 
   /** Returns an opener for use until the store changes. */
   public BlockOpener opener(ScopeId scope) {
-    return new BlockOpener(local.purges(), scope, scopes.access(scope));
+    return new BlockOpener(local.purges(), scope, access(scope));
   }
 
   /** Returns the readable view of one stored block. */

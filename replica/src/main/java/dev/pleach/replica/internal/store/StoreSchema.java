@@ -48,7 +48,7 @@ public final class StoreSchema {
     /** Cache: the digest prefixes of each pack, and the last blocks of its authors. */
     public static final String PACK_LOOKUPS = "pack-lookup";
 
-    /** Cache: the merged states of long documents. */
+    /** The merged states of long documents, which only earlier releases have written. */
     public static final String SNAPSHOTS = "shown";
 
     public static final String CHECKPOINTS = "checkpoint";
@@ -196,7 +196,7 @@ public final class StoreSchema {
     /** The rule changes with which the documents of a scope were merged. */
     public static final String EVALUATED_RULES = "rules/";
 
-    /** The content keys that this device lacked as a limited reader. */
+    /** The content keys that this device lacked as a reader. */
     public static final String MISSING_KEYS = "missed/";
 
     /** The position up to which each erasure list is applied. */

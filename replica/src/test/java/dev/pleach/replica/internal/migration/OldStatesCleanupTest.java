@@ -6,11 +6,16 @@ import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
+import dev.pleach.replica.Histories;
 import dev.pleach.replica.ManualScheduler;
+import dev.pleach.replica.StandaloneReplica;
+import dev.pleach.replica.SubscribedReplica;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.JobRunner;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -57,5 +62,24 @@ class OldStatesCleanupTest {
 
     assertThat(rowsOf(OldStatesCleanup.TABLE)).isZero();
     assertThat(rowsOf("moved")).isEqualTo(ROWS);
+  }
+
+  @Test
+  void erase_beforeTheCleanup_deletesTheSnapshot() {
+    SubscribedReplica device = new SubscribedReplica(1);
+    device.setTitle("a", "one").join();
+    String table = StoreSchema.Tables.SNAPSHOTS;
+    byte[] key = Arrays.copyOf(SubscribedReplica.id("a").bytes(), 33);
+    device.store.commit(
+        new Batch(
+            List.of(), List.of(), List.of(IndexRow.put(table, key, new byte[50])), List.of()));
+
+    device.await(
+        device
+            .replica
+            .erasures()
+            .erase(StandaloneReplica.ID, StandaloneReplica.SCOPE, List.of(Histories.name("a"))));
+
+    assertThat(device.store.indexes().get(table, key)).isEmpty();
   }
 }

@@ -32,6 +32,7 @@ import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.StoreLoader;
 import dev.pleach.replica.StoredMarks;
 import dev.pleach.replica.Thresholds;
+import dev.pleach.replica.internal.checkpoint.CheckpointTable;
 import dev.pleach.replica.internal.scope.StoredDocument;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LogicalStore;
@@ -54,8 +55,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that {@link HistoryCompactor} packs idle documents and caches their state, and that corrupt
- * packs are repaired.
+ * Tests that {@link HistoryCompactor} packs idle documents , and that corrupt packs are repaired.
  */
 @Tag("long")
 class HistoryCompactorTest {
@@ -164,12 +164,13 @@ class HistoryCompactorTest {
   }
 
   @Test
-  void read_longHistory_usesCachedStateUntilDocumentChanges() {
+  void read_packedHistoryAfterRestart_returnsTheLatestState() {
     alice.write(200);
     Value stateBefore = alice.state();
     scheduler.advance(LONG_IDLE);
     alice.restart();
     assertThat(alice.state()).isEqualTo(stateBefore);
+    alice.restart();
     assertThat(scheduler.await(alice.replica.status()).documentsHot()).isZero();
     scheduler.await(alice.replica.pin(Histories.NAME));
     assertThat(scheduler.await(alice.replica.status()).documentsHot()).isEqualTo(1);
@@ -177,6 +178,23 @@ class HistoryCompactorTest {
     assertThat(scheduler.await(alice.replica.status()).documentsHot()).isEqualTo(1);
     alice.write(1);
     assertThat(alice.state()).isNotEqualTo(stateBefore);
+  }
+
+  @Test
+  void checkpoint_documentOfSeveralMebibytes_isWritten() {
+
+    for (int i = 0; i < 256; i++) {
+      Path field = Path.of("f" + i);
+      String text = i + "x".repeat(12_000);
+      scheduler.await(
+          alice.replica.edit(Histories.NAME, (editor, now) -> editor.insertText(field, 0, text)));
+    }
+    Value written = alice.state();
+    scheduler.advance(LONG_IDLE);
+    alice.restart();
+
+    assertThat(new CheckpointTable(alice.store.indexes()).checkAll()).containsEntry(DOC, true);
+    assertThat(alice.state()).isEqualTo(written);
   }
 
   /**

@@ -49,8 +49,13 @@ final class BlockRecorder {
     this.network = network;
   }
 
-  void start() {
-    NetworkInspector.onCommit(network, this::record);
+  void start(Runnable afterCommit) {
+    NetworkInspector.onCommit(
+        network,
+        (disk, batch) -> {
+          record(disk, batch);
+          afterCommit.run();
+        });
   }
 
   void setDatabase(DatabaseId database) {

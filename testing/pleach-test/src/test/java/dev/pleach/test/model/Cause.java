@@ -35,13 +35,7 @@ enum Cause {
    */
   SEPARATE_DECISIONS,
   /** A part of a transaction is revoked, and a device that cannot wait shows the other parts. */
-  REVOKED_PART,
-
-  /**
-   * After a change of rights, an event has a wrong earlier state for a large document that is not
-   * cached or waits for a transaction.
-   */
-  STATE_BEFORE_REVOCATION;
+  REVOKED_PART;
 
   Optional<Cause> when(boolean applies) {
     return applies ? Optional.of(this) : Optional.empty();

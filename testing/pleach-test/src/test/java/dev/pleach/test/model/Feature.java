@@ -31,7 +31,10 @@ enum Feature {
   MEMBERS,
   SCHEMAS,
   INDEXES,
-  /** Follows each collection with a watch, a live list and the change feed. */
+  /**
+   * Follows each collection with a subscriber, a watch, a live list and the change feed, and
+   * empties the document caches at random.
+   */
   LIVE_QUERIES,
   ATTACHMENTS,
   BACKUPS,

@@ -1,5 +1,8 @@
 package dev.pleach.test.model;
 
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ChangeEvent;
 import dev.pleach.docdb.Collection;
@@ -10,6 +13,8 @@ import dev.pleach.docdb.ResultChange;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.docdb.WatchStart;
+import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.DocumentChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,6 +32,8 @@ final class LiveQueries {
   private final Peer peer;
   private final Collection collection;
   private final Map<Value, Document> watched = new HashMap<>();
+  private final Map<DocumentId, DocumentSnapshot> states = new HashMap<>();
+  private final List<String> wrongChanges = new ArrayList<>();
   private final List<Document> list = new ArrayList<>();
 
   private LiveQueries(Run run, Peer peer, Collection collection) {
@@ -40,14 +47,46 @@ final class LiveQueries {
    */
   static void openMissing(Run run, Peer peer) {
     peer.liveQueries.values().removeIf(LiveQueries::hasEnded);
+    peer.liveQueries.values().forEach(LiveQueries::checkChanges);
     for (String name : peer.database().localCollections()) {
       if (!peer.liveQueries.containsKey(name)) {
         LiveQueries queries = new LiveQueries(run, peer, peer.database().collection(name));
         queries.collection.watch(FILTER, WatchStart.EXISTING, queries::changed);
         queries.listQuery().watch(queries::listChanged);
         peer.liveQueries.put(name, queries);
+        queries.subscribe(peer.database().scope(name).scopeId());
       }
     }
+  }
+
+  private void subscribe(ScopeId scope) {
+    var unused = peer.device.pleach().replica().subscribe(scope, states::put, this::stateChanged);
+  }
+
+  /**
+   * Checks the replica's own events, because a watch takes the earlier state of a small document
+   * from its row.
+   */
+  private void stateChanged(DocumentChange change) {
+    Optional<Value> last = content(states.put(change.document(), change.after()));
+    Optional<Value> before = content(change.before());
+    if (!last.equals(before) && change.cause() != ChangeCause.REPLACED) {
+      wrongChanges.add(peer + " had " + last + ", and gets " + change.cause() + " from " + before);
+    }
+  }
+
+  /**
+   * Only the events of an open collection count, because discarding a whole collection has no
+   * events.
+   */
+  private void checkChanges() {
+    require(wrongChanges.isEmpty(), Invariant.EVENT_SEQUENCE, () -> wrongChanges.get(0));
+  }
+
+  private static Optional<Value> content(DocumentSnapshot state) {
+    return Optional.ofNullable(state)
+        .filter(DocumentSnapshot::exists)
+        .map(DocumentSnapshot::toValue);
   }
 
   private boolean hasEnded() {
@@ -65,15 +104,10 @@ final class LiveQueries {
 
   private void changed(ChangeEvent event) {
     Optional<Document> last = Optional.ofNullable(watched.get(event.id()));
-    if (!event.before().equals(last)) {
-      boolean isLarge =
-          event.after().or(event::before).flatMap(document -> document.get("padding")).isPresent();
-      run.fail(
-          Invariant.EVENT_SEQUENCE,
-          Cause.STATE_BEFORE_REVOCATION.when(
-              isLarge && !run.ledger.edits(run.rights::isContested).isEmpty()),
-          peer + " had " + last + ", and gets " + event);
-    }
+    require(
+        event.before().equals(last),
+        Invariant.EVENT_SEQUENCE,
+        () -> peer + " had " + last + ", and gets " + event);
     watched.compute(event.id(), (id, old) -> event.after().orElse(null));
   }
 
@@ -94,6 +128,7 @@ final class LiveQueries {
     if (!peer.liveQueries.containsValue(this) || hasEnded()) {
       return;
     }
+    checkChanges();
     List<Document> all = collection.find(FILTER).toList();
     require(
         new HashSet<>(all).equals(new HashSet<>(watched.values())),

@@ -8,6 +8,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.Watch;
+import dev.pleach.replica.Replica;
 import dev.pleach.test.DeviceSnapshot;
 import dev.pleach.test.TestDevice;
 import java.util.ArrayDeque;
@@ -33,6 +34,10 @@ final class Peer {
   Optional<UndoManager> undo = Optional.empty();
   Optional<DeviceSnapshot> snapshot = Optional.empty();
   Optional<byte[]> backup = Optional.empty();
+
+  /** The replica of the latest process. */
+  Optional<Replica> replica = Optional.empty();
+
   boolean isDiskFull;
 
   final Role initialRole;
@@ -64,6 +69,7 @@ final class Peer {
     this.databaseId = databaseId;
     device.onStart(
         pleach -> {
+          replica = Optional.of(pleach.replica());
           liveQueries.clear();
           conflictHandlers.clear();
           undo = Optional.empty();

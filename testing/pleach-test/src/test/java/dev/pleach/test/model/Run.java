@@ -61,6 +61,7 @@ final class Run {
   Peer lastWriter;
 
   private final Scenario scenario;
+  private final SeededRandom cacheRandom;
   private final Map<Violation, String> violations = new LinkedHashMap<>();
   private final List<String> steps = new ArrayList<>();
 
@@ -70,6 +71,7 @@ final class Run {
 
   private Run(Scenario scenario) {
     this.scenario = scenario;
+    this.cacheRandom = SeededRandom.of(scenario.seed()).split("caches");
     this.network = TestNetwork.of(scenario.seed());
     this.recorder = new BlockRecorder(network);
     this.twin = new TwinChecks(this);
@@ -101,7 +103,7 @@ final class Run {
   }
 
   private void setUp() {
-    recorder.start();
+    recorder.start(this::emptySomeCaches);
     if (scenario.seed() % 4 != 0) {
       NetworkInspector.useSmallThresholds(network);
     }
@@ -110,7 +112,17 @@ final class Run {
     observeAll();
   }
 
+  /** Uses a separate random stream, so that the operations of a seed stay the same. */
+  private void emptySomeCaches() {
+    for (Peer peer : peers) {
+      if (has(Feature.LIVE_QUERIES) && cacheRandom.nextInt(8) == 0) {
+        peer.replica.ifPresent(NetworkInspector::emptyCache);
+      }
+    }
+  }
+
   private void perform(Scenario.Operation operation) {
+    emptySomeCaches();
     SeededRandom random = SeededRandom.of(operation.seed());
     attempt(() -> operation.action().perform(this, random));
     if (has(Feature.ONLINE)) {
