@@ -29,6 +29,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * A replica with a subscriber, a manual clock, and a store that can fail a chosen write. A test
@@ -52,8 +53,12 @@ public final class SubscribedReplica {
   private boolean isFailedWriteStored;
 
   public SubscribedReplica(int seed) {
+    this(seed, keys -> keys);
+  }
+
+  public SubscribedReplica(int seed, UnaryOperator<KeyStore> keyWrapper) {
     random = new Random(seed);
-    keys = InMemKeyStore.create(random::nextBytes);
+    keys = keyWrapper.apply(InMemKeyStore.create(random::nextBytes));
     open();
   }
 

@@ -8,6 +8,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Update;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,7 +77,44 @@ class TransactionCollectionsTest {
     }
   }
 
+  @Test
+  void oneTimeSync_withASenderOfOneCollection_endsWithThePartVisible() {
+    try (Team team = new Team(false)) {
+      TestDevice bob = team.join("bob");
+      TestDevice phone = team.join("phone", Role.WRITE, "till");
+      moveInto(team, "march");
+      team.network.meet(team.ann, phone);
+      team.network.heal();
+      team.ann.stop();
+      bob.restart(); // Ends the dials that began while the devices were disconnected.
+      team.network.await(bob.pleach().replica().connect(phone.address()));
+
+      bob.pleach().sync(Duration.ofSeconds(30));
+
+      assertThat(team.sum(bob, "till")).isEqualTo(99);
+    }
+  }
+
+  @Test
+  void newCollection_throughAFolder_isAwaitedOnlyIfSelected() {
+    try (Team team = new Team(false)) {
+      TestDevice bob = team.join("bob");
+      TestDevice phone = team.join("phone", Role.WRITE, "till");
+      moveInto(team, "march");
+      team.ann.pleach().syncThrough("folder:shared");
+      team.network.settle();
+
+      bob.pleach().syncThrough("folder:shared");
+      awaitTill(team, bob, 99);
+      assertThat(total(team, bob)).isEqualTo(100);
+      phone.pleach().syncThrough("folder:shared");
+      phone.pleach().sync(Duration.ofSeconds(30));
+      assertThat(team.sum(phone, "till")).isEqualTo(99);
+    }
+  }
+
   /** A relay never reports a document as visible, so only the catalogue can end the wait. */
+  @Tag("long")
   @ParameterizedTest
   @ValueSource(strings = {"unselected", "dropped", "erased"})
   void collectionThatWillNotBeSynced_behindARelay_isNotAwaited(String reason) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.crdt.Path;
+import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.Value;
+import dev.pleach.port.KeyStore;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.Histories;
@@ -127,6 +129,20 @@ class WaitingDocumentsTest {
     write(restored, "after", List.of("a"));
     assertThat(fields(restored, "a")).containsExactly("after");
     restored.receive(sender, "b");
+
+    assertThat(fields(restored, "a")).containsExactlyInAnyOrder("before", "after");
+    assertThat(restored.await(restored.replica.convictions())).isEmpty();
+  }
+
+  @Test
+  void write_whileBlocksOfAKeyThatCannotBeRenewedWait_continuesTheirChain() {
+    record FixedKeys(SigningKey peerKey, SigningKey authorKey) implements KeyStore {}
+    var restored =
+        new SubscribedReplica(1, keys -> new FixedKeys(keys.peerKey(), keys.authorKey()));
+    write(sender, "before", List.of("a", "b"));
+    restored.receive(sender, "a");
+
+    write(restored, "after", List.of("a"));
 
     assertThat(fields(restored, "a")).containsExactlyInAnyOrder("before", "after");
     assertThat(restored.await(restored.replica.convictions())).isEmpty();
