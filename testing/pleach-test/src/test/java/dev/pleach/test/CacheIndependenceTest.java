@@ -5,20 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Index;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.WatchStart;
 import dev.pleach.replica.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -125,6 +130,25 @@ class CacheIndependenceTest extends MemberFixture {
     assertThat(events).containsExactly("ADDED", "REMOVED", "ADDED");
     assertThat(sizes).containsExactly(1, 0, 1);
     assertThat(copy.values().stream().filter(APPROVED::matches).count()).isOne();
+  }
+
+  @Test
+  void find_duringAReevaluation_isEqualWithAndWithoutTheIndex() {
+    approveAndRemoveBob(3, 0);
+    Collection notes = notes(owner);
+    notes.createIndex(Index.ascending("approved"));
+    Set<List<Long>> counts = new HashSet<>();
+    NetworkInspector.onCommit(
+        network,
+        (disk, batch) ->
+            counts.add(
+                List.of(
+                    notes.countDocuments(APPROVED),
+                    notes.find().stream().filter(APPROVED::matches).count())));
+
+    heal();
+
+    assertThat(counts).containsExactlyInAnyOrder(List.of(3L, 3L), List.of(0L, 0L));
   }
 
   @Tag("long")

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -150,6 +151,14 @@ public final class DerivedRows {
   List<IndexRow> closedViewDeletions(Collection<DocumentName> changed) {
     return indexes.delete(
         changed.stream().filter(name -> !indexes.isIndexed(name.scope())).toList());
+  }
+
+  /** Updates the views of reevaluated documents together, so that a transaction stays whole. */
+  void refresh(Collection<DocumentName> changed) {
+    indexes.refresh(
+        changed.stream()
+            .map(DocumentName::scope)
+            .collect(Collectors.toCollection(LinkedHashSet::new)));
   }
 
   List<IndexRow> stateDeletions(DocumentId document) {

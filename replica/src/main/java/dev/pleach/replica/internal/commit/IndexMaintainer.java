@@ -11,6 +11,7 @@ import dev.pleach.port.StateRecord;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Computes the rows that are derived from documents, for the batch that changes the documents. */
@@ -42,6 +43,9 @@ public interface IndexMaintainer {
   default List<StateRecord> positionRecords(ScopeId scope) {
     return List.of();
   }
+
+  /** Updates the rows of some scopes together, after a commit whose batch lacked the rows. */
+  default void refresh(Set<ScopeId> scopes) {}
 
   /** Returns the deletions of the rows of these documents. */
   List<IndexRow> delete(Collection<DocumentName> documents);

@@ -103,13 +103,14 @@ public final class Reevaluator {
       return new Batch(List.of(), List.of(), rows, List.copyOf(waits.values()));
     }
 
-    /** The first event makes a view read all changed documents, so all are reloaded first. */
+    /** A view reads all changed documents, so all are reloaded first. */
     @Override
     public void publish() {
       if (!waits.isEmpty()) {
         gate.invalidate();
       }
       formerHeads.forEach(publisher::afterReevaluation);
+      derived.refresh(formerHeads.keySet());
       for (DocumentName name : formerHeads.keySet()) {
         publisher.notifyListeners(
             CommitEvent.of(ChangeCause.REEVALUATED, name.scope(), List.of(name.documentId())));

@@ -11,7 +11,6 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
-import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ViewFunction;
@@ -55,17 +54,8 @@ import org.slf4j.LoggerFactory;
 public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(ViewManager.class);
 
-  /** The number of documents that are read in one step. */
-  private static final int DOCUMENTS_PER_STEP = 32;
-
   /** The number of rows of a source view that are read in one step. */
   private static final int ROWS_PER_STEP = 128;
-
-  /**
-   * The number of documents whose rows are written in one batch. A disk sync takes as long as a
-   * step.
-   */
-  private static final int DOCUMENTS_PER_WRITE = 1_024;
 
   /** The number of rows that are deleted in one step. */
   private static final int DELETIONS_PER_STEP = 1_024;
@@ -74,11 +64,9 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
   private final Scheduler scheduler;
   private final JobRunner jobs;
   private final Scopes scopes;
-  private final HistoryReader histories;
   private final DocumentCache cache;
 
-  private final ChangeLog changeLog;
-  private final Function<DocumentId, Optional<DocumentSnapshot>> reader;
+  private final ViewUpdater updater;
   private final TreeMap<String, OpenView> views = new TreeMap<>();
 
   /** Caches the open views of each scope. Every change of {@link #views} must clear the cache. */
@@ -110,11 +98,9 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
     this.scheduler = scheduler;
     this.jobs = jobs;
     this.scopes = scopes;
-    this.histories = histories;
     this.cache = cache;
 
-    this.reader = reader;
-    this.changeLog = new ChangeLog(store.indexes());
+    this.updater = new ViewUpdater(store, histories, reader, this::rebuild);
     this.refreshRetry = jobs.register(JobRunner.Policy.RETRYING, this::retryRefreshes);
   }
 
@@ -369,13 +355,17 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
       DocumentId document = row.document();
       open.pendingDocuments.add(document);
       open.deriveFrom(row)
-          .or(() -> read(open, document).map(state -> derive(open, document, true, state)))
+          .or(
+              () ->
+                  updater
+                      .read(open, document)
+                      .map(state -> updater.derive(open, document, true, state)))
           .ifPresent(open.rows::addAll);
     }
     open.pendingPosition =
         Optional.of(page.isPresent() && rows.isEmpty() ? startPosition : Position.START);
-    if (rows.isEmpty() || open.pendingDocuments.size() >= DOCUMENTS_PER_WRITE) {
-      flush(open);
+    if (rows.isEmpty() || open.pendingDocuments.size() >= ViewUpdater.DOCUMENTS_PER_WRITE) {
+      updater.flush(open);
     }
     cache.trim();
     return Optional.of(
@@ -402,7 +392,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
     }
     boolean hasMore = true;
     try {
-      hasMore = step(open);
+      hasMore = updater.step(open);
     } catch (CorruptDataException e) {
       open.switchToNewPrefix();
     }
@@ -411,57 +401,6 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
     }
     cache.trim();
     return hasMore ? Optional.of(() -> catchUp(open)) : Optional.empty();
-  }
-
-  /** Processes the next changed documents. Returns false if there are none. */
-  private boolean step(OpenView open) {
-    Position position = open.pendingPosition.orElseGet(() -> storedPosition(open));
-    Changes changes = changeLog.changes(open.scope, position, DOCUMENTS_PER_STEP);
-    boolean isCaughtUp = changes.documents().isEmpty();
-    // The previous rows of a document are read from the store, so they must be written first.
-    if (isCaughtUp || changes.documents().stream().anyMatch(open.pendingDocuments::contains)) {
-      flush(open);
-    }
-    for (DocumentId document : changes.documents()) {
-      read(open, document).ifPresent(state -> addDocument(open, document, state));
-    }
-    if (!isCaughtUp) {
-      open.pendingPosition = Optional.of(changes.next());
-    }
-    if (open.pendingDocuments.size() >= DOCUMENTS_PER_WRITE) {
-      flush(open);
-    }
-    return !isCaughtUp;
-  }
-
-  private Optional<DocumentSnapshot> read(OpenView open, DocumentId document) {
-    try {
-      return reader.apply(document);
-    } catch (CorruptDataException e) {
-      LOG.error("{} skips document {}: {}", open.name, document, e.getMessage());
-      return Optional.empty();
-    }
-  }
-
-  private Position storedPosition(OpenView open) {
-    return ViewRecord.find(store.states(), open.name)
-        .map(ViewRecord::position)
-        .orElse(Position.START);
-  }
-
-  private void addDocument(OpenView open, DocumentId document, DocumentSnapshot state) {
-    open.pendingDocuments.add(document);
-    open.rows.addAll(derive(open, document, false, state));
-  }
-
-  private List<IndexRow> derive(
-      OpenView open, DocumentId document, boolean isNew, DocumentSnapshot state) {
-    return open.derive(document, isNew, state, () -> histories.read(document));
-  }
-
-  private void flush(OpenView open) {
-    open.pendingPosition.ifPresent(position -> write(open.rows, open.recordAt(position)));
-    open.clearPending();
   }
 
   private void write(List<IndexRow> rows, StateRecord record) {
@@ -587,7 +526,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
     List<IndexRow> rows = new ArrayList<>();
     byScope.forEach(
         (scope, documents) -> {
-          openViewsOf(scope).forEach(this::flush);
+          openViewsOf(scope).forEach(updater::flush);
           records(scope).forEach((name, record) -> addRowDeletions(name, record, documents, rows));
         });
     return rows;
@@ -645,43 +584,26 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
   /** Updates the views after a change whose batch did not contain the rows of views. */
   @Override
   public void changed(CommitEvent change) {
-    if (change.cause() != ChangeCause.REPAIRED && change.cause() != ChangeCause.REEVALUATED) {
-      return;
-    }
-    for (OpenView open : openViewsOf(change.scope())) {
-      if (open.isCurrent()) {
-        try {
-          refresh(open);
-        } catch (StoreException e) {
-          LOG.warn("{} will be updated when the store works again: {}", open.name, e.getMessage());
-          refreshRetry.start();
-        }
-      }
+    if (change.cause() == ChangeCause.REPAIRED || change.cause() == ChangeCause.REEVALUATED) {
+      refresh(Set.of(change.scope()));
     }
   }
 
-  /** Processes all changes after the stored position of a readable view. */
-  private void refresh(OpenView open) {
-    open.needsRefresh = false;
+  @Override
+  public void refresh(Set<ScopeId> changed) {
     try {
-      while (step(open)) {}
-    } catch (CorruptDataException e) {
-      rebuild(open);
+      updater.refreshTogether(
+          changed.stream().flatMap(scope -> openViewsOf(scope).stream()).toList());
     } catch (StoreException e) {
-      open.clearPending(); // Writing these rows later would overwrite the rows of later commits.
-      open.needsRefresh = true;
-      throw e;
+      LOG.warn("views will be updated when the store works again: {}", e.getMessage());
+      refreshRetry.start();
     }
   }
 
   private boolean retryRefreshes() {
     // After one successful write, the failed batch is either in the store or never will be.
     store.commit(Batch.ofStates(List.of()));
-    for (OpenView open : List.copyOf(views.values())) {
-      if (open.needsRefresh && open.isCurrent()) {
-        refresh(open);
-      }
-    }
+    updater.refreshTogether(views.values().stream().filter(open -> open.needsRefresh).toList());
     cache.trim();
     return false;
   }
