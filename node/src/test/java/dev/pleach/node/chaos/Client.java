@@ -111,24 +111,17 @@ final class Client implements AutoCloseable {
    * acknowledged or shown.
    */
   SnapshotCheck read() {
-    SnapshotCheck check = readOnce();
-    // A streamed query may see part of a transaction that commits during the query. The next query
-    // must see all parts.
-    return check.partialTransfers().isEmpty() ? check : readOnce();
-  }
-
-  /** Calls {@link #read} until the node answers. */
-  SnapshotCheck awaitRead() {
-    return Processes.await(node + " answers queries").until(this::read, check -> true);
-  }
-
-  private SnapshotCheck readOnce() {
     Set<Write> expected = new HashSet<>(shown);
     expected.addAll(acknowledged());
     SnapshotCheck check = new SnapshotCheck(node.name(), Snapshot.read(node), log);
     check.assertContains(expected);
     shown.addAll(check.shown());
     return check;
+  }
+
+  /** Calls {@link #read} until the node answers. */
+  SnapshotCheck awaitRead() {
+    return Processes.await(node + " answers queries").until(this::read, check -> true);
   }
 
   @Override

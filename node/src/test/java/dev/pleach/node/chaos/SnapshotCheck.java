@@ -96,20 +96,16 @@ final class SnapshotCheck {
     return documentsByWrite.keySet();
   }
 
-  /** Returns the transfers that only some of their three documents contain. */
-  List<Write> partialTransfers() {
-    return shown().stream()
-        .filter(write -> !documentsByWrite.get(write).equals(expectedDocuments(write)))
-        .toList();
-  }
-
   /** Returns whether the snapshot has the whole effect of a write. */
   boolean contains(Write write) {
     return deleted.contains(write) || expectedDocuments(write).equals(documentsByWrite.get(write));
   }
 
-  /** Asserts that the snapshot has the expected writes. */
+  /**
+   * Asserts that the snapshot has the expected writes, and all parts of each write that it shows.
+   */
   void assertContains(Iterable<Write> expected) {
+    shown().forEach(write -> require(contains(write), "shows a part of a transaction", write));
     expected.forEach(write -> require(contains(write), "lacks all or part of a write", write));
   }
 
