@@ -356,15 +356,15 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Returns the value of a sequence lock, without blocking. The value changes with each transaction
-   * that becomes visible, and is negative while a transaction is being written. A caller that gets
-   * the same non-negative value before and after reading views has not seen a partial transaction.
+   * Returns the value of a sequence lock, without blocking. The value changes with each commit, and
+   * is negative while a commit is being written. A caller that gets the same non-negative value
+   * before and after reading views has not seen a partial transaction.
    *
    * @hidden
    */
   @InternalApi
   public long transactionStamp() {
-    return engine.transactionGate().sequenceLock().get();
+    return engine.localStore().store().commitStamp();
   }
 
   /**

@@ -116,7 +116,10 @@ final class SteppedCommit<R> {
       authority = Optional.of(currentAuthority());
       return Optional.empty();
     }
-    request.finish().run(() -> write(writeBatch, hasPaused), hasPaused);
+    if (hasPaused && !request.isStillValid().getAsBoolean()) {
+      throw new SteppedEdits.ConflictException();
+    }
+    write(writeBatch, hasPaused);
     return Optional.of(run.results());
   }
 

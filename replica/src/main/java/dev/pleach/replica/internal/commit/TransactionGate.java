@@ -59,8 +59,7 @@ public final class TransactionGate {
   private final DocumentCache documents;
   private final WaitingDocuments waiting;
   private final WallClock clock;
-  private final TransactionSequenceLock sequenceLock = new TransactionSequenceLock();
-  private boolean isReleasing;
+
   private BiPredicate<DocumentName, DocumentSnapshot> isWanted = (name, state) -> true;
 
   /** The cached documents that have merged the blocks of a change that is not durable yet. */
@@ -135,10 +134,6 @@ public final class TransactionGate {
   /** Returns true if a waiting document refers to a document. */
   boolean isReferenced(DocumentId document) {
     return waiting.dependencies().isReferenced(document);
-  }
-
-  public TransactionSequenceLock sequenceLock() {
-    return sequenceLock;
   }
 
   boolean isEmpty() {
@@ -266,17 +261,6 @@ public final class TransactionGate {
     return Frontier.of(heads);
   }
 
-  private void setReleasing(boolean value) {
-    if (value != isReleasing) {
-      isReleasing = value;
-      if (value) {
-        sequenceLock.begin();
-      } else {
-        sequenceLock.end();
-      }
-    }
-  }
-
   private boolean isWantedWith(DocumentId id, List<Block> unwritten) {
     return local
         .name(id)
@@ -322,7 +306,7 @@ public final class TransactionGate {
             change.records().add(HiddenDocuments.deletion(id));
           }
         });
-    setReleasing(!ready.isEmpty() || !change.released().isEmpty());
+
     return change;
   }
 
@@ -394,7 +378,7 @@ public final class TransactionGate {
    */
   void onFailed() {
     local.hidden().invalidate();
-    setReleasing(false);
+
     waiting.invalidate();
     advanced.forEach(documents::evict);
     advanced.clear();
@@ -402,7 +386,7 @@ public final class TransactionGate {
 
   /** Ends a planned change whose batch is durable. */
   void onWritten() {
-    setReleasing(false);
+
     advanced.clear();
   }
 

@@ -36,7 +36,6 @@ public final class TransactionWorkspace {
   private final LocalStore local;
   private final Scopes scopes;
   private final LocalAuthor author;
-  private final TransactionSequenceLock sequenceLock;
   private final Committer committer;
 
   private final LocalCommitQueue commits;
@@ -83,7 +82,6 @@ public final class TransactionWorkspace {
       LocalStore local,
       Scopes scopes,
       LocalAuthor author,
-      TransactionSequenceLock sequenceLock,
       Committer committer,
       LocalCommitQueue commits,
       Entropy entropy) {
@@ -91,7 +89,6 @@ public final class TransactionWorkspace {
     this.local = local;
     this.scopes = scopes;
     this.author = author;
-    this.sequenceLock = sequenceLock;
     this.committer = committer;
 
     this.commits = commits;
@@ -179,15 +176,7 @@ public final class TransactionWorkspace {
             recordedEdits.stream().map(edit -> edit.name().scope()).collect(Collectors.toSet()),
             recordedEdits.size(),
             new Preparation(isValid)::step,
-            (write, hasPaused) -> {
-              require(!hasPaused || isValid.getAsBoolean());
-              sequenceLock.begin();
-              try {
-                write.run();
-              } finally {
-                sequenceLock.end();
-              }
-            });
+            isValid);
     return commits
         .submit(request)
         .thenApply(done -> done.map(all -> all.stream().flatMap(List::stream).toList()));

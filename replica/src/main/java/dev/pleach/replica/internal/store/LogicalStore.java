@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -65,6 +66,9 @@ public final class LogicalStore implements ForwardingStore {
 
   /** True after a failed commit, which may reach the store until another commit has succeeded. */
   private volatile boolean isInDoubt;
+
+  private final AtomicLong startedCommits = new AtomicLong();
+  private final AtomicLong endedCommits = new AtomicLong();
 
   private LogicalStore(Store inner, boolean createsSmallDocuments) {
     this(inner, createsSmallDocuments, Thresholds.DEFAULT, LogicalStore::rethrow);
@@ -145,7 +149,18 @@ public final class LogicalStore implements ForwardingStore {
 
   @Override
   public CommitResult commit(Batch batch) {
-    return viewVersions.commit(batch, this::commitLogged);
+    startedCommits.incrementAndGet();
+    try {
+      return viewVersions.commit(batch, this::commitLogged);
+    } finally {
+      endedCommits.incrementAndGet();
+    }
+  }
+
+  /** Returns the number of commits since the start, or -1 during a commit. Thread-safe. */
+  public long commitStamp() {
+    long ended = endedCommits.get();
+    return ended == startedCommits.get() ? ended : -1;
   }
 
   private CommitResult commitLogged(Batch batch) {
