@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the answers to "do I have everything?". */
@@ -64,6 +65,29 @@ class CompletenessTest {
       assertThat(database.awaitInitialSync("till", TIMEOUT)).isTrue();
       assertThat(database.collection("till").countDocuments()).isOne();
       assertThat(database.awaitInitialSync("new", TIMEOUT)).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void createCollection_subscriberRestartsBeforeTheSync_completesOtherDevices(
+      boolean isPrivate, boolean wasErased) {
+    try (Team team = new Team(isPrivate)) {
+      String name = wasErased ? "till" : "new";
+      TestDevice bob = team.join("bob");
+      team.database(bob).subscriptions(name).subscribe("mine", Filter.eq("mine", true));
+      if (wasErased) {
+        team.database(team.ann).eraseCollection(name);
+        team.connect();
+        team.network.disconnectAll();
+      }
+      team.database(bob).createCollection(name).insertOne(Document.of("mine", true));
+      bob.restart();
+
+      team.connect();
+
+      assertThat(team.collection(team.ann, name).countDocuments()).isOne();
+      assertThat(team.database(team.ann).syncState().incompleteCollections()).isEmpty();
     }
   }
 

@@ -59,8 +59,9 @@ public final class ScopeLifecycle {
     leaves.cancel(id);
     if (scopes.find(id).isEmpty() && !local.tombstones().isScopeErased(id)) {
       List<StateRecord> records = new ArrayList<>(List.of(Scopes.record(membership)));
-      if (!stored.completeness().isComplete(id)) {
-        records.add(stored.completeness().initialize(id, ScopeCompleteness.State.INCOMPLETE));
+      // At the next start, a scope without a record counts as complete unless the scope is partial.
+      if (!stored.completeness().isComplete(id) || partial.isPartial(id)) {
+        records.add(stored.completeness().initialize(id, stored.completeness().stateOf(id)));
       }
       local.store().commit(Batch.ofStates(records));
       scopes.add(membership);
