@@ -3,25 +3,21 @@ package dev.pleach.replica.internal.peers;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Rejection;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.sync.Delivery;
 import dev.pleach.dag.sync.DeliveryResult;
-import dev.pleach.dag.sync.Flow;
 import dev.pleach.dag.sync.LinkMonitor;
 import dev.pleach.dag.sync.PeerSession;
 import dev.pleach.dag.sync.SessionOptions;
 import dev.pleach.dag.sync.SessionOutput;
 import dev.pleach.port.Connection;
 import dev.pleach.port.PeerId;
-import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.internal.chunk.ChunkExchange;
 import dev.pleach.replica.internal.chunk.ChunkFetcher;
 import dev.pleach.replica.internal.partial.LinkSubscriptions;
-import dev.pleach.replica.internal.partial.SessionChannel;
 import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scheduling.TimeSliceResult;
 import dev.pleach.replica.internal.scope.SelectedReplica;
@@ -35,7 +31,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,12 +92,9 @@ final class PeerLink {
   private final ChunkFetcher fetcher;
   private final ChunkExchange chunks;
   private final RequestDeadlines deadlines;
-  private final FrameSizer sizer = new FrameSizer();
-  private int bytesSincePing;
-  private Scheduler.@Nullable Cancellation wakeTimer;
-  private boolean isTickQueued;
+  private final FrameSender sender;
+  private final SessionTimer timer;
   private boolean isLinkedEventQueued;
-  private boolean isBlocked;
   private boolean isFailing;
 
   /** True while sending is suspended so that other work gets a time slice. */
@@ -149,7 +141,8 @@ final class PeerLink {
     this.syncStates = context.syncStates();
     this.connection = connection;
     this.replica = context.replica();
-    this.subscriptions = context.partial().newLink(new Channel());
+    this.subscriptions =
+        context.partial().newLink(new LinkSessionChannel(this, replica, ports.ticker()));
     this.visibleReplica =
         new SelectedReplica(
             replica, selection, subscriptions, connection.remote().key(), ports.wallClock());
@@ -173,7 +166,11 @@ final class PeerLink {
     this.statistics =
         new LinkStatistics(connection, state, Instant.ofEpochMilli(ports.wallClock().millis()));
     this.monitor = session.linkMonitor();
-    monitor.probeWhile(this::canProbe);
+    this.sender =
+        new FrameSender(
+            connection, session, subscriptions, statistics, sliceResult, ports.ticker());
+    monitor.probeWhile(sender::canProbe);
+    this.timer = new SessionTimer(ports, runAfterQueuedFrames, this::tick);
     this.chunks =
         fetcher.newExchange(
             connection.remote(),
@@ -217,8 +214,12 @@ final class PeerLink {
     return deadlines;
   }
 
-  private boolean canProbe() {
-    return session.isPeerServingChunks() && !connection.isLossy();
+  PeerSession session() {
+    return session;
+  }
+
+  boolean isOpen() {
+    return open;
   }
 
   LinkStatistics statistics() {
@@ -257,7 +258,6 @@ final class PeerLink {
     }
     session.chunkFrameReceived(now());
     if (chunks.receive(frame)) {
-
       sliceResult.recordDelivery(1, 1); // requested chunk bytes count like blocks
     } else if (ChunkExchange.isRequest(frame)) {
       replica.events().notifyListeners(any -> any.chunkRequested(peer()));
@@ -302,7 +302,7 @@ final class PeerLink {
   }
 
   void writable() {
-    isBlocked = false;
+    sender.onWritable();
     if (!isYielding) {
       step(() -> continueSending(true));
     }
@@ -311,12 +311,12 @@ final class PeerLink {
   /** Requests and notices usually follow the session's frames, but do not wait for a backlog. */
   private void continueSending(boolean hasBacklog) {
     session.writable(now());
-    while (hasBacklog && open && !isBlocked) {
+    while (hasBacklog && open && !sender.isBlocked()) {
       Optional<byte[]> frame = chunks.nextShortFrame();
       if (frame.isEmpty()) {
         return;
       }
-      send(frame.get());
+      sender.send(frame.get());
     }
   }
 
@@ -333,7 +333,7 @@ final class PeerLink {
    * interrupted by an exception is not continued: the connection is closed, and the next connection
    * starts a new session.
    */
-  private void runGuarded(Runnable input) {
+  void runGuarded(Runnable input) {
     if (isFailing) {
       return;
     }
@@ -409,9 +409,7 @@ final class PeerLink {
     boolean wasOpen = open;
     open = false;
     state.onStopped();
-    if (wakeTimer != null) {
-      wakeTimer.cancel();
-    }
+    timer.close();
     if (wasOpen) {
       deadlines.close();
       subscriptions.close();
@@ -433,13 +431,9 @@ final class PeerLink {
    * that does not fit into the current time slice is sent in later ones.
    */
   private void drain() {
-    if (!subscriptions.isEmpty() && canProbe()) {
-      int bytes = sizer.frameBytesMax(now());
-      session.limitFrameBytes(bytes);
-      chunks.limitFrameBytes(bytes);
-    }
+    sender.limitFrameBytes(chunks);
     while (open) {
-      if (!isBlocked && !isYielding && executor.isTimeUp()) {
+      if (!sender.isBlocked() && !isYielding && executor.isTimeUp()) {
         isYielding = true;
         session.blocked();
         runAfterQueuedFrames.accept(this::resumeSending);
@@ -453,19 +447,19 @@ final class PeerLink {
         }
       } else {
         // The answer to a probe must follow the acknowledgements of the buffered blocks.
-        boolean mustWait = isBlocked || isYielding || !arrived.isEmpty();
+        boolean mustWait = sender.isBlocked() || isYielding || !arrived.isEmpty();
         Optional<byte[]> frame = mustWait ? Optional.empty() : chunks.nextFrame();
         if (frame.isEmpty()) {
           return;
         }
-        send(frame.get());
+        sender.send(frame.get());
       }
     }
   }
 
   private void resumeSending() {
     isYielding = false;
-    if (open && !isBlocked) {
+    if (open && !sender.isBlocked()) {
       step(() -> continueSending(session.isSendingBlocks()));
     }
   }
@@ -473,13 +467,13 @@ final class PeerLink {
   private void perform(SessionOutput output) {
     problems.onOutput(output);
     if (output instanceof SessionOutput.Send send) {
-      send(send.frame());
+      sender.send(send.frame());
     } else if (output instanceof SessionOutput.Deliver deliver) {
       arrived.add(deliver.delivery());
       subscriptions.onReceived(deliver.delivery().scope(), deliver.delivery().document());
       arrivedBlocks += deliver.delivery().records().size();
     } else if (output instanceof SessionOutput.WakeAt at) {
-      wakeAt(at.nanos());
+      timer.wakeAt(at.nanos());
     } else if (output instanceof SessionOutput.ScopeInSync scope) {
       onScopeEqual(scope.scope());
     } else if (output instanceof SessionOutput.Subscribed message) {
@@ -537,32 +531,6 @@ final class PeerLink {
     }
   }
 
-  /** A subscriber adds pings to an upload, because the peer would otherwise seem to be silent. */
-  private void send(byte[] frame) {
-    if (!subscriptions.isEmpty()) {
-      bytesSincePing += frame.length;
-      if (bytesSincePing > sizer.frameBytesMax(now())) {
-        bytesSincePing = frame.length;
-        if (canProbe() && subscriptions.hasOwnSubscriptions()) {
-          transmit(ChunkExchange.ping());
-        }
-      }
-    }
-    transmit(frame);
-  }
-
-  private void transmit(byte[] frame) {
-    statistics.recordSent(frame.length);
-    long now = now();
-    monitor.recordSent(frame, now);
-    sliceResult.recordSent(frame.length);
-    if (!connection.send(frame)) {
-      isBlocked = true;
-      session.blocked();
-    }
-    sizer.recordSent(frame.length, isBlocked, now);
-  }
-
   private void onStored(Delivery delivery, DeliveryResult result) {
     statistics.recordStored(result.added());
     int useful = Math.max(result.added(), requestedOriginals.removeDelivered(delivery));
@@ -582,27 +550,8 @@ final class PeerLink {
     session.stored(result, now());
   }
 
-  private void wakeAt(long nanos) {
-    if (wakeTimer != null) {
-      wakeTimer.cancel();
-    }
-    wakeTimer =
-        ports.scheduler().runAfter(Duration.ofNanos(Math.max(0, nanos - now())), this::onWakeTimer);
-  }
-
-  private void onWakeTimer() {
-    wakeTimer = null;
-    if (open && !isTickQueued) {
-      isTickQueued = true;
-      runAfterQueuedFrames.accept(this::tick);
-    }
-  }
-
   private void tick() {
-    isTickQueued = false;
-    if (open) {
-      step(() -> session.tick(now()));
-    }
+    step(() -> session.tick(now()));
   }
 
   private void onFault(SessionOutput.PeerFault fault) {
@@ -632,62 +581,5 @@ final class PeerLink {
   /** Returns the accumulated outcome of this link's steps since the outcome was last cleared. */
   TimeSliceResult sliceResult() {
     return sliceResult;
-  }
-
-  private final class Channel implements SessionChannel {
-    @Override
-    public PeerId peer() {
-      return connection.remote();
-    }
-
-    @Override
-    public boolean shares(ScopeId scope) {
-      return open && state.shares(scope) && replica.scope(scope).isPresent();
-    }
-
-    @Override
-    public boolean isPeerServingSubscriptions() {
-      return session.isPeerServingSubscriptions();
-    }
-
-    @Override
-    public Flow flow(ScopeId scope) {
-      return session.flow(scope);
-    }
-
-    @Override
-    public void send(ScopeId scope, Value.ByteString body) {
-      input(scope, () -> session.subscribe(scope, body, now()));
-    }
-
-    @Override
-    public void refresh(ScopeId scope) {
-      input(scope, () -> session.refresh(scope, now()));
-    }
-
-    @Override
-    public void pushBlocks(ScopeId scope, DocumentId document, List<SignedBlock> blocks) {
-      appended(scope, document, blocks);
-    }
-
-    @Override
-    public void pushDocument(ScopeId scope, DocumentId document) {
-      if (session.flow(scope).sends()) {
-        input(scope, () -> session.listed(document, now()));
-      }
-    }
-
-    @Override
-    public void prioritize(DocumentId document) {
-      session.prioritize(document);
-    }
-
-    /** Stores no received blocks, so that no commit changes the subsets during the call. */
-    private void input(ScopeId scope, Runnable input) {
-      if (shares(scope)) {
-        state.markOutOfSync(scope);
-        runGuarded(input);
-      }
-    }
   }
 }
