@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -218,6 +219,28 @@ class UnansweredRequestsTest {
     assertThat(here.updateOne(REMOTE, INCREMENT).matchedCount()).isOne();
     assertThatThrownBy(() -> here.deleteOne(Filter.eq("_id", "unused")))
         .hasMessageContaining("did not answer");
+  }
+
+  /** Each wait sends a question, which the server answers only after its pending join. */
+  @Test
+  void update_otherQuestionsReachTheirLimit_fetchesTheDocument() {
+    CompletableFuture<Void> join = new CompletableFuture<>();
+    server
+        .replica()
+        .scheduler()
+        .run(
+            () -> {
+              var unused = server.replica().syncStates().trackJoin(join);
+            });
+    List<CompletableFuture<Void>> waits =
+        IntStream.range(0, 100)
+            .mapToObj(any -> phone.replica().awaitInSync().toCompletableFuture())
+            .toList();
+    network.pass(Duration.ofSeconds(1));
+
+    assertThat(time(() -> assertThat(here.updateOne(REMOTE, INCREMENT).matchedCount()).isOne()))
+        .isLessThan(FEW_SECONDS);
+    assertThat(waits).noneMatch(CompletableFuture::isDone);
   }
 
   @Test

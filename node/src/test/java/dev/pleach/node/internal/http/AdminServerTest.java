@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.PeerTimeoutException;
 import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.HostPort;
@@ -53,22 +55,28 @@ class AdminServerTest {
     return AdminServer.start(
         HostPort.parse("127.0.0.1:0"),
         Map.of(
-            "echo", (in, out) -> out.send(in),
-            "page/echo", (in, out) -> out.send(in),
+            "echo",
+            (in, out) -> out.send(in),
+            "page/echo",
+            (in, out) -> out.send(in),
             "twice",
-                (in, out) -> {
-                  out.send(in);
-                  throw new IllegalStateException("broken in the middle");
-                },
+            (in, out) -> {
+              out.send(in);
+              throw new IllegalStateException("broken in the middle");
+            },
             "broken",
-                (in, out) -> {
-                  throw new IllegalStateException("broken at once");
-                },
+            (in, out) -> {
+              throw new IllegalStateException("broken at once");
+            },
+            "unanswered",
+            (in, out) -> {
+              throw new PeerTimeoutException("jobs", Value.of("remote"));
+            },
             "cut",
-                (in, out) -> {
-                  out.bytes("a\r\nSet-Cookie: a/b", 10).write(new byte[4]);
-                  throw new IllegalStateException("broken in the middle");
-                }),
+            (in, out) -> {
+              out.bytes("a\r\nSet-Cookie: a/b", 10).write(new byte[4]);
+              throw new IllegalStateException("broken in the middle");
+            }),
         Map.of(
             "bytes",
             (type, body, out) ->
@@ -165,6 +173,13 @@ class AdminServerTest {
   void request_numbers_arePreservedAsWritten() throws IOException {
     String response = post("echo", HOST + TYPE, "{\"a\": 1.0, \"b\": 1, \"c\": 9007199254740993}");
     assertThat(response).contains("{\"a\":1.0,\"b\":1,\"c\":9007199254740993}\n");
+  }
+
+  @Test
+  void request_peerDoesNotAnswer_returns503() throws IOException {
+    String response = post("unanswered", HOST + TYPE, "{}");
+    assertStatus(response, 503);
+    assertThat(response).contains("did not answer", "repeat the call");
   }
 
   @Test
