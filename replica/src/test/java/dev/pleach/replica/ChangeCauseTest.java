@@ -48,13 +48,13 @@ class ChangeCauseTest {
   }
 
   @Test
-  void subscriber_waitingDocumentIsEdited_receivesReleasedBeforeCommitted() {
+  void subscriber_waitingDocumentIsEdited_receivesOnlyCommitted() {
     sender.commitTransaction("a", "b");
     device.receive(sender, "a");
 
     device.setTitle("a", "local").join();
 
-    assertThat(device.causesOf("a")).containsExactly(ChangeCause.RELEASED, ChangeCause.COMMITTED);
+    assertThat(device.causesOf("a")).containsExactly(ChangeCause.COMMITTED);
   }
 
   @Test

@@ -38,13 +38,16 @@ import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LogicalStore;
 import dev.pleach.replica.internal.store.PackRules;
 import dev.pleach.replica.internal.store.PackStore;
+import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 import dev.pleach.testkit.asserting.AssertingStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -193,6 +196,9 @@ class HistoryCompactorTest {
     scheduler.advance(LONG_IDLE);
     alice.restart();
 
+    byte[] rootKey = Arrays.copyOf(DOC.bytes(), 41);
+    byte[] root = alice.store.indexes().get(StoreSchema.Tables.CHECKPOINTS, rootKey).orElseThrow();
+    assertThat(ByteBuffer.wrap(root).getInt()).as("the inflated length").isGreaterThan(2 << 20);
     assertThat(new CheckpointTable(alice.store.indexes()).checkAll()).containsEntry(DOC, true);
     assertThat(alice.state()).isEqualTo(written);
   }
