@@ -105,7 +105,7 @@ final class SnapshotCheck {
    * Asserts that the snapshot has the expected writes, and all parts of each write that it shows.
    */
   void assertContains(Iterable<Write> expected) {
-    shown().forEach(write -> require(contains(write), "shows a part of a transaction", write));
+    shown().forEach(write -> require(contains(write), "shows only a part of a write", write));
     expected.forEach(write -> require(contains(write), "lacks all or part of a write", write));
   }
 
