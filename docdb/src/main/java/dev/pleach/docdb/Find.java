@@ -249,12 +249,16 @@ public final class Find {
    * Runs the query and returns the documents as a stream. Without a sort, each document is returned
    * as soon as it is found.
    *
-   * <p>The stream returns the documents as they were when this method was called, and blocks no
-   * write. Closing the stream is optional, and releases its snapshot early. The snapshot expires if
-   * its index is dropped, or if later writes replace more than 64 MiB or a sixteenth of the heap.
-   * The stream then continues with a new snapshot, and still omits and repeats no document that has
-   * matched all the time. If the stream cannot also keep its sort order, it throws {@link
-   * QueryMemoryException}.
+   * <p>The stream returns the documents as they were when this method was called, but omits erased
+   * documents. Once the consuming thread writes to the collection, the stream returns each
+   * remaining document in its latest state and at its original position, unless the document no
+   * longer matches.
+   *
+   * <p>A stream blocks no write. Closing the stream is optional, and releases its snapshot early.
+   * The snapshot expires if its index is dropped, or if later writes exceed a memory limit
+   * (docs/reference/limits.md). The stream then continues with a new snapshot, and still returns
+   * exactly once each document that has matched all the time. If the stream cannot also keep its
+   * sort order, the stream throws {@link QueryMemoryException}.
    */
   public Stream<Document> stream() {
     return collection.newQueryRun(maxTime).stream(collection.scope().snapshots(), this::results);

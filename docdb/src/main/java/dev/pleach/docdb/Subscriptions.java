@@ -9,7 +9,6 @@ import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.executor.Waiter;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
-import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.store.CollectionName;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.subscription.EncodedFilter;
@@ -244,10 +243,14 @@ public final class Subscriptions {
                 .partialSync()
                 .request(scope.id(), EncodedFilter.selection(encoded, scope.idMapper()), deadline),
         local ->
-            PlannedQuery.create(
-                    local.scope(), local.indexes(), Filter.of(filter), Sort.BY_ID, Long.MAX_VALUE)
-                .run()
-                .toList());
+            local
+                .access()
+                .readLatest(
+                    () ->
+                        local
+                            .access()
+                            .find(Filter.of(filter), Sort.BY_ID, Long.MAX_VALUE)
+                            .toList()));
   }
 
   private interface Request {

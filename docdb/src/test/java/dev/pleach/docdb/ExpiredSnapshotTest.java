@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.Value;
+import dev.pleach.port.StoreException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -14,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Lets the snapshot of a query expire by dropping its index. The memory limit has the same effect.
+ * Tests the events that end or override a snapshot. A dropped index stands for the memory limit.
  */
 class ExpiredSnapshotTest {
   private static final Index BY_RANK = Index.ascending("rank");
@@ -92,7 +95,7 @@ class ExpiredSnapshotTest {
     Collection reopened = node.restart().pleach().database("shop").collection("items");
 
     Stream<Document> stream = reopened.find(Filter.gte("_id", "")).stream();
-    reopened.deleteOne(Filter.eq("_id", "id299"));
+    CompletableFuture.runAsync(() -> reopened.deleteOne(Filter.eq("_id", "id299"))).join();
 
     assertThat(idsOf(stream, () -> {})).isEqualTo(ids.subList(200, 300));
   }
@@ -111,6 +114,52 @@ class ExpiredSnapshotTest {
 
     assertThat(idsOf(byRank.toList().stream(), () -> {})).isEqualTo(ids);
     assertThat(scans).hasValueGreaterThan(2);
+  }
+
+  @Test
+  void stream_inDescendingIdOrder_ignoresANewerId() {
+    Find find = items.find(Filter.eq("kind", 1)).sort(Sort.descending("_id"));
+    List<Value> found =
+        idsOf(
+            find.stream(),
+            () -> {
+              items.insertOne(Document.of("_id", "z", "kind", 1));
+              items.dropIndex(BY_KIND);
+            });
+
+    Collections.reverse(found);
+    assertThat(found).isEqualTo(ids);
+  }
+
+  @Test
+  void stream_documentIsErased_omitsTheDocument() {
+    assertThat(
+            idsOf(
+                byRank.stream(),
+                () -> CompletableFuture.runAsync(() -> items.eraseById("id299")).join()))
+        .isEqualTo(ids.subList(0, 299));
+  }
+
+  @Test
+  void stream_consumerWrites_returnsTheLatestStates() {
+    Stream<Document> stream = byRank.stream();
+    items.updateOne(Filter.eq("rank", 299), Update.set("kind", 2));
+
+    assertThat(stream.toList()).isEqualTo(byRank.toList());
+  }
+
+  @Test
+  void toList_afterAFailedWriteOfALargeDocument_returnsTheStoredStates() {
+    items.updateOne(Filter.eq("_id", 0), Update.set("padding", new byte[70_000]));
+    node.beforeEachCommit(
+        batch -> {
+          throw new StoreException("the disk is full");
+        });
+    assertThatThrownBy(() -> items.updateOne(Filter.eq("_id", 0), Update.set("rank", 999)))
+        .isInstanceOf(StoreException.class);
+
+    assertThat(idsOf(byRank.toList().stream(), () -> {})).isEqualTo(ids);
+    node.beforeEachCommit(batch -> {});
   }
 
   private static List<Value> idsOf(Stream<Document> documents, Runnable afterTenth) {

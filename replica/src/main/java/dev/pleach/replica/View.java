@@ -138,13 +138,13 @@ public final class View {
   }
 
   /**
-   * Returns true if a snapshot of the replica is open.
+   * Returns true if an open snapshot can read this view.
    *
    * @hidden
    */
   @InternalApi
   public boolean hasSnapshots() {
-    return view.versions().hasReaders();
+    return view.hasSnapshots();
   }
 
   /**

@@ -4,7 +4,6 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.KeyRanges;
-import dev.pleach.docdb.internal.value.OrderedKey;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,10 +28,11 @@ public record Constraint(
     return new Constraint(List.of(isNegated ? single.negate() : single), List.of(), true);
   }
 
-  /** Returns a constraint that excludes the values before a key, whatever their type is. */
-  public static Constraint fromKey(FieldPath path, byte[] key) {
-    KeyBounds bounds =
-        new KeyBounds(KeyRanges.of(new KeyRange(key, OrderedKey.ANY.below())), KeyRanges.NONE);
+  /**
+   * Returns a constraint that excludes the values outside a range of keys, whatever their type is.
+   */
+  public static Constraint within(FieldPath path, KeyRange keys) {
+    KeyBounds bounds = KeyBounds.within(KeyRanges.of(keys));
     return of(
         new PathConstraint(
             path, (order, shape) -> order.strings().isEmpty() ? bounds : KeyBounds.UNKNOWN),

@@ -66,7 +66,7 @@ public final class CollectionIndexes {
     Optional<CollectionView> ready() {
       return view.isCompletedExceptionally()
           ? Optional.empty()
-          : Optional.ofNullable(view.getNow(null));
+          : Optional.ofNullable(view.getNow(null)).filter(CollectionView::isInSnapshot);
     }
   }
 

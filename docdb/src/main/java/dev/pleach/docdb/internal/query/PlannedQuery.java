@@ -14,6 +14,7 @@ import dev.pleach.docdb.internal.filter.WordSearch;
 import dev.pleach.docdb.internal.limit.QuerySnapshot;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.RowCursor;
+import dev.pleach.docdb.internal.store.StreamChanges;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.docdb.internal.value.PathValues;
@@ -28,6 +29,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Plans and runs one query. The plan depends on the requested kind of result, so an instance
@@ -131,13 +133,29 @@ public final class PlannedQuery {
       return stream(source.apply(this).iterator());
     }
     query.scope().requireOpen();
-    query.scope().onStream();
+    long number = query.scope().streams().onStream();
     return stream(
         new ResumableResults(
                 snapshot.get(),
                 order,
                 (bounds, test) -> source.apply(new PlannedQuery(this, bounds, test)))
+            .map(document -> refresh(document, number))
             .iterator());
+  }
+
+  /**
+   * Returns the latest state of a result if {@link StreamChanges} requires that state, or null if
+   * the document no longer matches.
+   */
+  private @Nullable Document refresh(Document document, long stream) {
+    CollectionScope scope = query.scope();
+    Value id = document.id().orElseThrow();
+    boolean mayBeErased =
+        scope.streams().hasErasure(stream)
+            && !scope.idMapper().currentName(id).equals(scope.idMapper().originalName(id));
+    return mayBeErased || scope.streams().hasThreadWritten(stream)
+        ? QuerySnapshot.outside(() -> scope.get(id)).filter(query.filter()).orElse(null)
+        : document;
   }
 
   private Source<Document> matchingInAnyOrder() {

@@ -7,6 +7,7 @@ import dev.pleach.docdb.internal.filter.Constraint;
 import dev.pleach.docdb.internal.limit.QuerySnapshot;
 import dev.pleach.docdb.internal.limit.Reservation;
 import dev.pleach.docdb.internal.value.DocumentOrder;
+import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.replica.ViewSnapshot;
 import java.util.Optional;
@@ -44,9 +45,15 @@ final class ResumableResults implements Source<Document> {
       BiFunction<Constraint, Predicate<Document>, Source<Document>> query) {
     this.snapshot = snapshot;
     this.order = order;
-    this.isById = order.filter(SortOrder::isById).isPresent();
+    this.isById = order.filter(ResumableResults::dependsOnlyOnId).isPresent();
     this.query = query;
     var unused = snapshot.retrying(this::plan);
+  }
+
+  private static boolean dependsOnlyOnId(SortOrder order) {
+    return order.isById()
+        || (order.values().strings().isEmpty()
+            && order.keys().get(0).path().equals(IndexSegment.ID));
   }
 
   @Override
@@ -96,9 +103,18 @@ final class ResumableResults implements Source<Document> {
     }
     if (isById) {
       Value id = last.id().orElseThrow();
+      SortOrder sort = order.orElseThrow();
+      int direction = sort.isById() || sort.keys().get(0).isAscending() ? 1 : -1;
+      byte[] key = OrderedKey.of(id);
+      KeyRange rest =
+          direction > 0
+              ? new KeyRange(key, OrderedKey.ANY.below())
+              : new KeyRange(OrderedKey.ANY.from(), OrderedKey.afterPrefix(key));
       return query.apply(
-          Constraint.fromKey(IndexSegment.ID, OrderedKey.of(id)),
-          document -> DocumentOrder.INSTANCE.compare(document.id().orElseThrow(), id) > 0);
+          Constraint.within(IndexSegment.ID, rest),
+          document ->
+              Integer.signum(DocumentOrder.INSTANCE.compare(document.id().orElseThrow(), id))
+                  == direction);
     }
     Predicate<Value> wasReturned = returned.untilNow();
     return query.apply(

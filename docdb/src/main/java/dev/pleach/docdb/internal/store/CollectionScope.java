@@ -51,7 +51,7 @@ public final class CollectionScope {
   private final QuerySnapshot.Factory snapshots;
   private volatile @Nullable CollectionView view;
   private volatile boolean closed;
-  private volatile boolean hasStreams;
+  private final StreamChanges streams = new StreamChanges();
   private @Nullable Integer readVersion;
 
   public CollectionScope(
@@ -89,11 +89,8 @@ public final class CollectionScope {
     return snapshots;
   }
 
-  /**
-   * Records that a stream reads this collection. Unlike other queries, a stream cannot be repeated.
-   */
-  public void onStream() {
-    hasStreams = true;
+  public StreamChanges streams() {
+    return streams;
   }
 
   public String name() {
@@ -250,8 +247,7 @@ public final class CollectionScope {
             opened -> {
               view = opened;
               return resources
-                  .subscribe(
-                      id(), new LargeDocumentVersions(opened, primaryIndex, () -> hasStreams))
+                  .subscribe(id(), new SnapshotListener(opened, primaryIndex, streams))
                   .thenCompose(done -> resources.subscribe(id(), listener));
             });
   }

@@ -4,6 +4,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.limit.QuerySnapshot;
 import dev.pleach.port.CorruptDataException;
+import dev.pleach.replica.SnapshotExpiredException;
 import dev.pleach.replica.View;
 import dev.pleach.replica.ViewRow;
 import dev.pleach.replica.ViewSnapshot;
@@ -40,6 +41,15 @@ public final class CollectionView {
 
   private View rows() {
     return snapshot().map(view::at).orElse(view);
+  }
+
+  /** Returns false if the view was built after the snapshot that this thread reads. */
+  public boolean isInSnapshot() {
+    try {
+      return snapshot().isEmpty() || read(rows -> rows.count(new byte[0], new byte[0])) == 0;
+    } catch (SnapshotExpiredException e) {
+      return false;
+    }
   }
 
   /** Returns the version that this thread reads, which is the greatest number outside a query. */

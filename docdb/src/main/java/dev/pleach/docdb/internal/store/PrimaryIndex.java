@@ -123,7 +123,7 @@ public final class PrimaryIndex implements SnapshotViewFunction {
     hasSeenLargeDocument = true;
     Optional<DocumentSnapshot> latest = snapshots.apply(document);
     if (view.read(rows -> rows.hasChanged(OrderedKey.of(id), document))) {
-      // LargeDocumentVersions adds the former content at the end of the commit.
+      // SnapshotListener adds the former content at the end of the commit.
       awaitCommit.run();
       return Optional.of(
           storedDocument(view, id, document).orElseThrow(SnapshotExpiredException::new));

@@ -63,6 +63,7 @@ public final class WriteSubmitter {
    */
   <T> CompletionStage<T> submit(
       Supplier<Stream<Value>> namedIds, List<Value> allIds, Call<T> call) {
+    scope.streams().onWrite();
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
     Supplier<CompletionStage<PreparedWrite<T>>> preparation =
         () -> prepare(idsToLease(namedIds), keysOf(allIds), call, ended);

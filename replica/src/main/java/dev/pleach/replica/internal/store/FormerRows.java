@@ -6,10 +6,12 @@ import dev.pleach.dag.Value;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
-import dev.pleach.replica.SnapshotExpiredException;
+import dev.pleach.replica.internal.store.UndoLog.FormerValue;
+import dev.pleach.replica.internal.store.UndoLog.Table;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,45 +20,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The rows of views as they were before one commit. The committing thread creates an instance, and
- * any thread may then read the instance.
- */
+/** The rows of views as they were before one commit. Not thread-safe. */
 final class FormerRows {
   private static final String TABLE = StoreSchema.Tables.VIEW_ROWS;
   private static final int ID_BYTES = 32;
 
-  /** The estimated memory of a map entry, its objects and their headers. */
-  private static final int ENTRY_BYTES = 96;
-
-  /** The former value that all rows of one document share. */
-  static final class FormerValue {
-    /** Stands for a row that did not exist. */
-    static final FormerValue ABSENT = new FormerValue();
-
-    /** Null if the value was unreadable or exceeded the memory limit. */
-    private volatile byte @Nullable [] bytes;
-
-    boolean exists() {
-      return this != ABSENT;
-    }
-
-    /** Returns a copy of the value, or empty if the row did not exist. */
-    Optional<byte[]> read() {
-      byte[] known = bytes;
-      if (known == null && exists()) {
-        throw new SnapshotExpiredException();
-      }
-      return known == null ? Optional.empty() : Optional.of(known.clone());
-    }
-  }
-
-  private final Map<ViewVersions.Table, TreeMap<byte[], FormerValue>> byTable = new HashMap<>();
+  private final Map<Table, TreeMap<byte[], UndoLog.Entry>> byTable = new LinkedHashMap<>();
   private final Map<DocumentId, FormerValue> byDocument = new HashMap<>();
-  private long bytes = 8 * ENTRY_BYTES;
+  private long bytes;
 
   /**
    * Determines the former state of the rows that a commit is about to write.
@@ -66,22 +38,20 @@ final class FormerRows {
    */
   FormerRows(
       List<IndexRow> writes,
-      Function<IndexRow, Optional<ViewVersions.Table>> tables,
+      Function<IndexRow, Optional<Table>> tables,
       IndexStore stored,
       long bytesMax) {
     for (int i = 0; i < writes.size(); i++) {
       byte[] key = writes.get(i).key();
-      ViewVersions.Table table = tables.apply(writes.get(i)).orElse(null);
+      Table table = tables.apply(writes.get(i)).orElse(null);
       if (table == null) {
         continue;
       }
-      FormerValue former = isInsertion(writes, i) ? FormerValue.ABSENT : valueOf(key);
       var rows = byTable.computeIfAbsent(table, any -> new TreeMap<>(Backports::compareUnsigned));
-      if (rows.putIfAbsent(key, former) == null) {
-        bytes += ENTRY_BYTES + key.length;
-        if (former.exists() && table.isSource && bytes < bytesMax) {
-          readValue(stored, key, former);
-        }
+      FormerValue former = isInsertion(writes, i) ? null : valueOf(table, key);
+      boolean isFirst = rows.putIfAbsent(key, new UndoLog.Entry(table, key, former)) == null;
+      if (isFirst && former != null && table.isSource && bytes < bytesMax) {
+        readValue(stored, key, former);
       }
     }
   }
@@ -93,10 +63,10 @@ final class FormerRows {
         && writes.get(position + 1).value().isPresent();
   }
 
-  private FormerValue valueOf(byte[] key) {
+  private FormerValue valueOf(Table table, byte[] key) {
     return byDocument.computeIfAbsent(
         DocumentId.of(Arrays.copyOfRange(key, key.length - ID_BYTES, key.length)),
-        any -> new FormerValue());
+        any -> new FormerValue(table.log));
   }
 
   private void readValue(IndexStore stored, byte[] key, FormerValue former) {
@@ -106,7 +76,7 @@ final class FormerRows {
           .ifPresent(
               value -> {
                 former.bytes = value;
-                bytes += 2 * ENTRY_BYTES + value.length;
+                bytes += UndoLog.ENTRY_BYTES + value.length;
               });
     } catch (CorruptDataException e) {
       former.bytes = null; // A corrupt view must not block a write.
@@ -117,25 +87,24 @@ final class FormerRows {
    * Returns a test of whether the store already shows the commit. The test reads at most one row.
    */
   BooleanSupplier visibilityTest(
-      List<IndexRow> writes,
-      Function<IndexRow, Optional<ViewVersions.Table>> tables,
-      IndexStore stored) {
+      List<IndexRow> writes, Function<IndexRow, Optional<Table>> tables, IndexStore stored) {
     Set<Value> seen = new HashSet<>();
     boolean isUnchanged = true;
     for (int i = writes.size() - 1; i >= 0; i--) { // The last write of a key wins.
       IndexRow row = writes.get(i);
-      ViewVersions.Table table = tables.apply(row).orElse(null);
+      Table table = tables.apply(row).orElse(null);
       if (table == null || !seen.add(Value.of(row.key()))) {
         continue;
       }
-      FormerValue former = Objects.requireNonNull(rowsOf(table).get(row.key()));
-      byte[] before = former.bytes;
+      FormerValue former =
+          Objects.requireNonNull(Objects.requireNonNull(byTable.get(table)).get(row.key())).value;
+      byte[] before = former == null ? null : former.bytes;
       byte[] after = row.value().orElse(null);
-      if (former.exists() != (after != null)
+      if ((former != null) != (after != null)
           || (table.isSource && before != null && !Arrays.equals(before, after))) {
         return () -> isStored(stored, row);
       }
-      isUnchanged &= before != null || !former.exists();
+      isUnchanged &= before != null || former == null;
     }
     boolean isVisible = isUnchanged;
     return () -> isVisible;
@@ -149,28 +118,11 @@ final class FormerRows {
     }
   }
 
-  Set<ViewVersions.Table> tables() {
-    return byTable.keySet();
+  Map<Table, TreeMap<byte[], UndoLog.Entry>> byTable() {
+    return byTable;
   }
 
-  /** Returns the rows of one of the {@link #tables}. The caller must not modify the map. */
-  TreeMap<byte[], FormerValue> rowsOf(ViewVersions.Table table) {
-    return Objects.requireNonNull(byTable.get(table));
-  }
-
-  /** Returns the estimated memory. Must be called on the committing thread. */
-  long bytes() {
-    return bytes;
-  }
-
-  /** Replaces the former value of a document, if known. Must be called on the committing thread. */
-  void replaceValue(DocumentId document, UnaryOperator<byte[]> replacement) {
-    FormerValue former = byDocument.get(document);
-    byte[] known = former == null ? null : former.bytes;
-    if (former != null && known != null) {
-      byte[] replaced = replacement.apply(known);
-      former.bytes = replaced;
-      bytes += replaced.length - known.length;
-    }
+  Map<DocumentId, FormerValue> byDocument() {
+    return byDocument;
   }
 }

@@ -3,85 +3,92 @@ package dev.pleach.replica.internal.store;
 import dev.pleach.dag.Backports;
 import dev.pleach.port.IndexStore;
 import dev.pleach.replica.SnapshotExpiredException;
-import dev.pleach.replica.internal.store.FormerRows.FormerValue;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.concurrent.locks.Lock;
 import java.util.function.BiPredicate;
-import java.util.function.LongFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the rows of one view as they were at a version. The undo log is read <i>after</i> each
- * stored row, and therefore contains every commit that the store has shown. Each method throws
+ * Reads the rows of one view as they were at a version. The {@link UndoLog} is read <i>after</i>
+ * each stored row, and therefore contains every commit that the store has shown. Each method throws
  * {@link SnapshotExpiredException} if the log lacks a commit. Not thread-safe.
  */
 public final class SnapshotRows implements IndexStore {
   private final IndexStore stored;
-  private final ViewVersions.Table table;
+  private final UndoLog.Table table;
   private final long version;
-  private final LongFunction<List<FormerRows>> logAfter;
+  private final Lock lock;
+  private final BooleanSupplier isInvalid;
 
-  /** The former values of all rows that have changed up to {@link #appliedVersion}. */
-  private TreeMap<byte[], FormerValue> changed = new TreeMap<>(Backports::compareUnsigned);
-
-  /** True while the map belongs to a commit, so that a short query copies no large commit. */
-  private boolean isShared;
-
-  private long appliedVersion;
-
+  /**
+   * Creates an instance.
+   *
+   * @param isInvalid returns true if a failed commit has reached the store after the snapshot
+   */
   SnapshotRows(
-      IndexStore stored,
-      ViewVersions.Table table,
-      long version,
-      LongFunction<List<FormerRows>> logAfter) {
+      IndexStore stored, UndoLog.Table table, long version, Lock lock, BooleanSupplier isInvalid) {
     this.stored = stored;
     this.table = table;
     this.version = version;
-    this.appliedVersion = version;
-    this.logAfter = logAfter;
+    this.lock = lock;
+    this.isInvalid = isInvalid;
   }
 
-  /** Reads the new entries of the log, and returns true if there were any. */
-  private boolean applyLog() {
-    long lastChange = table.lastChange;
-    boolean isBehind = lastChange > appliedVersion;
-    if (isBehind) {
-      logAfter.apply(appliedVersion).forEach(commit -> apply(commit.rowsOf(table)));
-      appliedVersion = lastChange;
+  /** Reads the log, or returns a default without locking if the scope has not changed. */
+  private <T> T readLog(T ifUnchanged, Supplier<T> read) {
+    if (table.log.lastChange <= version) {
+      return ifUnchanged;
     }
-    if (table.oldestVersion > version) {
+    lock.lock();
+    try {
+      if (table.log.oldestVersion > version) {
+        throw new SnapshotExpiredException();
+      }
+      return read.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Must be called after each call of the store. */
+  private void validate() {
+    if (table.firstVersion > version || isInvalid.getAsBoolean()) {
       throw new SnapshotExpiredException();
     }
-    return isBehind;
   }
 
-  private void apply(TreeMap<byte[], FormerValue> rows) {
-    if (changed.isEmpty()) {
-      changed = rows;
-      isShared = true;
-      return;
+  private Optional<UndoLog.Entry> entryOf(byte[] key) {
+    return Optional.ofNullable(table.entries.get(key)).map(oldest -> oldest.at(version));
+  }
+
+  /** Returns the value that a row had at the version, given the value in the store. */
+  private Optional<byte[]> formerValue(byte[] key, Optional<byte[]> current) {
+    return readLog(current, () -> entryOf(key).map(SnapshotRows::valueOf).orElse(current));
+  }
+
+  private static Optional<byte[]> valueOf(UndoLog.Entry entry) {
+    if (entry.value == null) {
+      return Optional.empty();
     }
-    if (isShared) {
-      changed = new TreeMap<>(changed);
-      isShared = false;
+    byte[] bytes = entry.value.bytes;
+    if (bytes == null) {
+      throw new SnapshotExpiredException();
     }
-    rows.forEach(changed::putIfAbsent);
+    return Optional.of(bytes.clone());
   }
 
   /** Returns true if a commit after the snapshot has written a row. */
   public boolean hasChanged(byte[] key) {
-    applyLog();
-    return changed.containsKey(key);
+    return readLog(false, () -> entryOf(key).isPresent());
   }
 
   @Override
   public Optional<byte[]> get(String index, byte[] key) {
     Optional<byte[]> current = stored.get(index, key);
-    applyLog();
-    FormerValue former = changed.get(key);
-    return former == null ? current : former.read();
+    validate();
+    return formerValue(key, current);
   }
 
   @Override
@@ -109,19 +116,23 @@ public final class SnapshotRows implements IndexStore {
 
   @Override
   public long count(String index, byte[] from, byte[] below) {
-    if (!hasChangesIn(from, below)) {
+    if (!hasEntriesIn(from, below)) {
       long count = stored.count(index, from, below);
-      if (!hasChangesIn(from, below)) {
+      validate();
+      if (!hasEntriesIn(from, below)) {
         return count;
       }
     }
     return IndexStore.super.count(index, from, below);
   }
 
-  private boolean hasChangesIn(byte[] from, byte[] below) {
-    applyLog();
-    byte[] first = changed.ceilingKey(from);
-    return first != null && Backports.compareUnsigned(first, below) < 0;
+  private boolean hasEntriesIn(byte[] from, byte[] below) {
+    return readLog(
+        false,
+        () -> {
+          byte[] first = table.entries.ceilingKey(from);
+          return first != null && Backports.compareUnsigned(first, below) < 0;
+        });
   }
 
   /** Passes the unchanged stored rows and the former rows to a visitor in one order. */
@@ -134,7 +145,11 @@ public final class SnapshotRows implements IndexStore {
     private byte[] position;
 
     private boolean isAtStart = true;
-    private Map.@Nullable Entry<byte[], FormerValue> next;
+
+    /** The next key that the log had at {@link #seenChange}. */
+    private Optional<byte[]> next = Optional.empty();
+
+    private long seenChange = version;
     private boolean isStopped;
 
     Merge(
@@ -146,30 +161,35 @@ public final class SnapshotRows implements IndexStore {
       this.position = start;
       this.isDescending = isDescending;
       this.visitor = visitor;
-      seek();
     }
 
     private void seek() {
+      seenChange = table.log.lastChange;
+      next =
+          readLog(Optional.empty(), () -> Optional.ofNullable(nextKey()).filter(this::hasPrefix));
+    }
+
+    private byte @Nullable [] nextKey() {
       if (isDescending) {
-        next = changed.lowerEntry(position);
-      } else {
-        next = isAtStart ? changed.ceilingEntry(position) : changed.higherEntry(position);
+        return table.entries.lowerKey(position);
       }
+      return isAtStart ? table.entries.ceilingKey(position) : table.entries.higherKey(position);
     }
 
     boolean visit(byte[] key, byte[] value) {
-      if (applyLog()) {
+      if (table.log.lastChange > seenChange) {
         seek();
       }
-      while (!isStopped && next != null) {
-        int order = Backports.compareUnsigned(next.getKey(), key);
+      while (!isStopped && next.isPresent()) {
+        int order = Backports.compareUnsigned(next.get(), key);
+        if (order == 0) {
+          visitLogged(Optional.of(value));
+          return !isStopped;
+        }
         if (isDescending ? order < 0 : order > 0) {
           break;
         }
-        visitFormer(next);
-        if (order == 0) {
-          return !isStopped;
-        }
+        visitLogged(Optional.empty());
       }
       position = key;
       isAtStart = false;
@@ -179,18 +199,19 @@ public final class SnapshotRows implements IndexStore {
 
     /** Visits the former rows after the last stored row. */
     void finish() {
-      if (!isStopped && applyLog()) {
+      validate();
+      if (!isStopped) {
         seek();
       }
-      while (!isStopped && next != null && hasPrefix(next.getKey())) {
-        visitFormer(next);
+      while (!isStopped && next.isPresent()) {
+        visitLogged(Optional.empty());
       }
     }
 
-    private void visitFormer(Map.Entry<byte[], FormerValue> row) {
-      position = row.getKey();
+    private void visitLogged(Optional<byte[]> current) {
+      position = next.orElseThrow();
       isAtStart = false;
-      Optional<byte[]> value = row.getValue().read();
+      Optional<byte[]> value = formerValue(position, current);
       isStopped = value.isPresent() && !visitor.test(position.clone(), value.get());
       seek();
     }

@@ -1,23 +1,27 @@
 package dev.pleach.replica.internal.store;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.replica.SnapshotExpiredException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
+import dev.pleach.replica.internal.store.UndoLog.FormerValue;
+import dev.pleach.replica.internal.store.UndoLog.Table;
 import java.util.Arrays;
-import java.util.Deque;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -27,10 +31,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides snapshots of views on any store, with an undo log in memory. Each commit appends its
- * {@link FormerRows} before the store is written, and {@link SnapshotRows} applies the log to what
- * the store returns. The oldest entry is discarded when the entry has no reader, or when the log
- * exceeds the memory limit of the entry's readers.
+ * Provides snapshots of views on any store. Each commit adds its {@link FormerRows} to the {@link
+ * UndoLog}s before the store is written, and {@link SnapshotRows} applies a log to what the store
+ * returns. Beyond the memory limit of the readers, the largest log loses its oldest version.
  *
  * <p>Thread-safe, but only one thread may commit rows of views, or add and remove views. The lock
  * is never held during a call of the store.
@@ -41,58 +44,32 @@ public final class ViewVersions {
   /** The former values that a commit keeps for the readers that may start during the commit. */
   private static final long SPECULATIVE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 32;
 
-  /** A view that has snapshots. */
-  static final class Table {
-    final boolean isSource;
+  /** Limits the versions of readers that are never closed. */
+  private static final int VERSIONS_MAX = 16_384;
 
-    /** The version that the latest commit to this view creates. */
-    volatile long lastChange;
+  /** The memory of all logs of the process, because the replicas share the heap. */
+  private static final AtomicLong PROCESS_BYTES = new AtomicLong();
 
-    /** The oldest version that can be read. */
-    volatile long oldestVersion;
-
-    /** The former rows, by the version that their commit creates. Guarded by the lock. */
-    private final TreeMap<Long, FormerRows> log = new TreeMap<>();
-
-    private Table(boolean isSource, long version) {
-      this.isSource = isSource;
-      this.oldestVersion = version;
-    }
-  }
-
-  /** A state between two commits. Guarded by the lock. */
-  private static final class Version {
-    final long number;
-    int readers;
-
-    /** The size up to which the readers may let the log grow. */
-    long bytesMax;
-
-    /** The rows that the next commit changes, until they are discarded. */
-    @Nullable FormerRows rows;
-
-    long bytes;
-
-    Version(long number) {
-      this.number = number;
-    }
-  }
+  private static final BooleanSupplier NEVER = () -> false;
 
   private final IndexStore stored;
   private final Map<Value, Table> tables = new ConcurrentHashMap<>();
+  private final Map<ScopeId, UndoLog> logs = new HashMap<>();
   private final Lock lock = new ReentrantLock();
 
-  /** The retained versions before {@link #latest}, oldest first. */
-  private final Deque<Version> earlier = new ArrayDeque<>();
+  /** Tests whether the store shows a commit that has failed, but may still reach the store. */
+  private volatile @Nullable BooleanSupplier inDoubt;
 
-  private Version latest = new Version(0);
+  // The lock guards the following fields.
+  private final Set<UndoLog> usedLogs = new LinkedHashSet<>();
+  private final TreeMap<Long, Integer> readersByVersion = new TreeMap<>();
+  private final TreeMap<Long, Integer> readersByLimit = new TreeMap<>();
+  private Map<DocumentId, FormerValue> valuesOfLastCommit = Map.of();
+  private long latest;
   private long bytes;
 
-  /** Tests whether the store shows the latest version. Null once the commit's outcome is known. */
-  private @Nullable BooleanSupplier pending;
-
-  /** The value of {@link #pending} whose commit has failed, but may still reach the store. */
-  private volatile @Nullable BooleanSupplier inDoubt;
+  /** Tests whether the store shows the running commit, which creates the latest version. */
+  private @Nullable BooleanSupplier running;
 
   ViewVersions(IndexStore stored) {
     this.stored = stored;
@@ -103,16 +80,28 @@ public final class ViewVersions {
    *
    * @param isSource whether the values of the rows are kept, and not only their keys
    */
-  public void add(byte[] prefix, boolean isSource) {
-    tables.put(Value.of(prefix), new Table(isSource, locked(() -> latest.number)));
+  public void add(ScopeId scope, byte[] prefix, boolean isSource) {
+    UndoLog log = logs.computeIfAbsent(scope, any -> new UndoLog());
+    log.tableCount++;
+    tables.put(Value.of(prefix), new Table(log, isSource, locked(() -> latest)));
   }
 
   /** Lets all snapshots of a view expire. Must be called before the rows are deleted. */
-  public void remove(byte[] prefix) {
+  public void remove(ScopeId scope, byte[] prefix) {
     Table table = tables.remove(Value.of(prefix));
-    if (table != null) {
-      runLocked(() -> table.oldestVersion = Long.MAX_VALUE);
+    if (table == null) {
+      return;
     }
+    table.firstVersion = Long.MAX_VALUE;
+    if (--table.log.tableCount == 0) {
+      logs.remove(scope);
+      update(table.log::discardAll);
+    }
+  }
+
+  /** Returns the memory of all logs to the process. New snapshots remain readable. */
+  public void discardLogs() {
+    update(() -> usedLogs.forEach(UndoLog::discardAll));
   }
 
   private Optional<Table> tableOf(IndexRow row) {
@@ -127,96 +116,106 @@ public final class ViewVersions {
   CommitResult commit(Batch batch, Function<Batch, CommitResult> write) {
     BooleanSupplier failedBefore = inDoubt;
     BooleanSupplier own = tables.isEmpty() ? null : begin(batch.indexRows());
-    boolean isWritten = false;
     try {
       CommitResult result = write.apply(batch);
-      isWritten = true;
-      return result;
-    } finally {
-      if (isWritten) {
+      if (failedBefore != null) {
         // After one successful write, an earlier batch is either in the store or never will be.
-        end(own != null ? own : failedBefore);
-      } else if (own != null) {
-        inDoubt = own;
+        update(() -> inDoubt = failedBefore.equals(inDoubt) ? null : inDoubt);
+      }
+      return result;
+    } catch (RuntimeException e) {
+      update(() -> inDoubt = own != null ? own : inDoubt);
+      throw e;
+    } finally {
+      if (own != null) {
+        update(
+            () -> {
+              running = null;
+              release(latest - 1);
+            });
       }
     }
   }
 
   private @Nullable BooleanSupplier begin(List<IndexRow> writes) {
-    long bytesMax = Math.max(SPECULATIVE_BYTES_MAX, locked(this::limitOfOldestReaders));
+    long bytesMax = Math.max(SPECULATIVE_BYTES_MAX, locked(this::limit));
     FormerRows rows = new FormerRows(writes, this::tableOf, stored, bytesMax);
-    if (rows.tables().isEmpty()) {
+    if (rows.byTable().isEmpty()) {
       return null;
     }
     BooleanSupplier isVisible = rows.visibilityTest(writes, this::tableOf, stored);
-    runLocked(
+    update(
         () -> {
-          Version before = latest;
-          before.rows = rows;
-          earlier.add(before);
-          latest = new Version(before.number + 1);
-          pending = isVisible;
-          for (Table table : rows.tables()) {
-            table.log.put(latest.number, rows);
-            table.lastChange = latest.number;
-          }
-          resize(before);
+          rows.byTable()
+              .forEach(
+                  (table, entries) -> {
+                    table.log.add(latest, table, entries);
+                    usedLogs.add(table.log);
+                  });
+          count(readersByVersion, latest++, 1); // A reader may still start at this version.
+          valuesOfLastCommit = rows.byDocument();
+          running = isVisible;
         });
     return isVisible;
   }
 
-  private long limitOfOldestReaders() {
-    return (earlier.isEmpty() ? latest : earlier.getFirst()).bytesMax;
+  /** Returns true if a reader may need the former rows of the next commit to a view. */
+  public boolean hasReaders(byte[] prefix) {
+    Table table = tables.get(Value.of(prefix));
+    return table != null
+        && locked(() -> readersByVersion.ceilingKey(table.log.oldestVersion) != null);
   }
 
-  private void end(@Nullable BooleanSupplier commit) {
-    if (commit != null) {
-      runLocked(
-          () -> {
-            if (commit.equals(pending)) {
-              pending = null;
-              inDoubt = null;
-              trim();
-            }
-          });
+  /** Replaces the value that a document had before the latest commit, if a log has that value. */
+  public void replaceFormerValue(DocumentId document, UnaryOperator<byte[]> replacement) {
+    Optional<FormerValue> former =
+        locked(() -> Optional.ofNullable(valuesOfLastCommit.get(document)));
+    locked(() -> former.map(value -> value.bytes))
+        .map(replacement)
+        .ifPresent(replaced -> update(() -> former.orElseThrow().replace(replaced)));
+  }
+
+  // ---- releasing memory
+
+  /** Changes a counter, and returns true if the counter has reached zero. */
+  private static boolean count(Map<Long, Integer> counters, long key, int change) {
+    return counters.merge(key, change, Integer::sum) <= 0 && counters.remove(key) != null;
+  }
+
+  private void release(long version) {
+    if (count(readersByVersion, version, -1)) {
+      Long earlier = readersByVersion.lowerKey(version);
+      usedLogs.forEach(log -> log.release(version, earlier == null ? -1 : earlier));
     }
   }
 
-  /** Returns true if a reader may need the former rows of the next commit. */
-  public boolean hasReaders() {
-    return locked(this::limitOfOldestReaders) > 0;
-  }
-
-  /** Replaces the value that a document had before the latest commit, if the log has that value. */
-  public void replaceFormerValue(DocumentId document, UnaryOperator<byte[]> replacement) {
-    locked(() -> Optional.ofNullable(earlier.peekLast()).map(before -> before.rows))
-        .ifPresent(
-            rows -> {
-              rows.replaceValue(document, replacement);
-              runLocked(() -> Optional.ofNullable(earlier.peekLast()).ifPresent(this::resize));
-            });
-  }
-
-  private void resize(Version version) {
-    long size = Objects.requireNonNull(version.rows).bytes();
-    bytes += size - version.bytes;
-    version.bytes = size;
-    trim();
+  /** Other replicas can use most of the limit, but not all of it. */
+  private long limit() {
+    long limit = readersByLimit.isEmpty() ? 0 : readersByLimit.lastKey();
+    return Math.max(limit / 16, limit - (PROCESS_BYTES.get() - bytes));
   }
 
   private void trim() {
-    while (earlier.size() > (pending == null ? 0 : 1) && bytes > earlier.getFirst().bytesMax) {
-      Version oldest = earlier.removeFirst();
-      for (Table table : Objects.requireNonNull(oldest.rows).tables()) {
-        table.oldestVersion = Math.max(table.oldestVersion, oldest.number + 1);
-        table.log.remove(oldest.number + 1);
-      }
-      oldest.rows = null;
-      bytes -= oldest.bytes;
+    while (readersByVersion.size() > VERSIONS_MAX) {
+      release(readersByVersion.firstKey());
+    }
+    for (measure(); running == null && bytes > limit(); measure()) {
+      Collections.max(usedLogs, Comparator.comparingLong(UndoLog::bytes)).discardOldest();
+    }
+    if (usedLogs.isEmpty()) {
+      valuesOfLastCommit = Map.of();
     }
   }
 
-  /** Returns the estimated memory of the log. */
+  private void measure() {
+    usedLogs.removeIf(log -> log.bytes() == 0);
+    long before = bytes;
+    bytes = 0;
+    usedLogs.forEach(log -> bytes += log.bytes());
+    PROCESS_BYTES.addAndGet(bytes - before);
+  }
+
+  /** Returns the estimated memory of the logs. */
   long bytes() {
     return locked(() -> bytes);
   }
@@ -226,20 +225,22 @@ public final class ViewVersions {
   /**
    * Takes a snapshot of what the store shows now, without waiting for a running commit.
    *
-   * @param bytesMax the memory of the log above which the snapshot may expire
+   * @param bytesMax the memory of the logs above which the snapshot may expire
    */
   public Reader open(long bytesMax) {
+    BooleanSupplier failed = inDoubt;
+    BooleanSupplier isInvalid = failed == null || failed.getAsBoolean() ? NEVER : failed;
     Reader before;
     Reader after;
     BooleanSupplier isVisible;
     lock.lock();
     try {
-      after = new Reader(latest, bytesMax);
-      if (pending == null) {
+      after = new Reader(latest, bytesMax, isInvalid);
+      if (running == null) {
         return after;
       }
-      isVisible = pending;
-      before = new Reader(earlier.getLast(), bytesMax);
+      isVisible = running;
+      before = new Reader(latest - 1, bytesMax, isInvalid);
     } finally {
       lock.unlock();
     }
@@ -250,61 +251,55 @@ public final class ViewVersions {
       return locked(
           () ->
               new Reader(
-                  (isStored || !isVisible.equals(pending) ? after : before).version, bytesMax));
+                  (isStored || !isVisible.equals(running) ? after : before).version,
+                  bytesMax,
+                  isInvalid));
     }
   }
 
   /** A snapshot. Not thread-safe. */
   public final class Reader implements AutoCloseable {
-    private final Version version;
-    private final Map<Value, SnapshotRows> rows = new HashMap<>();
+    private final long version;
+    private final long bytesMax;
+    private final BooleanSupplier isInvalid;
     private boolean isClosed;
 
-    private Reader(Version version, long bytesMax) {
+    private Reader(long version, long bytesMax, BooleanSupplier isInvalid) {
       this.version = version;
-      version.readers++;
-      version.bytesMax = Math.max(version.bytesMax, bytesMax);
+      this.bytesMax = bytesMax;
+      this.isInvalid = isInvalid;
+      count(readersByVersion, version, 1);
+      count(readersByLimit, bytesMax, 1);
     }
 
     public long version() {
-      return version.number;
+      return version;
     }
 
     /**
-     * Returns the rows of the view with a key prefix.
+     * Returns the rows of the view with a key prefix, for use until this reader is closed.
      *
-     * @throws SnapshotExpiredException if the view is not open
+     * @throws SnapshotExpiredException if the view is not open, or is newer than the snapshot
      */
     public SnapshotRows rows(Value prefix) {
-      return rows.computeIfAbsent(
-          prefix,
-          any -> {
-            Table table = tables.get(prefix);
-            if (table == null) {
-              throw new SnapshotExpiredException();
-            }
-            return new SnapshotRows(stored, table, version.number, after -> logAfter(table, after));
-          });
+      Table table = tables.get(prefix);
+      if (isClosed || table == null || table.firstVersion > version) {
+        throw new SnapshotExpiredException();
+      }
+      return new SnapshotRows(stored, table, version, lock, isInvalid);
     }
 
     @Override
     public void close() {
       if (!isClosed) {
         isClosed = true;
-        rows.clear();
-        runLocked(
+        update(
             () -> {
-              if (--version.readers == 0) {
-                version.bytesMax = 0;
-                trim();
-              }
+              count(readersByLimit, bytesMax, -1);
+              release(version);
             });
       }
     }
-  }
-
-  private List<FormerRows> logAfter(Table table, long version) {
-    return locked(() -> new ArrayList<>(table.log.tailMap(version + 1).values()));
   }
 
   private <T> T locked(Supplier<T> work) {
@@ -316,10 +311,12 @@ public final class ViewVersions {
     }
   }
 
-  private void runLocked(Runnable work) {
+  /** Makes a change under the lock, and then applies the limits. */
+  private void update(Runnable change) {
     lock.lock();
     try {
-      work.run();
+      change.run();
+      trim();
     } finally {
       lock.unlock();
     }

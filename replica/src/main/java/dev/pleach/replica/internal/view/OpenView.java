@@ -106,17 +106,22 @@ public final class OpenView {
     return versions;
   }
 
+  /** Returns true if an open snapshot can read this view. Thread-safe. */
+  public boolean hasSnapshots() {
+    return versions.hasReaders(table.keyPrefix());
+  }
+
   /** Makes the view readable. */
   void onCaughtUp() {
     if (function instanceof SnapshotViewFunction) {
-      versions.add(table.keyPrefix(), source().isEmpty());
+      versions.add(scope, table.keyPrefix(), source().isEmpty());
     }
     caughtUp.complete(this);
   }
 
   /** Ends the snapshots of the view, and fails the callers that wait for the view. */
   void close(RuntimeException reason) {
-    versions.remove(table.keyPrefix());
+    versions.remove(scope, table.keyPrefix());
     caughtUp.completeExceptionally(reason);
   }
 
@@ -166,7 +171,7 @@ public final class OpenView {
    * can use the view.
    */
   void switchToNewPrefix() {
-    versions.remove(table.keyPrefix());
+    versions.remove(scope, table.keyPrefix());
     rebuilds++;
     table = new ViewTable(indexes, name, rebuilds);
     pendingDocuments.clear();

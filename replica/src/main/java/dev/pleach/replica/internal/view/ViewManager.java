@@ -610,6 +610,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
 
   public void close() {
     closed = true;
+    store.viewVersions().discardLogs();
     List.copyOf(views.values())
         .forEach(open -> open.caughtUp().completeExceptionally(new ReplicaClosedException()));
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
@@ -39,7 +40,7 @@ class ViewVersionsTest {
 
     Fixture(long seed) {
       random = new Random(seed);
-      versions.add(VIEW, true);
+      versions.add(ScopeId.of(new byte[32]), VIEW, true);
     }
 
     Batch nextBatch() {
@@ -114,11 +115,12 @@ class ViewVersionsTest {
       mayOpen.accept(view.model);
     }
 
-    readers.forEach(
-        (reader, expected) -> {
-          view.assertShows(reader, expected);
-          reader.close();
-        });
+    List<ViewVersions.Reader> shuffled = new ArrayList<>(readers.keySet());
+    Collections.shuffle(shuffled, view.random);
+    for (ViewVersions.Reader reader : shuffled) {
+      view.assertShows(reader, readers.get(reader));
+      reader.close();
+    }
     assertThat(view.versions.bytes()).isZero();
   }
 
@@ -127,6 +129,7 @@ class ViewVersionsTest {
     Fixture view = new Fixture(seed);
     view.write();
     TreeMap<Integer, Integer> before = new TreeMap<>(view.model);
+    ViewVersions.Reader first = view.versions.open(Long.MAX_VALUE);
     Batch late = view.nextBatch();
     TreeMap<Integer, Integer> after = new TreeMap<>(view.model);
     assertThatThrownBy(
@@ -138,10 +141,14 @@ class ViewVersionsTest {
                     }))
         .isInstanceOf(StoreException.class);
 
-    ViewVersions.Reader first = view.versions.open(Long.MAX_VALUE);
+    ViewVersions.Reader inDoubt = view.versions.open(Long.MAX_VALUE);
     var unused = view.store.commit(late);
     ViewVersions.Reader second = view.versions.open(Long.MAX_VALUE);
 
+    if (!before.equals(after)) {
+      assertThatThrownBy(() -> inDoubt.rows(Value.of(VIEW)).get(TABLE, key(0)))
+          .isInstanceOf(SnapshotExpiredException.class);
+    }
     view.assertShows(first, before);
     view.assertShows(second, after);
   }
@@ -151,15 +158,28 @@ class ViewVersionsTest {
     Fixture view = new Fixture(1);
     ViewVersions.Reader forgotten = view.versions.open(20_000);
     for (int i = 0; i < 500; i++) {
-      if (i < 400) {
-        var unused = view.versions.open(20_000);
-      }
+      var unused = view.versions.open(20_000);
       view.write();
       assertThat(view.versions.bytes()).isLessThanOrEqualTo(20_000);
     }
 
-    assertThat(view.versions.bytes()).isZero();
     assertThatThrownBy(() -> forgotten.rows(Value.of(VIEW)).get(TABLE, key(0)))
         .isInstanceOf(SnapshotExpiredException.class);
+  }
+
+  @Test
+  void commit_sameRowsChangeOften_keepsOneEntryPerRow() {
+    Fixture view = new Fixture(1);
+    view.write();
+    TreeMap<Integer, Integer> expected = new TreeMap<>(view.model);
+    ViewVersions.Reader reader = view.versions.open(Long.MAX_VALUE);
+    for (int i = 0; i < 500; i++) {
+      ViewVersions.Reader brief = view.versions.open(Long.MAX_VALUE);
+      view.write();
+      brief.close();
+    }
+
+    assertThat(view.versions.bytes()).isLessThan(KEYS * 3L * UndoLog.ENTRY_BYTES);
+    view.assertShows(reader, expected);
   }
 }

@@ -5,24 +5,26 @@ import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.View;
-import java.util.function.BooleanSupplier;
 
 /**
- * Gives the open snapshots the former content of documents that are too large for a row. A snapshot
- * that needs a content which this listener has missed expires. Used only on the engine thread.
- *
- * @param hasStreams returns true if an expiry could affect a stream, and not only repeat a query
+ * Gives the open snapshots the former content of documents that are too large for a row, and
+ * reports erasures to streams. A snapshot that needs content which this listener has missed
+ * expires. Used only on the engine thread.
  */
-record LargeDocumentVersions(CollectionView view, PrimaryIndex index, BooleanSupplier hasStreams)
+record SnapshotListener(CollectionView view, PrimaryIndex index, StreamChanges streams)
     implements DocumentListener {
   @Override
   public boolean isIdle() {
+    // Other queries can run again after an expiry, but a stream would lose its snapshot.
     return !index.hasSeenLargeDocument()
-        && !(hasStreams.getAsBoolean() && view.read(View::hasSnapshots));
+        && !(streams.hasHadStreams() && view.read(View::hasSnapshots));
   }
 
   @Override
   public void changed(DocumentChange change) {
+    if (change.cause() == ChangeCause.ERASED || change.cause() == ChangeCause.REPLACED) {
+      streams.onErasure();
+    }
     boolean hasWrittenRows =
         change.cause() == ChangeCause.COMMITTED || change.cause() == ChangeCause.RELEASED;
     if (hasWrittenRows && change.before().exists()) {
