@@ -15,6 +15,7 @@ import dev.pleach.docdb.internal.history.DocumentEraser;
 import dev.pleach.docdb.internal.history.DocumentHistory;
 import dev.pleach.docdb.internal.history.TextCursors;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
+import dev.pleach.docdb.internal.store.CallPeers;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
@@ -461,19 +462,23 @@ public final class Collection {
         () -> {
           List<WriteOperation> operations = writes.stream().map(WriteModel::operation).toList();
           return writer.submitSteps(
-              () ->
+              peers ->
                   options.isAtomic() && !access.isTransactional()
                       ? BulkWrite.runAtomically(
                           local.access(),
-                          within -> runSteps(within, operations, BulkWriteOptions.defaults()))
-                      : runSteps(access, operations, options));
+                          within ->
+                              runSteps(within, peers, operations, BulkWriteOptions.defaults()))
+                      : runSteps(access, peers, operations, options));
         });
   }
 
   private CompletionStage<BulkWriteResult> runSteps(
-      CollectionAccess target, List<WriteOperation> operations, BulkWriteOptions options) {
+      CollectionAccess target,
+      CallPeers peers,
+      List<WriteOperation> operations,
+      BulkWriteOptions options) {
     Collection steps =
-        new Collection(local, target, local.writer(target), executor, collectionsByName);
+        new Collection(local, target, local.stepWriter(target, peers), executor, collectionsByName);
     return target.asOneUndoStep(
         new BulkWrite(steps, steps.writer, steps.updates, operations, options)::run);
   }
@@ -1095,8 +1100,9 @@ public final class Collection {
       throw new IllegalStateException(
           "erasing and purging cannot be rolled back, so they are not allowed in a transaction");
     }
+    CallPeers peers = scope.currentPeers();
     executor.writes().awaitEarlierWrites();
-    return local.eraser();
+    return local.eraser(peers);
   }
 
   private DocumentArchiver savedDocuments() {
@@ -1158,7 +1164,7 @@ public final class Collection {
 
   <T> T write(Supplier<CompletionStage<T>> work) {
     access.requireWritable();
-    return executor.awaitWrite(work);
+    return writer.await(work);
   }
 
   <T> T await(Supplier<CompletionStage<T>> work) {

@@ -5,20 +5,28 @@ import dev.pleach.docdb.internal.value.JsonText;
 
 /**
  * Thrown when a call names a document that a {@linkplain Subscriptions partial collection} lacks,
- * and a connected peer does not answer or disconnects. The document may exist. The call has changed
- * nothing, and can be repeated.
+ * and a connected peer does not answer or disconnects. The document may exist. The write has
+ * changed nothing, and can be repeated when a peer is connected. In a bulk write, this exception is
+ * one of the {@link BulkWriteException#failures}, and other writes may have taken effect.
  */
 public final class PeerTimeoutException extends IllegalStateException {
   private static final long serialVersionUID = 1;
 
   /** Creates an exception whose message names the document and the remedy. */
   public PeerTimeoutException(String collection, Value id) {
-    super(
-        "document "
-            + JsonText.abbreviated(id)
-            + " of '"
-            + collection
-            + "' is not on this device, and a connected peer did not answer; nothing was changed,"
-            + " so repeat the call when the connection works, or subscribe to the document");
+    super(message("document " + JsonText.abbreviated(id), collection));
+  }
+
+  /** Creates an exception for a write that names no {@code _id}, such as an undo. */
+  public PeerTimeoutException(String collection) {
+    super(message("a document", collection));
+  }
+
+  private static String message(String document, String collection) {
+    return document
+        + " of '"
+        + collection
+        + "' is not on this device, and a peer did not answer; this write was not applied,"
+        + " so repeat this write when a peer is connected, or subscribe to the document";
   }
 }

@@ -10,6 +10,8 @@ import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -116,6 +118,11 @@ public final class PartialSync {
       return false;
     }
 
+    /** Returns true if a document {@link #isUnknown}, although a peer has reported a copy. */
+    default boolean isUndelivered(DocumentId document) {
+      return false;
+    }
+
     /**
      * Records that a durable write has set or removed fields of a document with the state {@link
      * History#EVICTED}.
@@ -144,6 +151,26 @@ public final class PartialSync {
    * @param asksPeers false to use only the documents that are stored
    */
   public CompletionStage<Lease> lease(ScopeId scope, List<DocumentName> names, boolean asksPeers) {
-    return executor.startWait(result -> service.leases().acquire(scope, names, asksPeers, result));
+    return lease(scope, names, asksPeers, CompletableFuture.completedFuture(Set.of()));
+  }
+
+  /**
+   * Leases documents for a call that has started earlier.
+   *
+   * @param earlierSources the {@link #sources} at the start of the call; a peer that has since
+   *     disconnected counts as a peer that has not answered
+   */
+  public CompletionStage<Lease> lease(
+      ScopeId scope,
+      List<DocumentName> names,
+      boolean asksPeers,
+      CompletionStage<Set<PeerId>> earlierSources) {
+    return executor.startWait(
+        result -> service.leases().acquire(scope, names, asksPeers, earlierSources, result));
+  }
+
+  /** Returns the connected peers that a lease would ask. */
+  public CompletionStage<Set<PeerId>> sources(ScopeId scope) {
+    return executor.call(() -> service.leases().sources(scope));
   }
 }

@@ -3,6 +3,7 @@ package dev.pleach.browser.engine;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
 import dev.pleach.replica.PartialSync;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -42,7 +43,9 @@ public final class CallLeases {
     CompletionStage<Void> all = CompletableFuture.completedFuture(null);
     for (ScopeId scope : names.stream().map(DocumentName::scope).distinct().toList()) {
       List<DocumentName> inScope = names.stream().filter(one -> one.scope().equals(scope)).toList();
-      all = all.thenCompose(done -> sync.lease(scope, inScope, true)).thenAccept(held::add);
+      CompletionStage<Set<PeerId>> sources = sync.sources(scope);
+      all =
+          all.thenCompose(done -> sync.lease(scope, inScope, true, sources)).thenAccept(held::add);
     }
     return all;
   }
@@ -101,6 +104,11 @@ public final class CallLeases {
     @Override
     public boolean isUnknown(DocumentId document) {
       return outer.stream().anyMatch(one -> one.isUnknown(document));
+    }
+
+    @Override
+    public boolean isUndelivered(DocumentId document) {
+      return outer.stream().anyMatch(one -> one.isUndelivered(document));
     }
 
     @Override

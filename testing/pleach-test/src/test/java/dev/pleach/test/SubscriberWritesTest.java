@@ -195,6 +195,7 @@ class SubscriberWritesTest {
       undo.skipUndo();
     }
     if (history == History.UNREACHABLE) {
+      network.settle(); // The phone notices the disconnect.
       assertThatThrownBy(undo::undoStep).hasMessageContaining("was evicted");
       connectAll();
     }

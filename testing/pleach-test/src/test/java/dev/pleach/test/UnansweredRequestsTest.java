@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.BulkWriteOptions;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.PeerTimeoutException;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.UndoManager;
+import dev.pleach.docdb.UndoResult;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.docdb.WriteModel;
@@ -27,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a late or missing answer never counts as an absent document. Times are virtual. */
 class UnansweredRequestsTest {
@@ -102,7 +107,7 @@ class UnansweredRequestsTest {
 
   private static void assertUnknown(Runnable call) {
     assertThatThrownBy(call::run)
-        .hasMessageContainingAll("\"remote\"", "did not answer", "repeat the call");
+        .hasMessageContainingAll("\"remote\"", "did not answer", "when a peer is connected");
   }
 
   @Tag("long")
@@ -150,6 +155,10 @@ class UnansweredRequestsTest {
     Duration start = network.elapsed();
     assertUnknown(() -> here.updateOne(REMOTE, INCREMENT));
     assertUnknown(() -> here.updateMany(Filter.in("_id", "local", "remote"), INCREMENT));
+    assertUnknown(
+        () ->
+            here.updateMany(
+                Filter.in("_id", "local", "remote"), INCREMENT, UpdateOptions.upsert()));
     assertUnknown(() -> here.replaceOne(REMOTE, Document.EMPTY));
     assertUnknown(() -> here.deleteOne(REMOTE));
     assertUnknown(() -> here.deleteMany(REMOTE));
@@ -180,8 +189,15 @@ class UnansweredRequestsTest {
 
   /** The question takes the first 200 ms, and the download takes the next 200 ms. */
   @ParameterizedTest
-  @CsvSource({"50, true", "50, false", "250, true", "250, false"})
-  void update_linkFailsDuringTheCall_throwsAfterSeconds(int millis, boolean closes) {
+  @CsvSource({"50, true, 4", "50, false, 4", "250, true, 4", "250, false, 36"})
+  void update_linkFailsDuringTheCall_throwsAfterSeconds(
+      int millis, boolean closes, int secondsMax) {
+    failLinkAfter(millis, closes);
+    assertThat(time(() -> assertUnknown(() -> here.updateOne(REMOTE, INCREMENT))))
+        .isLessThan(Duration.ofSeconds(secondsMax));
+  }
+
+  private void failLinkAfter(int millis, boolean closes) {
     network.setFrameDelay(Duration.ofMillis(100), Duration.ofMillis(100));
     network
         .environment()
@@ -191,8 +207,84 @@ class UnansweredRequestsTest {
             closes
                 ? network::disconnectAll
                 : () -> network.pauseConnections(Duration.ofMinutes(1)));
-    assertThat(time(() -> assertUnknown(() -> here.updateOne(REMOTE, INCREMENT))))
-        .isLessThan(FEW_SECONDS);
+  }
+
+  @Test
+  void update_framesTakeSeveralSeconds_waitsForTheDownload() {
+    there.updateOne(REMOTE, Update.set("body", bytes(48_000)));
+    network.settle();
+    network.limitBandwidth(4_000);
+    assertThat(here.updateOne(REMOTE, INCREMENT).matchedCount()).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void inserts_reportedDocumentDoesNotArrive_throw(boolean closes) {
+    failLinkAfter(250, closes);
+    Document document = Document.of("_id", "remote", "n", 9);
+    var insert = here.insertOneAsync(document);
+    var upsert = here.updateOneAsync(REMOTE, INCREMENT, UpdateOptions.upsert());
+    assertUnknown(
+        () ->
+            here.bulkWrite(
+                List.of(WriteModel.insertOne(Document.EMPTY), WriteModel.insertOne(document))));
+    assertUnknown(() -> network.await(insert));
+    assertUnknown(() -> network.await(upsert));
+    network.heal();
+    network.settle();
+    assertThat(there.findById("remote")).contains(Document.of("_id", "remote"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"asynchronous", "blocking", "erase"})
+  void queuedWrite_peerDisconnects_throws(String call) {
+    failLinkAfter(50, true);
+    var first = here.updateManyAsync(REMOTE, INCREMENT);
+    assertUnknown(
+        () -> {
+          switch (call) {
+            case "asynchronous" -> network.await(here.deleteOneAsync(REMOTE));
+            case "blocking" -> here.deleteOne(REMOTE);
+            default -> here.erase(REMOTE);
+          }
+        });
+    assertUnknown(() -> network.await(first));
+    assertThat(here.deleteOne(REMOTE).deletedCount()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false", "false, false", "false, true"})
+  void bulkWrite_connectionEndsDuringAnEarlierStep_throws(boolean isAtomic, boolean stops) {
+    failLinkAfter(50, !stops);
+    var bulk =
+        here.bulkWriteAsync(
+            List.of(
+                WriteModel.insertOne(Document.of("_id", "new")),
+                WriteModel.updateOne(REMOTE, INCREMENT)),
+            isAtomic ? BulkWriteOptions.atomic() : BulkWriteOptions.defaults());
+    if (stops) {
+      phone.close();
+    }
+    assertUnknown(() -> network.await(bulk));
+    if (!stops) {
+      assertThat(here.findById("new").isEmpty()).isEqualTo(isAtomic);
+    }
+  }
+
+  @Test
+  void undo_silentPeer_throwsAndKeepsItsStep() {
+    Database joined = phone.database(office.id());
+    UndoManager undo = joined.undoManager();
+    joined.subscriptions("jobs").setCacheSize(0);
+    here.updateOne(REMOTE, INCREMENT);
+    network.settle();
+    here.insertMany(IntStream.range(0, 150).mapToObj(any -> Document.EMPTY).toList());
+    undo.skipUndo();
+    network.settle();
+    network.pauseConnections(Duration.ofSeconds(10));
+    assertThatThrownBy(undo::undoStep).isInstanceOf(PeerTimeoutException.class);
+    network.settle();
+    assertThat(undo.undoStep()).isEqualTo(UndoResult.REVERTED);
   }
 
   @Test

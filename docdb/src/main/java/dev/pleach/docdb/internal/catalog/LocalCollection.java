@@ -18,6 +18,7 @@ import dev.pleach.docdb.internal.limit.QueryRun;
 import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.query.OrderedIdGenerator;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
+import dev.pleach.docdb.internal.store.CallPeers;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.OpenResources;
 import dev.pleach.docdb.internal.undo.UndoManagers;
@@ -129,18 +130,30 @@ public final class LocalCollection {
 
   /** Returns a writer for the calls of the application, which keep the order of their thread. */
   public CollectionWriter orderedWriter(CollectionAccess target) {
-    return newWriter(target, Optional.of(executor.writes()));
+    return newWriter(target, Optional.of(executor.writes()), CallPeers.NONE);
   }
 
-  /** Returns a writer for background work and for the steps of a call, which start at once. */
+  /** Returns a writer for background work, which starts at once. */
   public CollectionWriter writer(CollectionAccess target) {
-    return newWriter(target, Optional.empty());
+    return stepWriter(target, CallPeers.NONE);
   }
 
-  private CollectionWriter newWriter(CollectionAccess target, Optional<WriteSequencer> sequencer) {
+  /** Returns a writer for the steps of a call, which start at once. */
+  public CollectionWriter stepWriter(CollectionAccess target, CallPeers peers) {
+    return newWriter(target, Optional.empty(), peers);
+  }
+
+  private CollectionWriter newWriter(
+      CollectionAccess target, Optional<WriteSequencer> sequencer, CallPeers peers) {
     WriteSubmitter submitter =
         new WriteSubmitter(
-            scope, target, resources, replica.partialSync(), orderedIds::takeIfFresh, sequencer);
+            scope,
+            target,
+            resources,
+            replica.partialSync(),
+            orderedIds::takeIfFresh,
+            sequencer,
+            peers);
     return new CollectionWriter(
         scope, target, indexes, schema, entropy, submitter, executor, locks);
   }
@@ -150,7 +163,11 @@ public final class LocalCollection {
   }
 
   public DocumentEraser eraser() {
-    return new DocumentEraser(scope, access, indexes, replica, executor);
+    return eraser(CallPeers.NONE);
+  }
+
+  public DocumentEraser eraser(CallPeers peers) {
+    return new DocumentEraser(scope, access, indexes, replica, executor, peers);
   }
 
   public CompletionStage<List<FeedEntry>> changes(String position, int limit, Duration timeout) {

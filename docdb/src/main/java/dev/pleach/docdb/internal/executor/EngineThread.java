@@ -2,10 +2,12 @@ package dev.pleach.docdb.internal.executor;
 
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.PartialSync;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -107,7 +109,11 @@ public final class EngineThread implements Scheduler, AutoCloseable {
    * @param isEngineTask true if the caller is a task of the engine; only a web page uses the value
    */
   public static CompletionStage<PartialSync.Lease> lease(
-      PartialSync sync, ScopeId scope, List<DocumentName> originalNames, boolean isEngineTask) {
-    return sync.lease(scope, originalNames, true);
+      PartialSync sync,
+      ScopeId scope,
+      List<DocumentName> originalNames,
+      CompletionStage<Set<PeerId>> earlierSources,
+      boolean isEngineTask) {
+    return sync.lease(scope, originalNames, true, earlierSources);
   }
 }

@@ -134,6 +134,11 @@ public final class WriteSequencer {
     }
   }
 
+  /** Returns true if the calling thread has started a write that has not ended. */
+  public boolean hasEarlierWrites() {
+    return unfinishedCount() > 0;
+  }
+
   private synchronized int unfinishedCount() {
     Caller caller = callers.get(callerKey());
     return caller == null ? 0 : caller.queue.size();

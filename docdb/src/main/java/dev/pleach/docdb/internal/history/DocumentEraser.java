@@ -10,6 +10,7 @@ import dev.pleach.docdb.PurgeIncompleteException;
 import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.query.CollectionIndexes;
+import dev.pleach.docdb.internal.store.CallPeers;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.subscription.EncodedFilter;
 import dev.pleach.docdb.internal.value.DocumentIds;
@@ -49,19 +50,22 @@ public final class DocumentEraser {
   private final CollectionIndexes indexes;
   private final Replica replica;
   private final EngineInvoker executor;
+  private final CallPeers peers;
 
   public DocumentEraser(
       CollectionScope scope,
       CollectionAccess access,
       CollectionIndexes indexes,
       Replica replica,
-      EngineInvoker executor) {
+      EngineInvoker executor,
+      CallPeers peers) {
     scope.requireOpen();
     this.scope = scope;
     this.access = access;
     this.indexes = indexes;
     this.replica = replica;
     this.executor = executor;
+    this.peers = peers;
   }
 
   /**
@@ -86,7 +90,7 @@ public final class DocumentEraser {
             .filter(DocumentIds::isValid)
             .map(scope.idMapper()::originalName)
             .toList();
-    PartialSync.Lease lease = executor.awaitWrite(() -> scope.lease(names));
+    PartialSync.Lease lease = executor.awaitWrite(() -> scope.lease(names, peers));
     try {
       return call.applyAsLong(matched -> scope.requireAnswered(lease, ids.get(), matched));
     } finally {

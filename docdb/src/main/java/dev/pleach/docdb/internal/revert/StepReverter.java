@@ -3,13 +3,16 @@ package dev.pleach.docdb.internal.revert;
 import dev.pleach.crdt.DocumentEditor;
 import dev.pleach.crdt.Reversible;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.PeerTimeoutException;
 import dev.pleach.docdb.UndoResult;
 import dev.pleach.docdb.internal.access.CommitLimit;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.schema.SchemaValidation;
+import dev.pleach.docdb.internal.store.CallPeers;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.EditHooks;
 import dev.pleach.docdb.internal.undo.UndoRecording;
@@ -78,11 +81,19 @@ public record StepReverter(
     List<UndoStep.Part> parts = all.stream().filter(part -> part.scope().equals(scope)).toList();
     PartialSync.Lease lease =
         executor.awaitWrite(
-            () -> scope.lease(parts.stream().map(UndoStep.Part::originalName).toList()));
+            () ->
+                scope.lease(
+                    parts.stream().map(UndoStep.Part::originalName).toList(), CallPeers.NONE));
     leases.add(lease);
-    if (parts.stream()
-        .anyMatch(
-            part -> lease.history(part.name().documentId()) != PartialSync.History.AVAILABLE)) {
+    List<DocumentId> missing =
+        parts.stream()
+            .map(part -> part.name().documentId())
+            .filter(document -> lease.history(document) != PartialSync.History.AVAILABLE)
+            .toList();
+    if (missing.stream().anyMatch(lease::isUnknown)) {
+      throw new PeerTimeoutException(scope.name());
+    }
+    if (!missing.isEmpty()) {
       throw new IllegalStateException(
           "nothing was reverted, because a document of '"
               + scope.name()

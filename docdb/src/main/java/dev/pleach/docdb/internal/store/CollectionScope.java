@@ -262,10 +262,16 @@ public final class CollectionScope {
     return replica.partialSync().needsLeases(id());
   }
 
+  /** Returns the peers that a lease would ask now. */
+  public CallPeers currentPeers() {
+    return needsLeases() ? new CallPeers(replica.partialSync().sources(id())) : CallPeers.NONE;
+  }
+
   /** Calls {@link PartialSync#lease}. */
-  public CompletionStage<PartialSync.Lease> lease(List<DocumentName> originalNames) {
+  public CompletionStage<PartialSync.Lease> lease(
+      List<DocumentName> originalNames, CallPeers peers) {
     return EngineThread.lease(
-        replica.partialSync(), id(), originalNames, executor.isOnEngineThread());
+        replica.partialSync(), id(), originalNames, peers.sources(), executor.isOnEngineThread());
   }
 
   /** Refuses a call that would skip a named document because a peer has not answered. */

@@ -25,6 +25,7 @@ import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.executor.WriteTurn;
 import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
+import dev.pleach.docdb.internal.store.CallPeers;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.subscription.EncodedFilter;
@@ -100,8 +101,14 @@ public final class CollectionWriter {
   }
 
   /** Submits a call that consists of several writes, which must not be submitted themselves. */
-  public <T> CompletionStage<T> submitSteps(Supplier<CompletionStage<T>> steps) {
-    return submit(Stream::empty, List.of(), writer -> steps.get());
+  public <T> CompletionStage<T> submitSteps(Function<CallPeers, CompletionStage<T>> steps) {
+    CallPeers peers = submitter.callPeers(true);
+    return submit(Stream::empty, List.of(), writer -> steps.apply(peers));
+  }
+
+  /** Starts a write of this writer after the earlier writes of the thread, and waits. */
+  public <T> T await(Supplier<? extends CompletionStage<T>> write) {
+    return submitter.runBlocking(() -> engine.awaitWrite(write));
   }
 
   /** Submits a call that changes all documents that match a filter. */
@@ -262,6 +269,7 @@ public final class CollectionWriter {
       if (lacksContent(id)) {
         throw ApiBridge.newDuplicateIdException(scope.name(), id);
       }
+      lease.ifPresent(one -> one.requireDelivered(id));
     }
     scope.requireOpen(); // Throws if the collection was evicted or dropped.
     if (batches.all().size() > 1 && !access.isTransactional()) {
@@ -397,7 +405,7 @@ public final class CollectionWriter {
         .search(() -> access.ids(filter))
         .thenCompose(
             ids -> {
-              if (!isUpsert) {
+              if (!isUpsert || !ids.isEmpty()) {
                 requireAnswered(filter, ids);
               }
               return changeAllFound(ids, filter, change);
@@ -529,6 +537,7 @@ public final class CollectionWriter {
     Document full = base.with(Document.ID, id);
     DocumentLimits.requireDocument(full);
     boolean isUpdate = lacksContent(id);
+    lease.filter(any -> !isUpdate).ifPresent(one -> one.requireDelivered(id));
     Outcome outcome = new Outcome(true);
     TwoPhaseEdit update = edit(id, filter, change, outcome);
     Change ifAbsent = isUpdate && !(change instanceof Overwrite) ? change : onInsert;

@@ -5,11 +5,13 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.PeerTimeoutException;
 import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.replica.PartialSync;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -38,11 +40,19 @@ record WriteLease(
     return scope.idMapper().currentName(id).documentId();
   }
 
+  /** Refuses to insert over a document that a peer has reported, but has not sent. */
+  void requireDelivered(Value id) {
+    if (lease.isUndelivered(documentOf(id))) {
+      throw new PeerTimeoutException(scope.name(), id);
+    }
+  }
+
   /** Refuses a call whose filter or change depends on missing content. */
   void requireApplicable(Value id, Filter filter, CollectionWriter.Change change) {
     if (lacksContent(id)
         && (change.assignedPaths().isEmpty()
             || !ApiBridge.fields(filter).equals(Set.of(Document.ID)))) {
+      scope.requireAnswered(lease, List.of(id), List.of());
       throw new IllegalStateException(
           "the update needs the current values of document "
               + JsonText.abbreviated(id)

@@ -7,6 +7,7 @@ import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.executor.PreparedWrite;
 import dev.pleach.docdb.internal.executor.WriteSequencer;
 import dev.pleach.docdb.internal.executor.WriteTurn;
+import dev.pleach.docdb.internal.store.CallPeers;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.OpenResources;
 import dev.pleach.docdb.internal.value.DocumentIds;
@@ -18,15 +19,20 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Starts the writes of a collection in their order, with their documents leased. Thread-safe. */
 public final class WriteSubmitter {
+  /** Has a value while the thread is inside {@link #runBlocking} and had to wait. */
+  private final ThreadLocal<@Nullable CallPeers> blockingPeers = new ThreadLocal<>();
+
   private final CollectionScope scope;
   private final CollectionAccess access;
   private final OpenResources resources;
   private final PartialSync sync;
   private final Predicate<Value> isFreshId;
   private final Optional<WriteSequencer> sequencer;
+  private final CallPeers outerPeers;
 
   interface Call<T> {
     CompletionStage<T> start(Optional<WriteLease> lease, WriteTurn turn);
@@ -39,6 +45,7 @@ public final class WriteSubmitter {
    *
    * @param isFreshId true for an id that this device has just generated, and that no peer can have
    * @param sequencer empty if the writes are steps of another call, or background work
+   * @param outerPeers the peers at the start of that other call
    */
   public WriteSubmitter(
       CollectionScope scope,
@@ -46,13 +53,45 @@ public final class WriteSubmitter {
       OpenResources resources,
       PartialSync sync,
       Predicate<Value> isFreshId,
-      Optional<WriteSequencer> sequencer) {
+      Optional<WriteSequencer> sequencer,
+      CallPeers outerPeers) {
     this.scope = scope;
     this.access = access;
     this.resources = resources;
     this.sync = sync;
     this.isFreshId = isFreshId;
     this.sequencer = sequencer;
+    this.outerPeers = outerPeers;
+  }
+
+  /** Runs a call that waits for the earlier writes of the thread before submitting its write. */
+  <T> T runBlocking(Supplier<T> call) {
+    if (!mayLeaseLate()) {
+      return call.get();
+    }
+    blockingPeers.set(scope.currentPeers());
+    try {
+      return call.get();
+    } finally {
+      blockingPeers.remove();
+    }
+  }
+
+  private boolean mayLeaseLate() {
+    return scope.needsLeases() && sequencer.filter(WriteSequencer::hasEarlierWrites).isPresent();
+  }
+
+  /**
+   * Returns the peers at the start of the current call.
+   *
+   * @param hasSteps true if the call requests its leases step by step
+   */
+  CallPeers callPeers(boolean hasSteps) {
+    CallPeers blocking = scope.needsLeases() ? blockingPeers.get() : null;
+    if (blocking != null) {
+      return blocking;
+    }
+    return hasSteps || mayLeaseLate() ? scope.currentPeers() : outerPeers;
   }
 
   /**
@@ -64,9 +103,10 @@ public final class WriteSubmitter {
   <T> CompletionStage<T> submit(
       Supplier<Stream<Value>> namedIds, List<Value> allIds, Call<T> call) {
     scope.streams().onWrite();
+    CallPeers peers = callPeers(false);
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
     Supplier<CompletionStage<PreparedWrite<T>>> preparation =
-        () -> prepare(idsToLease(namedIds), keysOf(allIds), call, ended);
+        () -> prepare(idsToLease(namedIds), keysOf(allIds), peers, call, ended);
     CompletionStage<T> write =
         sequencer.isPresent()
             ? resources.keepLoadedDuring(access.trackWrite(sequencer.get().submit(preparation)))
@@ -92,14 +132,18 @@ public final class WriteSubmitter {
   }
 
   private <T> CompletionStage<PreparedWrite<T>> prepare(
-      List<Value> ids, List<DocumentKey> keys, Call<T> call, CompletionStage<?> ended) {
+      List<Value> ids,
+      List<DocumentKey> keys,
+      CallPeers peers,
+      Call<T> call,
+      CompletionStage<?> ended) {
     if (ids.isEmpty()) {
       return CompletableFuture.completedFuture(
           new PreparedWrite<>(keys, turn -> call.start(Optional.empty(), turn)));
     }
     List<DocumentName> names = ids.stream().map(scope.idMapper()::originalName).toList();
     return scope
-        .lease(names)
+        .lease(names, peers)
         .thenApply(
             granted -> {
               var unused = ended.thenRun(() -> access.afterEnd(granted::release));

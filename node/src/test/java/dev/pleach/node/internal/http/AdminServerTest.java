@@ -179,7 +179,7 @@ class AdminServerTest {
   void request_peerDoesNotAnswer_returns503() throws IOException {
     String response = post("unanswered", HOST + TYPE, "{}");
     assertStatus(response, 503);
-    assertThat(response).contains("did not answer", "repeat the call");
+    assertThat(response).contains("did not answer", "when a peer is connected");
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,6 +33,11 @@ public final class DocumentLeases {
   /** Lets a repeated transaction, or the next keystroke, find the documents. */
   private static final Duration RELEASE_DELAY = Duration.ofMillis(500);
 
+  /** A peer of an earlier release reports no number, and may have any document. */
+  private static final long UNREPORTED_BLOCKS = Long.MAX_VALUE;
+
+  private static final int UNDELIVERED_MAX = 4_096;
+
   private final Scheduler scheduler;
   private final LocalStore local;
   private final LimitedScopes limits;
@@ -44,6 +50,9 @@ public final class DocumentLeases {
    * The last unfinished lease of each document. The leases of a document complete in their order.
    */
   private final Map<DocumentId, CompletableFuture<?>> unfinished = new HashMap<>();
+
+  /** The documents that a peer has reported and whose download has failed, oldest first. */
+  private final Set<DocumentId> undelivered = new LinkedHashSet<>();
 
   DocumentLeases(
       Scheduler scheduler,
@@ -62,11 +71,17 @@ public final class DocumentLeases {
     this.onReleased = onReleased;
   }
 
+  /** Implements {@link PartialSync#sources}. */
+  public Set<PeerId> sources(ScopeId scope) {
+    return discarder.inquirer().sources(scope);
+  }
+
   /** Implements {@link PartialSync#lease}. */
   public void acquire(
       ScopeId scope,
       List<DocumentName> names,
       boolean asksPeers,
+      CompletionStage<Set<PeerId>> earlierSources,
       CompletableFuture<PartialSync.Lease> result) {
     Lease lease =
         new Lease(
@@ -75,6 +90,7 @@ public final class DocumentLeases {
                 .map(name -> local.tombstones().current(name).documentId())
                 .distinct()
                 .toList());
+    Set<PeerId> expected = new HashSet<>(sources(scope));
     CompletableFuture<Void> finished = new CompletableFuture<>();
     Set<CompletableFuture<?>> earlier = new LinkedHashSet<>();
     if (asksPeers) {
@@ -84,7 +100,9 @@ public final class DocumentLeases {
     }
     var unused =
         CompletableFuture.allOf(earlier.toArray(new CompletableFuture<?>[0]))
-            .thenCompose(ready -> lease.prepare(asksPeers))
+            .thenCompose(ready -> earlierSources)
+            .thenAccept(expected::addAll)
+            .thenCompose(ready -> lease.prepare(asksPeers, expected))
             .whenComplete(
                 (done, failure) -> {
                   boolean isDelivered =
@@ -107,7 +125,7 @@ public final class DocumentLeases {
 
   /** Fetches documents page by page, and completes with the outcome for each document. */
   CompletionStage<Map<DocumentId, RequestOutcome>> fetch(
-      ScopeId scope, List<DocumentId> documents) {
+      ScopeId scope, List<DocumentId> documents, Set<PeerId> expected) {
     Map<DocumentId, RequestOutcome> outcomes = new HashMap<>();
     CompletionStage<RequestOutcome> last =
         CompletableFuture.completedFuture(RequestOutcome.ANSWERED);
@@ -120,13 +138,16 @@ public final class DocumentLeases {
                   previous == RequestOutcome.ANSWERED
                       ? discarder
                           .inquirer()
-                          .locate(scope, page)
+                          .locate(scope, page, expected)
                           .thenCompose(found -> download(scope, page, found, outcomes))
                       : CompletableFuture.completedFuture(previous));
     }
     return last.thenApply(
         outcome -> {
           documents.forEach(document -> outcomes.putIfAbsent(document, outcome));
+          documents.stream()
+              .filter(document -> outcomes.get(document) == RequestOutcome.ANSWERED)
+              .forEach(undelivered::remove);
           return outcomes;
         });
   }
@@ -164,14 +185,26 @@ public final class DocumentLeases {
         .download(scope, blocks, result)
         .thenApply(
             outcome -> {
-              blocks.keySet().forEach(document -> outcomes.put(document, outcome));
+              blocks.forEach(
+                  (document, count) -> {
+                    boolean isUndelivered =
+                        count != UNREPORTED_BLOCKS
+                            && (outcome == RequestOutcome.UNKNOWN
+                                || (outcome == RequestOutcome.REFUSED
+                                    && local.name(document).isEmpty()));
+                    outcomes.put(document, isUndelivered ? RequestOutcome.UNKNOWN : outcome);
+                    if (isUndelivered
+                        && undelivered.add(document)
+                        && undelivered.size() > UNDELIVERED_MAX) {
+                      undelivered.remove(undelivered.iterator().next());
+                    }
+                  });
               return outcome;
             });
   }
 
-  /** A peer of an earlier release reports no number, and may have any document. */
   private static long blocksOf(PeerCopy copy) {
-    return copy.blocks().orElse(Long.MAX_VALUE);
+    return copy.blocks().orElse(UNREPORTED_BLOCKS);
   }
 
   private final class Lease implements PartialSync.Lease {
@@ -185,6 +218,9 @@ public final class DocumentLeases {
     /** Not modified after the lease is returned. */
     private final Map<DocumentId, RequestOutcome> outcomes = new HashMap<>();
 
+    /** Not modified after the lease is returned. */
+    private final Set<DocumentId> reported = new HashSet<>();
+
     private boolean isReleased;
 
     Lease(ScopeId scope, List<DocumentId> documents) {
@@ -194,17 +230,18 @@ public final class DocumentLeases {
       limited.ifPresent(one -> one.addLeases(documents, 1));
     }
 
-    CompletionStage<Void> prepare(boolean asksPeers) {
+    CompletionStage<Void> prepare(boolean asksPeers, Set<PeerId> expected) {
       List<DocumentId> absent =
           documents.stream()
               .filter(
                   one ->
                       local.name(one).isEmpty() || detached.missingHistory(scope, one).isPresent())
               .toList();
-      return fetch(scope, asksPeers && limited.isPresent() ? absent : List.of())
+      return fetch(scope, asksPeers && limited.isPresent() ? absent : List.of(), expected)
           .thenAccept(
               fetched -> {
                 outcomes.putAll(fetched);
+                absent.stream().filter(undelivered::contains).forEach(reported::add);
                 List<DocumentId> shown = new ArrayList<>(absent);
                 documents.stream().filter(local.hidden()::contains).forEach(shown::add);
                 discarder.revealForEdit(shown);
@@ -228,6 +265,11 @@ public final class DocumentLeases {
     @Override
     public boolean isUnknown(DocumentId document) {
       return outcomes.get(document) == RequestOutcome.UNKNOWN;
+    }
+
+    @Override
+    public boolean isUndelivered(DocumentId document) {
+      return isUnknown(document) && reported.contains(document);
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -68,7 +69,7 @@ final class RevokedWriteFetcher {
                         }));
     var unused =
         jobs.run(JobRunner.Policy.CONTINUOUS, scan)
-            .thenCompose(done -> leases.fetch(scope, found))
+            .thenCompose(done -> leases.fetch(scope, found, Set.of()))
             .whenComplete(
                 (outcomes, failure) -> {
                   if (failure != null

@@ -6,6 +6,7 @@ import dev.pleach.port.PeerId;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -41,10 +42,18 @@ public record PeerCopy(
     /** The number of documents whose questions need one round trip. */
     int PAGE_SIZE = 256;
 
-    /** Asks the peers that store the whole scope which of the documents they have. */
-    CompletionStage<Locations> locate(ScopeId scope, List<DocumentId> documents);
+    /** Returns the connected peers that may store the whole scope. */
+    Set<PeerId> sources(ScopeId scope);
 
-    /** Applies the deadline of {@link #locate} to a download from a peer. */
+    /**
+     * Asks the {@link #sources} which of the documents they have.
+     *
+     * @param expected earlier sources, whose answer is unknown if they have disconnected
+     */
+    CompletionStage<Locations> locate(
+        ScopeId scope, List<DocumentId> documents, Set<PeerId> expected);
+
+    /** Ends a download as unknown if the peer stays silent or disconnects. */
     void startDeadline(PeerId peer, CompletableFuture<RequestOutcome> download);
 
     /**

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -28,8 +29,11 @@ import java.util.concurrent.CompletionStage;
  * thread.
  */
 final class DocumentQuestions implements PeerCopy.Inquirer {
-  /** The longest time for which a write waits for a silent peer. */
+  /** The longest time for which a write waits for the answer of a silent peer. */
   private static final Duration LOCATE_TIMEOUT = Duration.ofSeconds(3);
+
+  /** One frame of a document can take many seconds on a slow link. */
+  private static final Duration DOWNLOAD_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration ACCEPTANCE_TIMEOUT = Duration.ofSeconds(30);
 
@@ -53,15 +57,20 @@ final class DocumentQuestions implements PeerCopy.Inquirer {
   }
 
   @Override
-  public CompletionStage<PeerCopy.Locations> locate(ScopeId scope, List<DocumentId> documents) {
+  public Set<PeerId> sources(ScopeId scope) {
+    Set<PeerId> peers = new LinkedHashSet<>(links.peersSharing(scope));
+    peers.removeIf(peer -> !links.mayServeSubscriptions(peer, scope));
+    return peers;
+  }
+
+  @Override
+  public CompletionStage<PeerCopy.Locations> locate(
+      ScopeId scope, List<DocumentId> documents, Set<PeerId> expected) {
     Round round = new Round(scope, documents, false);
     Scheduler.Cancellation timer = scheduler.runAfter(LOCATE_TIMEOUT, round::acceptAnyCopy);
-    List<PeerId> peers =
-        links.peersSharing(scope).stream()
-            .filter(peer -> links.mayServeSubscriptions(peer, scope))
-            .toList();
+    round.isAnyUnknown = expected.stream().anyMatch(peer -> !links.shares(peer, scope));
     return round
-        .start(peers, LOCATE_TIMEOUT)
+        .start(List.copyOf(sources(scope)), LOCATE_TIMEOUT)
         .thenRun(timer::cancel)
         .thenApply(done -> new PeerCopy.Locations(round.copies, round.isAnyUnknown));
   }
@@ -69,7 +78,7 @@ final class DocumentQuestions implements PeerCopy.Inquirer {
   @Override
   public void startDeadline(PeerId peer, CompletableFuture<RequestOutcome> download) {
     links.startDeadline(
-        peer, download, LOCATE_TIMEOUT, () -> download.complete(RequestOutcome.UNKNOWN));
+        peer, download, DOWNLOAD_TIMEOUT, () -> download.complete(RequestOutcome.UNKNOWN));
   }
 
   @Override

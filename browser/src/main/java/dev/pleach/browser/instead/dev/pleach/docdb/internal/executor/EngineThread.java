@@ -5,9 +5,11 @@ import dev.pleach.browser.page.Exports;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.ForwardingScheduler;
+import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.PartialSync;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** Replaces the engine thread with the event loop of the web page. */
@@ -24,7 +26,11 @@ public final class EngineThread implements ForwardingScheduler, AutoCloseable {
 
   /** Leases the documents of a write without waiting for the network. */
   public static CompletionStage<PartialSync.Lease> lease(
-      PartialSync sync, ScopeId scope, List<DocumentName> originalNames, boolean isEngineTask) {
+      PartialSync sync,
+      ScopeId scope,
+      List<DocumentName> originalNames,
+      CompletionStage<Set<PeerId>> earlierSources,
+      boolean isEngineTask) {
     return Exports.leases()
         .map(leases -> leases.grant(scope, originalNames, isEngineTask))
         .orElseGet(() -> sync.lease(scope, originalNames, false));
