@@ -45,10 +45,11 @@ import java.util.stream.Stream;
  * documents, unless the method states otherwise. Use a {@linkplain Database#runInTransaction
  * transaction} to make several calls atomic. A call that changes nothing writes nothing.
  *
- * <p><b>Asynchronous methods.</b> Most writes have a non-blocking variant whose name ends in {@code
- * Async}. The returned stage completes on the engine thread, so actions that depend on the stage
- * must not block. The writes that one thread starts take effect in that order, even if the thread
- * does not wait for them. A query does not wait for unfinished writes.
+ * <p><b>Asynchronous methods.</b> Most writes have an asynchronous variant whose name ends in
+ * {@code Async}. The returned stage completes on the engine thread, so actions that depend on the
+ * stage must not block. The writes that one thread starts take effect in that order, even if the
+ * thread does not wait for them. A query does not wait for unfinished writes. An asynchronous write
+ * blocks if its thread already has {@code editsQueuedMax} unfinished writes.
  *
  * <p><b>Exceptions.</b> Methods throw {@link InvalidDocumentException}, {@link
  * InvalidQueryException}, {@link DuplicateIdException} and {@link dev.pleach.port.StoreException}.
@@ -149,7 +150,7 @@ public final class Collection {
 
   /** Inserts several documents without blocking. See {@link #insertMany}. */
   public CompletionStage<InsertManyResult> insertManyAsync(List<Document> documents) {
-    return start(() -> writer.insert(List.copyOf(documents)));
+    return startWrite(() -> writer.insert(List.copyOf(documents)));
   }
 
   // ---------------------------------------------------------------- update
@@ -194,7 +195,7 @@ public final class Collection {
    */
   public CompletionStage<UpdateResult> updateOneAsync(
       Filter filter, Update update, UpdateOptions options) {
-    return start(() -> updates.updateOne(filter, Sort.BY_ID, update, options))
+    return startWrite(() -> updates.updateOne(filter, Sort.BY_ID, update, options))
         .thenApply(CollectionWriter.SingleResult::toUpdateResult);
   }
 
@@ -238,7 +239,7 @@ public final class Collection {
    */
   public CompletionStage<UpdateResult> updateManyAsync(
       Filter filter, Update update, UpdateOptions options) {
-    return start(() -> updates.updateMany(filter, update, options));
+    return startWrite(() -> updates.updateMany(filter, update, options));
   }
 
   /**
@@ -271,7 +272,7 @@ public final class Collection {
    */
   public CompletionStage<UpdateResult> replaceOneAsync(
       Filter filter, Document document, UpdateOptions options) {
-    return start(() -> updates.replace(filter, Sort.BY_ID, document, options))
+    return startWrite(() -> updates.replace(filter, Sort.BY_ID, document, options))
         .thenApply(CollectionWriter.SingleResult::toUpdateResult);
   }
 
@@ -285,7 +286,7 @@ public final class Collection {
       Filter filter, Sort sort, Update update, UpdateOptions options, Returned returned) {
     return write(
         () ->
-            start(() -> updates.updateOne(filter, sort, update, options))
+            startWrite(() -> updates.updateOne(filter, sort, update, options))
                 .thenApply(touched -> selectReturned(touched, returned)));
   }
 
@@ -316,7 +317,7 @@ public final class Collection {
       Filter filter, Sort sort, Document document, UpdateOptions options, Returned returned) {
     return write(
         () ->
-            start(() -> updates.replace(filter, sort, document, options))
+            startWrite(() -> updates.replace(filter, sort, document, options))
                 .thenApply(touched -> selectReturned(touched, returned)));
   }
 
@@ -374,7 +375,7 @@ public final class Collection {
 
   /** Deletes the first matching document without blocking. See {@link #deleteOne(Filter)}. */
   public CompletionStage<DeleteResult> deleteOneAsync(Filter filter) {
-    return start(() -> writer.changeOne(filter, Sort.BY_ID, CollectionWriter.DELETION))
+    return startWrite(() -> writer.changeOne(filter, Sort.BY_ID, CollectionWriter.DELETION))
         .thenApply(CollectionWriter.SingleResult::toDeleteResult);
   }
 
@@ -393,7 +394,7 @@ public final class Collection {
 
   /** Deletes all matching documents without blocking. See {@link #deleteMany(Filter)}. */
   public CompletionStage<DeleteResult> deleteManyAsync(Filter filter) {
-    return start(() -> writer.changeAll(filter, CollectionWriter.DELETION))
+    return startWrite(() -> writer.changeAll(filter, CollectionWriter.DELETION))
         .thenApply(result -> new DeleteResult(result.matchedCount(), result.commits()));
   }
 
@@ -404,7 +405,7 @@ public final class Collection {
   public Optional<Document> findOneAndDelete(Filter filter, Sort sort) {
     return write(
         () ->
-            start(() -> writer.changeOne(filter, sort, CollectionWriter.DELETION))
+            startWrite(() -> writer.changeOne(filter, sort, CollectionWriter.DELETION))
                 .thenApply(touched -> selectReturned(touched, Returned.BEFORE)));
   }
 
@@ -458,7 +459,7 @@ public final class Collection {
   /** Runs several writes without blocking. See {@link #bulkWrite(List, BulkWriteOptions)}. */
   public CompletionStage<BulkWriteResult> bulkWriteAsync(
       List<WriteModel> writes, BulkWriteOptions options) {
-    return start(
+    return startWrite(
         () -> {
           List<WriteOperation> operations = writes.stream().map(WriteModel::operation).toList();
           return writer.submitSteps(
@@ -1165,6 +1166,11 @@ public final class Collection {
   <T> T write(Supplier<CompletionStage<T>> work) {
     access.requireWritable();
     return writer.await(work);
+  }
+
+  /** Starts a write, for which a transaction waits before its commit. */
+  <T> CompletionStage<T> startWrite(Supplier<CompletionStage<T>> work) {
+    return access.trackWrite(start(work));
   }
 
   <T> T await(Supplier<CompletionStage<T>> work) {

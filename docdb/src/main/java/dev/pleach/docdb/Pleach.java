@@ -1101,8 +1101,9 @@ public final class Pleach implements AutoCloseable {
 
   /**
    * Completes the writes that were started before this call, and then closes the connections,
-   * threads and transports of this node within ten seconds. If the store is unavailable, or if an
-   * expensive update does not end within two seconds, the affected writes fail with a {@link
+   * threads and transports of this node within ten more seconds. A transaction whose function is
+   * still running can fail. If the store is unavailable, or if an expensive update does not end
+   * within two seconds, the affected writes fail with a {@link
    * dev.pleach.replica.ReplicaClosedException}.
    *
    * <p>This method is idempotent. It must not be called on the engine thread.

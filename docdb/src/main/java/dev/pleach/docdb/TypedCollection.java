@@ -2,7 +2,6 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.watch.ChangeEvents;
 import dev.pleach.docdb.internal.write.TypedWriter;
 import java.util.List;
@@ -111,7 +110,7 @@ public final class TypedCollection<T> {
 
   /** Inserts several objects without blocking. See {@link #insertMany}. */
   public CompletionStage<InsertManyResult> insertManyAsync(List<T> objects) {
-    return Tasks.start(() -> writes.insert(objects));
+    return documents.startWrite(() -> writes.insert(objects));
   }
 
   // ---------------------------------------------------------------- find
@@ -212,7 +211,7 @@ public final class TypedCollection<T> {
    * read before this method returns. See {@link #updateOne(Object, Object)}.
    */
   public CompletionStage<UpdateResult> updateOneAsync(T original, T changed) {
-    return Tasks.start(() -> writes.update(original, changed));
+    return documents.startWrite(() -> writes.update(original, changed));
   }
 
   /**
@@ -254,7 +253,7 @@ public final class TypedCollection<T> {
 
   /** Overwrites a document with an object without blocking. See {@link #replaceOne}. */
   public CompletionStage<UpdateResult> replaceOneAsync(T object) {
-    return Tasks.start(() -> writes.replace(object));
+    return documents.startWrite(() -> writes.replace(object));
   }
 
   // ---------------------------------------------------------------- delete
@@ -266,7 +265,8 @@ public final class TypedCollection<T> {
 
   /** Deletes the object with the given id without blocking. See {@link #deleteById}. */
   public CompletionStage<DeleteResult> deleteByIdAsync(Object id) {
-    return Tasks.start(() -> documents.deleteOneAsync(Filter.eq(Document.ID, toStoredId(id))));
+    return documents.startWrite(
+        () -> documents.deleteOneAsync(Filter.eq(Document.ID, toStoredId(id))));
   }
 
   /**

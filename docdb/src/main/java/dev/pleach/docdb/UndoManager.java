@@ -74,6 +74,9 @@ public final class UndoManager implements AutoCloseable {
   private int activeCalls;
   private boolean isClosed;
 
+  /** The number of {@link #clear} calls whose earlier writes are unfinished. */
+  private int pendingClears;
+
   UndoManager(
       Replica replica,
       EngineInvoker executor,
@@ -205,7 +208,15 @@ public final class UndoManager implements AutoCloseable {
 
   /** Discards all steps. Later writes are still recorded. */
   public void clear() {
-    executor.writes().runInOrder(this::discardSteps);
+    synchronized (this) {
+      pendingClears++;
+      discardSteps();
+    }
+    executor.writes().runInOrder(this::finishClear);
+  }
+
+  private synchronized void finishClear() {
+    pendingClears--;
   }
 
   private synchronized void discardSteps() {
@@ -225,7 +236,9 @@ public final class UndoManager implements AutoCloseable {
   // ---------------------------------------------------------------- recording
 
   private synchronized void written(List<UndoStep.Part> parts, boolean isTransaction) {
-    if (isClosed || parts.stream().noneMatch(part -> listener.tracks(part.scope()))) {
+    if (isClosed
+        || pendingClears > 0
+        || parts.stream().noneMatch(part -> listener.tracks(part.scope()))) {
       return;
     }
     UndoStep step = openStep;

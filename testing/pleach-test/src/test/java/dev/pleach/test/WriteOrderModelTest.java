@@ -94,6 +94,7 @@ class WriteOrderModelTest {
         case 1 -> runTransaction(database, index, random.nextLong());
         case 2, 3, 4, 5 -> runEngine.run();
         case 6, 7, 8, 9, 10 -> insert(collections.get(index), model, random);
+        case 11, 12, 13 -> updateBySearches(collections.get(index), model, random);
         default -> change(collections.get(index), model, random);
       }
     }
@@ -215,6 +216,31 @@ class WriteOrderModelTest {
         first.forEach(key -> model.put(key, n));
         expectMatches(first.size(), target.updateOneAsync(filter, set, UpdateOptions.defaults()));
       }
+    }
+  }
+
+  /** Starts consecutive updates, of which only some search a field that the others change. */
+  private void updateBySearches(Collection target, Map<Integer, Integer> model, Random random) {
+    for (int i = 0; i < 6; i++) {
+      int bound = random.nextInt(3);
+      int selection = random.nextInt(8);
+      Filter filter =
+          switch (selection) {
+            case 0 -> Filter.gte("n", bound);
+            case 1 -> Filter.not(Filter.lt("n", bound));
+            case 2 -> Filter.parse(Document.of("$expr", Document.of("$gte", List.of("$n", bound))));
+            default -> Filter.gte("_id", bound);
+          };
+      List<Integer> first =
+          model.keySet().stream()
+              .filter(key -> (selection < 3 ? model.get(key) : key) >= bound)
+              .limit(1)
+              .toList();
+      int n = random.nextInt(3);
+      boolean isIncrement = random.nextInt(3) == 0;
+      first.forEach(key -> model.merge(key, n, (old, value) -> isIncrement ? old + n : n));
+      Update update = isIncrement ? Update.inc("n", n) : Update.set("n", n);
+      expectMatches(first.size(), target.updateOneAsync(filter, update, UpdateOptions.defaults()));
     }
   }
 

@@ -15,13 +15,17 @@ import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.docdb.UpdateResult;
 import dev.pleach.docdb.WatchStart;
 import dev.pleach.docdb.WriteModel;
+import dev.pleach.port.ForwardingScheduler;
+import dev.pleach.port.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -80,6 +84,137 @@ class WriteOrderTest {
     awaitStarted();
     assertThat(jobs.countDocuments(Filter.eq("n", 2))).isEqualTo(50);
     assertThat(office.writeCount() - before).isLessThan(5);
+  }
+
+  @Test
+  void updatesByUnchangedField_shareCommits() {
+    jobs.insertOne(job(1, 1));
+    long before = office.writeCount();
+    for (int i = 0; i < 50; i++) {
+      start(update(jobs, Filter.eq("n", 1), Update.inc("visits", 1)));
+    }
+    awaitStarted();
+    assertThat(jobs.findById(1)).contains(job(1, 1).with("visits", 50));
+    assertThat(office.writeCount() - before).isLessThan(5);
+  }
+
+  @Test
+  void callback_doesNotWaitForTheCallbacksOfAnotherThread() {
+    Collection mine = subscriber().collection("jobs");
+    network.pauseConnections(Duration.ofMinutes(1));
+    Document fresh = Document.of("n", 1);
+    var fetching = mine.insertOneAsync(fresh).thenCompose(done -> mine.insertOneAsync(job(1, 1)));
+    network.pass(Duration.ofMillis(10));
+    network.await(
+        OtherThread.start(
+            phone,
+            () -> mine.insertOneAsync(fresh).thenCompose(done -> mine.insertOneAsync(fresh))));
+    assertThat(fetching.toCompletableFuture()).isNotDone();
+  }
+
+  @Test
+  void clear_withPendingWrite_leavesOnlyLaterSteps() {
+    try (UndoManager undo = database.undoManager()) {
+      jobs.insertOne(job(1, 1));
+      start(jobs.insertOneAsync(job(2, 1)));
+      undo.clear();
+      assertThat(undo.canUndo()).isFalse();
+      awaitStarted();
+      assertThat(undo.canUndo()).isFalse();
+      jobs.insertOne(job(3, 1));
+      assertThat(undo.canUndo()).isTrue();
+    }
+  }
+
+  @Test
+  void transaction_ignoredWriteFailsBeforeTheFunctionReturns_commitsNothing() {
+    jobs.insertOne(job(1, 1));
+    for (List<Document> rejected : List.of(List.of(job(1, 2)), List.of(job(3, 1), job(3, 2)))) {
+      assertThatThrownBy(
+              () ->
+                  database.runInTransaction(
+                      tx -> {
+                        start(tx.collection("jobs").insertManyAsync(rejected));
+                        tx.collection("jobs").insertOne(job(2, 1));
+                      }))
+          .isInstanceOf(DuplicateIdException.class);
+    }
+    assertThat(jobs.countDocuments()).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"blocking", "bulk", "join", "handler", "chain"})
+  void transaction_failureIsReceived_commits(String way) {
+    Document job = job(1, 1);
+    database.runInTransaction(
+        tx -> {
+          Collection within = tx.collection("jobs");
+          var first = within.insertOneAsync(job);
+          switch (way) {
+            case "blocking" ->
+                assertThatThrownBy(() -> within.insertOne(job))
+                    .isInstanceOf(DuplicateIdException.class);
+            case "bulk" ->
+                start(
+                    within
+                        .bulkWriteAsync(
+                            List.of(WriteModel.insertOne(job), WriteModel.insertOne(job)),
+                            BulkWriteOptions.defaults())
+                        .handle((done, failure) -> true));
+            case "join" -> {
+              var second = within.insertOneAsync(job).toCompletableFuture();
+              network.pass(Duration.ofSeconds(1));
+              assertThatThrownBy(second::join).hasCauseInstanceOf(DuplicateIdException.class);
+            }
+            case "handler" ->
+                start(within.insertOneAsync(job).exceptionallyCompose(failure -> first));
+            default ->
+                start(
+                    first
+                        .thenCompose(done -> within.insertOneAsync(job))
+                        .handle((done, failure) -> true));
+          }
+        });
+    assertThat(jobs.find().toList()).containsExactly(job);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void close_duringLongCall_completesThatCallAndLaterWrites(boolean isBulk) {
+    AtomicBoolean isSlow = new AtomicBoolean();
+    TestDevice slow =
+        network.device(
+            "slow",
+            options ->
+                options.scheduler(
+                    new SlowScheduler(options.build().scheduler().orElseThrow(), isSlow)));
+    Collection target = slow.pleach().createDatabase().createCollection("jobs");
+    target.insertOne(job(1, 1));
+    isSlow.set(true);
+    start(
+        isBulk
+            ? target.bulkWriteAsync(
+                Collections.nCopies(40, WriteModel.updateOne(FIRST, Update.inc("n", 1))),
+                BulkWriteOptions.defaults())
+            : target.insertManyAsync(IntStream.range(2, 500).mapToObj(id -> job(id, 0)).toList()));
+    start(target.insertOneAsync(job(0, 1)));
+    Duration before = network.elapsed();
+    slow.stop();
+    assertThat(started).allSatisfy(write -> assertThat(write).isCompleted());
+    assertThat(network.elapsed().minus(before)).isGreaterThan(Duration.ofSeconds(10));
+  }
+
+  private record SlowScheduler(Scheduler inner, AtomicBoolean isSlow)
+      implements ForwardingScheduler {
+    @Override
+    public void run(Runnable task) {
+      var unused = runAfter(Duration.ZERO, task);
+    }
+
+    @Override
+    public Cancellation runAfter(Duration delay, Runnable task) {
+      return inner.runAfter(delay.plusMillis(isSlow.get() ? 500 : 0), task);
+    }
   }
 
   @Test

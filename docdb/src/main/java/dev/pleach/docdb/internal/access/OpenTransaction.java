@@ -4,13 +4,17 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.docdb.internal.undo.UndoRecording;
+import dev.pleach.port.support.ObservedFuture;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.EditResult;
 import dev.pleach.replica.Replica;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,6 +35,7 @@ public final class OpenTransaction {
   private final AtomicLong documentCount = new AtomicLong();
   private final UndoRecording recording = new UndoRecording();
   private final CompletableFuture<Boolean> isCommitted = new CompletableFuture<>();
+  private final Set<Throwable> unobservedFailures = new LinkedHashSet<>(); // Guarded by this.
   private volatile boolean hasEnded;
   private volatile boolean hasFunctionReturned;
 
@@ -75,17 +80,18 @@ public final class OpenTransaction {
 
   /** Counts a write as running until its dependent actions, which may start writes, have run. */
   <T> CompletionStage<T> trackWrite(CompletionStage<T> write) {
+    if (write instanceof ObservedFuture) {
+      return write; // One write method has called another.
+    }
     pendingWrites.incrementAndGet();
-    CompletableFuture<T> tracked = new CompletableFuture<>();
+    CompletableFuture<T> tracked = new ObservedFuture<>(this::onObserved);
     var unused =
         write.whenComplete(
             (result, failure) -> {
               if (failure == null) {
                 tracked.complete(result);
               } else {
-                if (hasFunctionReturned) {
-                  writesFinished.completeExceptionally(failure);
-                }
+                onFailed(failure);
                 tracked.completeExceptionally(failure);
               }
               onWriteEnded();
@@ -93,10 +99,26 @@ public final class OpenTransaction {
     return tracked;
   }
 
+  private synchronized void onFailed(Throwable failure) {
+    unobservedFailures.add(causeOf(failure));
+  }
+
+  private synchronized void onObserved(Throwable failure) {
+    unobservedFailures.remove(causeOf(failure));
+  }
+
+  private synchronized Optional<Throwable> firstUnobservedFailure() {
+    return unobservedFailures.stream().findFirst();
+  }
+
+  private static Throwable causeOf(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof CompletionException && cause != null ? cause : failure;
+  }
+
   /**
-   * Completes when the remaining writes have succeeded. Fails if such a write fails, because the
-   * transaction function can no longer handle the failure. Must be called once, when the function
-   * has returned.
+   * Completes when all writes have ended. Fails if the application has not received the failure of
+   * a write. Must be called once, when the transaction function has returned.
    */
   CompletionStage<Boolean> finishWrites() {
     hasFunctionReturned = true;
@@ -107,8 +129,14 @@ public final class OpenTransaction {
   private void onWriteEnded() {
     if (pendingWrites.decrementAndGet() == 0) {
       end();
-      writesFinished.complete(true);
+      firstUnobservedFailure()
+          .ifPresentOrElse(
+              writesFinished::completeExceptionally, () -> writesFinished.complete(true));
     }
+  }
+
+  long documentCount() {
+    return documentCount.get();
   }
 
   UndoRecording recording() {

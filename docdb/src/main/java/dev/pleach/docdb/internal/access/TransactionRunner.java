@@ -84,8 +84,9 @@ public final class TransactionRunner {
     return call.apply(transaction)
         .thenCompose(
             callResult ->
-                transaction
-                    .commit()
+                executor
+                    .progress()
+                    .trackCommit(transaction.documentCount(), transaction.commit())
                     .thenCompose(
                         commits -> {
                           if (commits.isEmpty() && attemptsLeft == 1) {

@@ -21,6 +21,7 @@ public final class EngineInvoker {
   private final EvaluationWorkers workers;
   private final WriteSequencer writes;
   private final WatchEndNotifier watchEnds = new WatchEndNotifier();
+  private final WriteProgress progress = new WriteProgress();
   private volatile boolean closed;
 
   /** Has a value while the thread is inside {@link #runWrite}. */
@@ -56,6 +57,16 @@ public final class EngineInvoker {
     return writes;
   }
 
+  public WriteProgress progress() {
+    return progress;
+  }
+
+  /** Reports the progress of a search on a worker, and ends the search after {@link #close}. */
+  void onSearchStep() {
+    requireNotClosed();
+    progress.advance();
+  }
+
   public EvaluationBudget budget() {
     return budget;
   }
@@ -73,10 +84,11 @@ public final class EngineInvoker {
    * exceeds the budget is repeated on a worker.
    */
   public <T> CompletionStage<T> search(Supplier<T> search) {
+    progress.advance();
     Optional<T> found = isOnEngineThread() ? budget.tryEvaluate(search) : Optional.of(search.get());
     return found.isPresent()
         ? CompletableFuture.completedFuture(found.get())
-        : workers.evaluate(search);
+        : workers.search(search);
   }
 
   /** Starts asynchronous work on the engine thread, and completes with the result of the work. */

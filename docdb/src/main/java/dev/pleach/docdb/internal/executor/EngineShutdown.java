@@ -12,6 +12,9 @@ public final class EngineShutdown {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final int CHECKS_WITHOUT_PROGRESS_MAX = 4;
 
+  /** A running commit gets one more check for this number of documents. */
+  private static final int DOCUMENTS_PER_CHECK = 1_000;
+
   private final Replica replica;
   private final EngineInvoker engine;
   private boolean isStalled;
@@ -32,10 +35,13 @@ public final class EngineShutdown {
     CompletableFuture<Boolean> idle = writes.restrict(WriteSequencer.Admission.NONE);
     var unused = replica.setOnline(false);
     engine.workers().cancelEvaluations();
+    WriteProgress progress = engine.progress();
+    progress.getAndReset();
     int checks = 0;
     while (!isStalled && !await(idle, CHECK_INTERVAL)) {
-      checks = writes.takeProgress() ? 0 : checks + 1;
-      isStalled = checks >= CHECKS_WITHOUT_PROGRESS_MAX;
+      long extraChecks = progress.committingDocuments() / DOCUMENTS_PER_CHECK;
+      checks = progress.getAndReset() ? 0 : checks + 1;
+      isStalled = checks >= CHECKS_WITHOUT_PROGRESS_MAX + extraChecks;
     }
   }
 

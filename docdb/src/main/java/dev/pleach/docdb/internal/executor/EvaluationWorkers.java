@@ -41,7 +41,12 @@ public final class EvaluationWorkers {
 
   /** Runs an evaluation for a local call, without a time limit. */
   public <T> CompletionStage<T> evaluate(Supplier<T> evaluation) {
-    return run(acquire(localWorkers, LOCAL_WORKERS_MAX), evaluation);
+    return run(acquire(localWorkers, LOCAL_WORKERS_MAX), this::requireNotCancelled, evaluation);
+  }
+
+  /** Runs the search of a write, which continues while the node is closing. */
+  <T> CompletionStage<T> search(Supplier<T> search) {
+    return run(acquire(localWorkers, LOCAL_WORKERS_MAX), engine::onSearchStep, search);
   }
 
   /**
@@ -51,7 +56,10 @@ public final class EvaluationWorkers {
    * @return empty if the evaluation needs more processor time than the limit
    */
   public <T> CompletionStage<Optional<T>> evaluateForPeer(Duration limit, Supplier<T> evaluation) {
-    return run(acquire(peerWorkers, 1), () -> within(limit.toNanos(), evaluation));
+    return run(
+        acquire(peerWorkers, 1),
+        this::requireNotCancelled,
+        () -> within(limit.toNanos(), evaluation));
   }
 
   /** Runs a task that starts queued writes. Their searches never wait behind an evaluation. */
@@ -106,7 +114,7 @@ public final class EvaluationWorkers {
     return worker;
   }
 
-  private <T> CompletionStage<T> run(Worker worker, Supplier<T> evaluation) {
+  private <T> CompletionStage<T> run(Worker worker, Runnable check, Supplier<T> evaluation) {
     CompletableFuture<T> outcome = new CompletableFuture<>();
     CompletionStage<T> result =
         outcome
@@ -117,7 +125,7 @@ public final class EvaluationWorkers {
         .run(
             () -> {
               try {
-                outcome.complete(QueryCancellation.run(this::requireNotCancelled, evaluation));
+                outcome.complete(QueryCancellation.run(check, evaluation));
               } catch (RuntimeException | Error e) {
                 outcome.completeExceptionally(e);
               }

@@ -10,8 +10,9 @@ import java.util.TreeMap;
 
 /**
  * Decides when the writes of one thread may start. A write with known documents is pipelined: the
- * write starts while earlier pipelined writes are running. Any other write runs alone. Not
- * thread-safe.
+ * write starts while earlier writes with known documents are running. Writes with known fields are
+ * pipelined with each other, unless a running write changes a searched field. Any other write runs
+ * alone. Not thread-safe.
  */
 final class WriteQueue<W extends WriteQueue.Entry> {
   interface Entry {
@@ -20,8 +21,10 @@ final class WriteQueue<W extends WriteQueue.Entry> {
 
     boolean isPrepared();
 
-    /** Returns the keys of the documents, or an empty list if the write must run alone. */
+    /** Returns the keys of the documents, or an empty list if the documents are unknown. */
     List<?> documents();
+
+    Optional<PreparedWrite.Fields> fields();
   }
 
   private final int windowMax;
@@ -31,6 +34,7 @@ final class WriteQueue<W extends WriteQueue.Entry> {
   private final Set<W> unapplied = new LinkedHashSet<>();
 
   private final Map<Object, Integer> runningByDocument = new HashMap<>();
+  private final Map<Object, Integer> runningByChangedField = new HashMap<>();
   private int running;
 
   /**
@@ -65,7 +69,16 @@ final class WriteQueue<W extends WriteQueue.Entry> {
   }
 
   private boolean canPipeline(W write) {
-    return running < window && !runningByDocument.isEmpty() && !write.documents().isEmpty();
+    if (running >= window) {
+      return false;
+    }
+    return runningByChangedField.isEmpty()
+        ? !runningByDocument.isEmpty() && !write.documents().isEmpty()
+        : write
+            .fields()
+            .filter(
+                fields -> fields.searched().stream().noneMatch(runningByChangedField::containsKey))
+            .isPresent();
   }
 
   boolean sharesDocumentWithRunningWrite(W write) {
@@ -100,9 +113,14 @@ final class WriteQueue<W extends WriteQueue.Entry> {
 
   private void countRunning(W write, int change) {
     running += change;
-    for (Object document : write.documents()) {
-      if (runningByDocument.merge(document, change, Integer::sum) == 0) {
-        runningByDocument.remove(document);
+    count(runningByDocument, write.documents(), change);
+    write.fields().ifPresent(fields -> count(runningByChangedField, fields.changed(), change));
+  }
+
+  private static void count(Map<Object, Integer> counts, Iterable<?> keys, int change) {
+    for (Object key : keys) {
+      if (counts.merge(key, change, Integer::sum) == 0) {
+        counts.remove(key);
       }
     }
   }

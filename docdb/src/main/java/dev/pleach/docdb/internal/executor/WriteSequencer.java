@@ -26,6 +26,9 @@ public final class WriteSequencer {
   /** Identifies the engine's tasks, which may change threads, or share the application's thread. */
   private static final Object ENGINE = new Object();
 
+  /** Identifies the actions on the engine thread that depend on the writes of another thread. */
+  private record Callbacks(Thread origin) {}
+
   /** The callers whose new writes are accepted. */
   enum Admission {
     ALL,
@@ -36,7 +39,9 @@ public final class WriteSequencer {
   private final EngineInvoker engine;
   private final int queuedMax;
   private final int pipelinedDocumentsMax;
-  private volatile boolean hasProgressed;
+
+  /** The queue for new writes of the engine thread. Used only on that thread. */
+  private Object engineKey = ENGINE;
 
   // These fields, and the mutable fields of callers and writes, are guarded by this.
   private final Map<Object, Caller> callers = new LinkedHashMap<>();
@@ -149,10 +154,13 @@ public final class WriteSequencer {
    * task counts as a task of the engine, because the task cannot wait for that write.
    */
   private Object callerKey() {
+    if (engine.isOnEngineThread()) {
+      return engineKey;
+    }
     Thread thread = Thread.currentThread();
     Caller caller = callers.get(thread);
     boolean isNested = caller != null && thread.equals(caller.startingThread);
-    return isNested || engine.isOnEngineThread() ? ENGINE : thread;
+    return isNested ? ENGINE : thread;
   }
 
   private synchronized <T> Write<T> add() {
@@ -220,7 +228,7 @@ public final class WriteSequencer {
 
   private <T> void start(Write<T> write, boolean isOnWorker) {
     CompletionStage<T> outcome =
-        isOnWorker ? QueryCancellation.run(this::onSearchStep, write::start) : write.start();
+        isOnWorker ? QueryCancellation.run(engine::onSearchStep, write::start) : write.start();
     var unused =
         outcome.whenComplete(
             (value, failure) -> {
@@ -233,20 +241,19 @@ public final class WriteSequencer {
             });
   }
 
-  private void onSearchStep() {
-    engine.requireNotClosed();
-    hasProgressed = true;
-  }
-
   private <T> void finish(Write<T> write, T value, @Nullable Throwable failure) {
     boolean hasEnded = endOrRequeue(write);
     scheduleStarts(write.caller);
     if (hasEnded) {
-      hasProgressed = true;
-      if (failure == null) {
-        write.result.complete(value);
+      engine.progress().advance();
+      if (engine.isOnEngineThread()) {
+        Object outerKey = engineKey;
+        engineKey =
+            write.caller.key instanceof Thread thread ? new Callbacks(thread) : write.caller.key;
+        write.complete(value, failure);
+        engineKey = outerKey;
       } else {
-        write.result.completeExceptionally(failure);
+        write.complete(value, failure);
       }
       notifyIfIdle();
     }
@@ -278,18 +285,10 @@ public final class WriteSequencer {
   /** Restricts new writes, and returns a future that completes when no write is unfinished. */
   synchronized CompletableFuture<Boolean> restrict(Admission admitted) {
     admission = admitted;
-    hasProgressed = false;
     CompletableFuture<Boolean> waiter =
         callers.isEmpty() ? CompletableFuture.completedFuture(true) : new CompletableFuture<>();
     idle = waiter;
     return waiter;
-  }
-
-  /** Returns true if a write has ended, or a queued search has advanced, since the last call. */
-  boolean takeProgress() {
-    boolean result = hasProgressed;
-    hasProgressed = false;
-    return result;
   }
 
   /** Fails the writes that have not started. The replica must already reject edits. */
@@ -316,8 +315,21 @@ public final class WriteSequencer {
     }
 
     CompletionStage<T> start() {
-      WriteTurn turn = documents().isEmpty() ? WriteTurn.EXCLUSIVE : this;
+      WriteTurn turn = documents().isEmpty() && fields().isEmpty() ? WriteTurn.EXCLUSIVE : this;
       return startOrFail(() -> Objects.requireNonNull(prepared).start().apply(turn));
+    }
+
+    void complete(T value, @Nullable Throwable failure) {
+      if (failure == null) {
+        result.complete(value);
+      } else {
+        result.completeExceptionally(failure);
+      }
+    }
+
+    @Override
+    public Optional<PreparedWrite.Fields> fields() {
+      return Objects.requireNonNull(prepared).fields();
     }
 
     @Override

@@ -20,6 +20,7 @@ import dev.pleach.docdb.UpdateResult;
 import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.access.CommitLimit;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
+import dev.pleach.docdb.internal.executor.PreparedWrite;
 import dev.pleach.docdb.internal.executor.SequentialRunner;
 import dev.pleach.docdb.internal.executor.Tasks;
 import dev.pleach.docdb.internal.executor.WriteTurn;
@@ -136,6 +137,7 @@ public final class CollectionWriter {
     return submitter.submit(
         namedIds,
         allIds,
+        Optional.empty(),
         (callLease, callTurn) -> call.apply(new CollectionWriter(this, callLease, callTurn)));
   }
 
@@ -291,6 +293,7 @@ public final class CollectionWriter {
       if (scope.get(id).isPresent()) {
         throw ApiBridge.newDuplicateIdException(scope.name(), id);
       }
+      engine.progress().advance();
       schema.validateInsert(documents.get(i).with(Document.ID, id));
     }
   }
@@ -341,6 +344,18 @@ public final class CollectionWriter {
   public CompletionStage<SingleResult> changeOne(Filter filter, Sort sort, Change change) {
     return submitForOne(
         filter, Optional.empty(), writer -> writer.changeOneLocally(filter, sort, change, false));
+  }
+
+  /** Searches for the first matching document, and applies a change that keeps the document. */
+  CompletionStage<SingleResult> updateFirst(
+      Filter filter, Optional<PreparedWrite.Fields> fields, Change change) {
+    return submitter.submit(
+        () -> EncodedFilter.namedIds(filter).stream(),
+        List.of(),
+        fields.filter(any -> !access.isTransactional()),
+        (callLease, callTurn) ->
+            new CollectionWriter(this, callLease, callTurn)
+                .changeOneLocally(filter, Sort.BY_ID, change, false));
   }
 
   /** Runs {@link #changeOne} within a submitted call. An upsert needs no answer from a peer. */

@@ -88,7 +88,7 @@ final class DeferrableWrite<R> {
 
   CompletionStage<R> run() {
     started.complete(true);
-    return result;
+    return engine.progress().trackCommit(edits.size(), result);
   }
 
   private CompletionStage<R> attempt() {
@@ -180,6 +180,7 @@ final class DeferrableWrite<R> {
 
     @Override
     public void apply(DocumentEditor editor, DocumentSnapshot state) {
+      engine.progress().advance();
       if (!turn.tryAcquire()) {
         isTooEarly = true;
         return; // An exception would evict the document from the cache.

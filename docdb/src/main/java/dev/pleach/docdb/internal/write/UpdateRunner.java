@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.write;
 
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
@@ -43,6 +44,9 @@ public final class UpdateRunner {
       Filter unboundFilter, Sort sort, Update update, UpdateOptions options) {
     Filter filter = indexes.bind(unboundFilter);
     UpdateCall call = newCall(filter, update, options);
+    if (!options.isUpsert() && sort.equals(Sort.BY_ID) && ApiBridge.requiredId(filter).isEmpty()) {
+      return writer.updateFirst(filter, UpdateFields.of(filter, update), call);
+    }
     return writer.submitForOne(
         filter,
         Optional.empty(),

@@ -101,15 +101,18 @@ public final class WriteSubmitter {
    * @param allIds the ids for {@link PreparedWrite#documents}
    */
   <T> CompletionStage<T> submit(
-      Supplier<Stream<Value>> namedIds, List<Value> allIds, Call<T> call) {
+      Supplier<Stream<Value>> namedIds,
+      List<Value> allIds,
+      Optional<PreparedWrite.Fields> fields,
+      Call<T> call) {
     scope.streams().onWrite();
     CallPeers peers = callPeers(false);
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
     Supplier<CompletionStage<PreparedWrite<T>>> preparation =
-        () -> prepare(idsToLease(namedIds), keysOf(allIds), peers, call, ended);
+        () -> prepare(idsToLease(namedIds), keysOf(allIds), fields, peers, call, ended);
     CompletionStage<T> write =
         sequencer.isPresent()
-            ? resources.keepLoadedDuring(access.trackWrite(sequencer.get().submit(preparation)))
+            ? resources.keepLoadedDuring(sequencer.get().submit(preparation))
             : preparation.get().thenCompose(ready -> ready.start().apply(WriteTurn.EXCLUSIVE));
     // The caller gets a copy, because cancelling a stage skips the action of that stage.
     return write
@@ -134,12 +137,13 @@ public final class WriteSubmitter {
   private <T> CompletionStage<PreparedWrite<T>> prepare(
       List<Value> ids,
       List<DocumentKey> keys,
+      Optional<PreparedWrite.Fields> fields,
       CallPeers peers,
       Call<T> call,
       CompletionStage<?> ended) {
     if (ids.isEmpty()) {
       return CompletableFuture.completedFuture(
-          new PreparedWrite<>(keys, turn -> call.start(Optional.empty(), turn)));
+          new PreparedWrite<>(keys, fields, turn -> call.start(Optional.empty(), turn)));
     }
     List<DocumentName> names = ids.stream().map(scope.idMapper()::originalName).toList();
     return scope
