@@ -637,7 +637,8 @@ public final class Collection {
 
   /**
    * Permanently erases the matching documents, including deleted documents that matched before
-   * their deletion. See {@link #eraseByIds}.
+   * their deletion, and matching inserts that wait for the rest of a transaction. See {@link
+   * #eraseByIds}.
    *
    * @return the number of erased documents
    */
@@ -647,6 +648,7 @@ public final class Collection {
 
   /**
    * Returns the {@code _id} of each deleted document that matched the filter before its deletion.
+   * Like a query, the method ignores commits that wait for the rest of a transaction.
    */
   public List<Value> deletedIds(FilterLike filter) {
     return local.eraser().deletedIds(Filter.of(filter));
@@ -1010,7 +1012,8 @@ public final class Collection {
 
   /**
    * Returns the heads of a document, which are the commits that no other commit depends on. Pass
-   * the heads to {@link #at} later to read the current version again.
+   * the heads to {@link #at} later to read the current version again. Unlike queries, the heads
+   * include commits that wait for the rest of a transaction.
    */
   public List<Cid> heads(Object id) {
     return await(() -> start(() -> openHistory(id).heads())).heads();

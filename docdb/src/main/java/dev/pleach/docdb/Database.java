@@ -762,9 +762,9 @@ public final class Database implements JsonConvertible {
    *
    * @param commits the {@linkplain WriteResult#commits commits} of a write, or a {@linkplain
    *     Revision#commit commit} from a history
-   * @throws IllegalArgumentException if a commit is not in this database on this device, if the
-   *     commits of a document are not consecutive, if the commits are only a part of a transaction,
-   *     or if a purge has removed values of that version
+   * @throws IllegalArgumentException if a commit is not in this database on this device or waits
+   *     for the rest of a transaction, if the commits of a document are not consecutive, if the
+   *     commits are only a part of a transaction, or if a purge has removed values of that version
    * @throws InvalidDocumentException if a schema refuses the result
    * @throws IllegalStateException if called inside a transaction
    */

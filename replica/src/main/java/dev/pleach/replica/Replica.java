@@ -718,6 +718,16 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
+   * Returns the {@link #history} without the blocks that wait for the rest of a transaction.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public CompletionStage<List<Block>> visibleHistory(DocumentId document) {
+    return executor.call(() -> engine.transactionGate().visibleHistory(document));
+  }
+
+  /**
    * Returns the blocks of a document that are currently revoked. A block is revoked if its author
    * has lost write access to the private database, and the admin who removed the access had not
    * seen the block.

@@ -158,4 +158,18 @@ public final class View {
   public void replaceFormerValue(DocumentId document, UnaryOperator<byte[]> replacement) {
     view.versions().replaceFormerValue(document, replacement);
   }
+
+  /**
+   * Returns the documents whose rows may be outdated, because the store has failed after a
+   * reevaluation or a repair. Must be called on the engine thread.
+   *
+   * @param onUpdated runs on the engine thread after those rows are updated, and replaces the
+   *     listener of an earlier call
+   * @hidden
+   */
+  @InternalApi
+  public List<DocumentId> watchOutdatedDocuments(Runnable onUpdated) {
+    view.setRefreshListener(onUpdated);
+    return view.outdatedDocuments();
+  }
 }

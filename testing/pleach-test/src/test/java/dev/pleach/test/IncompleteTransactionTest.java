@@ -1,11 +1,17 @@
 package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.UndoResult;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.Update;
+import dev.pleach.docdb.WriteResult;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.Replica;
 import java.time.Duration;
@@ -213,6 +219,56 @@ class IncompleteTransactionTest {
 
       assertThat(team.sum(team.ann, "till")).isEqualTo(60);
       assertThat(team.sum(team.ann, "bank")).isEqualTo(40);
+    }
+  }
+
+  /** Lets Ann receive Bob's writes to the till, but not his writes to the bank. */
+  private static void sendOnlyTheTill(Team team, TestDevice bob) {
+    team.database(bob).evictCollection("bank", UnsentChanges.DISCARD);
+    team.database(bob).createCollection("bank");
+    team.meetUntilWaiting(bob, team.ann);
+  }
+
+  @Test
+  void revert_ofAWaitingCommit_isRefusedUntilTheWaitEnds() {
+    try (Team team = new Team(false)) {
+      TestDevice bob = team.join("bob");
+      team.transfer(bob);
+      WriteResult write =
+          team.collection(bob, "till").updateOne(Filter.all(), Update.inc("sum", 7));
+      sendOnlyTheTill(team, bob);
+
+      assertThatThrownBy(() -> team.database(team.ann).revert(write))
+          .hasMessageContaining("waits for the rest of a transaction");
+      team.connect();
+      assertThat(team.database(team.ann).revert(write).outcome()).isEqualTo(UndoResult.REVERTED);
+      assertThat(team.sum(team.ann, "till")).isEqualTo(60);
+    }
+  }
+
+  @Test
+  void deletedIds_ignoresWaitingCommits() {
+    try (Team team = new Team(false)) {
+      TestDevice bob = team.join("bob");
+      team.database(bob)
+          .runInTransaction(
+              tx -> {
+                tx.collection("till").updateOne(Filter.all(), Update.set("sum", 1));
+                tx.collection("till").insertOne(Document.of("_id", "new"));
+                tx.collection("bank").insertOne(Document.of("_id", "new"));
+              });
+      sendOnlyTheTill(team, bob);
+      Collection till = team.collection(team.ann, "till");
+      till.importDocument(team.collection(bob, "till").exportDocument("new"));
+      assertThat(team.network.await(team.ann.pleach().replica().documentsAwaitingTransactions()))
+          .hasSize(2);
+
+      assertThat(till.deletedIds(Filter.all())).isEmpty();
+      assertThat(till.deletedIds(Filter.eq("_id", "new"))).isEmpty();
+      till.deleteOne(Filter.eq("_id", "x"));
+      assertThat(till.deletedIds(Filter.eq("sum", 100))).containsExactly(Value.of("x"));
+      assertThat(till.erase(Filter.or(Filter.eq("sum", 100), Filter.eq("_id", "new"))))
+          .isEqualTo(2);
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.pleach.test;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
@@ -97,5 +99,15 @@ final class Team implements AutoCloseable {
         device.pleach().attachments().put(new ByteArrayInputStream(new byte[600_000]), "image/png");
     collection(device, "till").insertOne(Document.of("_id", "receipt", "photo", photo));
     return photo;
+  }
+
+  /** Lets two devices meet for longer and longer, until a document waits on the receiver. */
+  void meetUntilWaiting(TestDevice sender, TestDevice receiver) {
+    for (int frames = 1;
+        network.await(receiver.pleach().replica().documentsAwaitingTransactions()).isEmpty();
+        frames++) {
+      assertThat(frames).isLessThan(100);
+      network.meet(sender, receiver, frames);
+    }
   }
 }

@@ -8,9 +8,11 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Update;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests for which collections the received part of a transaction waits. */
@@ -132,6 +134,47 @@ class TransactionCollectionsTest {
       team.network.meet(relay, bob);
 
       assertThat(team.sum(bob, "till")).isEqualTo(99);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"bank,true", "march,true", "bank,false"})
+  void senderWithOneCollection_afterARestart_isNotAwaited(String collection, boolean returns) {
+    try (Team team = new Team(false)) {
+      TestDevice bob = team.join("bob");
+      TestDevice phone = team.join("phone", Role.WRITE, "till");
+      moveInto(team, collection);
+      team.network.meet(team.ann, phone);
+      team.ann.stop();
+      team.meetUntilWaiting(phone, bob);
+
+      bob.restart();
+      if (returns) {
+        team.network.meet(phone, bob);
+      } else {
+        team.network.pass(Duration.ofMinutes(3));
+      }
+
+      assertThat(team.sum(bob, "till")).isEqualTo(99);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"bank", "march"})
+  void disconnectedFullSender_whilePeersWithOneCollectionAreInSync_isAwaited(String collection) {
+    try (Team team = new Team(false)) {
+      TestDevice bob = team.join("bob");
+      List<TestDevice> phones =
+          List.of(
+              team.join("till", Role.WRITE, "till"), team.join("other", Role.WRITE, collection));
+      moveInto(team, collection);
+      team.meetUntilWaiting(team.ann, bob);
+
+      bob.restart();
+      phones.forEach(phone -> team.network.meet(phone, bob));
+      team.network.pass(Duration.ofMinutes(5));
+
+      assertThat(total(team, bob)).isEqualTo(100);
     }
   }
 }

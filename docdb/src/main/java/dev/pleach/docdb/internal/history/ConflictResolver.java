@@ -214,7 +214,7 @@ public final class ConflictResolver {
 
   private CompletionStage<FieldHistory> readHistory(DocumentId document) {
     return replica
-        .history(document)
+        .visibleHistory(document)
         .thenCompose(
             blocks ->
                 replica
@@ -269,7 +269,7 @@ public final class ConflictResolver {
   }
 
   /**
-   * Writes the result, unless the field has new writes, or unless the edit would reveal a part of a
+   * Writes the result, unless the field has new writes, or unless the document waits for a
    * transaction. The change log lists the document again in both cases.
    */
   private CompletionStage<Void> write(

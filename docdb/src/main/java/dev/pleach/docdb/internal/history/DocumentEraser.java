@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -110,7 +111,16 @@ public final class DocumentEraser {
         () -> EncodedFilter.namedIds(filter),
         check -> {
           List<Value> ids = new ArrayList<>(access.ids(indexes.bind(filter)));
-          ids.addAll(deletedIds(filter));
+          Set<DocumentId> waiting =
+              new HashSet<>(executor.await(replica::documentsAwaitingTransactions));
+          for (Value id : absentIds(filter)) {
+            DocumentHistory history = new DocumentHistory(scope, replica, id);
+            if (matches(filter, history::lastStoredState)
+                || (waiting.contains(scope.idMapper().currentName(id).documentId())
+                    && matches(filter, history::stateBeforeDeletion))) {
+              ids.add(id);
+            }
+          }
           check.accept(ids);
           return eraseLocally(ids);
         });
@@ -121,28 +131,31 @@ public final class DocumentEraser {
    * deleted.
    */
   public List<Value> deletedIds(Filter filter) {
-    Value requiredId = ApiBridge.condition(filter).equalities().get(ID_FIELD);
-    Stream<Value> deleted =
-        requiredId == null
-            ? deletedIds().stream()
-            : Stream.of(DocumentIds.normalize(requiredId))
-                .filter(DocumentIds::isValid)
-                .filter(id -> scope.get(id).isEmpty());
-    return deleted
-        .filter(
-            id ->
-                executor
-                    .await(new DocumentHistory(scope, replica, id)::lastVisibleState)
-                    .filter(indexes.bind(filter)::matches)
-                    .isPresent())
+    return absentIds(filter).stream()
+        .filter(id -> matches(filter, new DocumentHistory(scope, replica, id)::stateBeforeDeletion))
         .toList();
   }
 
+  private boolean matches(Filter filter, Supplier<CompletionStage<Optional<Document>>> state) {
+    return executor.await(state).filter(indexes.bind(filter)::matches).isPresent();
+  }
+
+  /** Returns the {@code _id}s that a filter may match, although queries find no such document. */
+  private List<Value> absentIds(Filter filter) {
+    Value requiredId = ApiBridge.condition(filter).equalities().get(ID_FIELD);
+    return requiredId == null
+        ? absentIds()
+        : Stream.of(DocumentIds.normalize(requiredId))
+            .filter(DocumentIds::isValid)
+            .filter(id -> scope.get(id).isEmpty())
+            .toList();
+  }
+
   /**
-   * Returns the {@code _id}s of all deleted documents. A document that has a row in the view is not
-   * deleted, and is skipped without being merged.
+   * Returns the {@code _id}s of all stored documents that queries do not find. A document that has
+   * a row in the view is skipped without being merged.
    */
-  private List<Value> deletedIds() {
+  private List<Value> absentIds() {
     Set<Long> visible = new HashSet<>();
     scope
         .requireOpen()
@@ -158,7 +171,7 @@ public final class DocumentEraser {
         page = changes(page.next())) {
       page.documents().stream()
           .filter(document -> !visible.contains(document.prefix64()))
-          .forEach(document -> idIfDeleted(document).ifPresent(ids::add));
+          .forEach(document -> idIfAbsent(document).ifPresent(ids::add));
     }
     return List.copyOf(ids);
   }
@@ -167,7 +180,7 @@ public final class DocumentEraser {
     return executor.await(() -> replica.changes(scope.id(), after, Changes.DOCUMENTS_MAX));
   }
 
-  private Optional<Value> idIfDeleted(DocumentId document) {
+  private Optional<Value> idIfAbsent(DocumentId document) {
     return scope
         .snapshot(document)
         .filter(state -> !state.exists())

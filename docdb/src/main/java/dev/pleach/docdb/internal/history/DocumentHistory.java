@@ -248,14 +248,27 @@ public final class DocumentHistory {
   }
 
   /**
-   * Returns the last visible state of a document before the document was deleted, for matching
-   * against a filter. Purged values are absent.
+   * Returns the state of a deleted document before its deletion, or empty if the document is not
+   * deleted. Purged values and waiting blocks are absent.
    */
-  CompletionStage<Optional<Document>> lastVisibleState() {
-    return replica.history(document).thenCombine(replica.hidden(document), this::lastVisibleState);
+  CompletionStage<Optional<Document>> stateBeforeDeletion() {
+    return replica
+        .visibleHistory(document)
+        .thenCombine(
+            replica.hidden(document),
+            (blocks, excluded) ->
+                blocks.isEmpty()
+                        || replay(DocumentCrdt.MAP.empty(), blocks, excluded).snapshot().exists()
+                    ? Optional.empty()
+                    : lastState(blocks.subList(0, blocks.size() - 1), excluded));
   }
 
-  private Optional<Document> lastVisibleState(List<Block> blocks, Set<Cid> excluded) {
+  /** Returns the last state in which the document exists, including any waiting blocks. */
+  CompletionStage<Optional<Document>> lastStoredState() {
+    return replica.history(document).thenCombine(replica.hidden(document), this::lastState);
+  }
+
+  private Optional<Document> lastState(List<Block> blocks, Set<Cid> excluded) {
     Optional<Document> visible = Optional.empty();
     for (int end = blocks.size(); end > 0 && visible.isEmpty(); end--) {
       visible = toDocument(replay(DocumentCrdt.MAP.empty(), blocks.subList(0, end), excluded));

@@ -95,6 +95,7 @@ public final class WriteReverter {
         ids.findIdInHistory(document, history)
             .filter(any -> !written.isEmpty())
             .orElseThrow(WriteReverter::unknownCommit);
+    requireVisible(Document.of(Document.ID, id), document, written);
     written.forEach(block -> transactionDocuments.addAll(Transaction.linkedDocuments(block)));
     Reversible change =
         replay(
@@ -104,6 +105,22 @@ public final class WriteReverter {
             executor.await(() -> replica.hidden(document)));
     return new UndoStep.Part(
         collection.scope(), collection.schema(), ids.originalName(id), name, change);
+  }
+
+  private void requireVisible(Document key, DocumentId document, List<Block> written) {
+    if (executor.await(() -> replica.missingData(document)).isEmpty()) {
+      return;
+    }
+    Set<Cid> visible =
+        executor.await(() -> replica.visibleHistory(document)).stream()
+            .map(Block::cid)
+            .collect(Collectors.toSet());
+    if (!written.stream().map(Block::cid).allMatch(visible::contains)) {
+      throw new IllegalArgumentException(
+          "the write to "
+              + key.toJson()
+              + " waits for the rest of a transaction, so nothing was reverted: sync with a device that has the whole transaction, and repeat the call");
+    }
   }
 
   private static Reversible replay(

@@ -31,9 +31,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Notifies watches and other observers of the changes in one collection. Thread-safe. */
 public final class CollectionObservers implements DocumentListener {
+  private static final Logger LOG = LoggerFactory.getLogger(CollectionObservers.class);
+
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
   private final CollectionScope scope;
   private final Replica replica;
@@ -46,6 +50,8 @@ public final class CollectionObservers implements DocumentListener {
    * view. Used only on the engine thread.
    */
   private final Map<Value, Optional<Document>> lastReported = new LinkedHashMap<>();
+
+  private boolean isReportScheduled;
 
   public CollectionObservers(
       CollectionScope scope, Replica replica, EngineInvoker executor, Executor events) {
@@ -122,7 +128,7 @@ public final class CollectionObservers implements DocumentListener {
                 id ->
                     lastReported.computeIfAbsent(
                         id, any -> scope.inView(id, document, change.before())));
-        replica.scheduler().run(() -> reportFromView(false));
+        scheduleReport();
       }
       default -> {
         Optional<Document> before = materialize(document, change.before());
@@ -146,6 +152,37 @@ public final class CollectionObservers implements DocumentListener {
       Value id = lastReported.keySet().iterator().next();
       Optional<Document> after = scope.get(id);
       notifyObservers(Objects.requireNonNull(lastReported.remove(id)), after, isLocal);
+    }
+    if (!scope.isClosed()) {
+      scope
+          .requireOpen()
+          .read(view -> view.watchOutdatedDocuments(this::scheduleReport))
+          .forEach(this::rememberOutdated);
+    }
+  }
+
+  /** Remembers a document whose row will change without an event when the store works again. */
+  private void rememberOutdated(DocumentId document) {
+    try {
+      scope
+          .idMapper()
+          .findIdInHistory(document, replica.historyOnLane(document))
+          .ifPresent(id -> lastReported.put(id, scope.get(id)));
+    } catch (CorruptDataException e) {
+      LOG.debug("document {} is reported after its repair: {}", document, e.getMessage());
+    }
+  }
+
+  private void scheduleReport() {
+    if (!isReportScheduled) {
+      isReportScheduled = true;
+      replica
+          .scheduler()
+          .run(
+              () -> {
+                isReportScheduled = false;
+                reportFromView(false);
+              });
     }
   }
 

@@ -33,6 +33,7 @@ import dev.pleach.replica.NotAllowedException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -467,11 +468,14 @@ final class DatabaseApi {
    * Returns the last state of a document before its deletion, or empty if the document never
    * existed.
    */
-  private static Optional<Document> beforeDelete(Collection collection, Value id) {
+  private Optional<Document> beforeDelete(Collection collection, Value id) {
     Map<Cid, List<Cid>> parents = new HashMap<>();
-    collection.history(id).forEach(one -> parents.put(one.commit(), one.parents()));
+    AdminApi.await(pleach.replica().visibleHistory(collection.documentId(id)))
+        .forEach(block -> parents.put(block.cid(), block.links()));
+    Set<Cid> heads = new HashSet<>(parents.keySet());
+    parents.values().forEach(links -> links.forEach(heads::remove));
     Optional<Document> found = Optional.empty();
-    List<Cid> at = collection.heads(id);
+    List<Cid> at = List.copyOf(heads);
     while (found.isEmpty() && !at.isEmpty()) {
       at =
           at.stream()

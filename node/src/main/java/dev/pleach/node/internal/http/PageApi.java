@@ -284,7 +284,12 @@ final class PageApi {
     Value id = id(in);
     Collection collection = collection(in);
     List<Cid> heads = collection.heads(id);
-    String state = Digest.sha256(heads.toString().getBytes(UTF_8)).hex();
+    // The end of a wait changes the document, but not its heads.
+    String wait =
+        AdminApi.await(replica.missingData(collection.documentId(id)))
+            .map(Object::toString)
+            .orElse("");
+    String state = Digest.sha256((heads + wait).getBytes(UTF_8)).hex();
     ObjectNode answer = Json.node("state", state);
     if (!in.path("state").asText().equals(state)) {
       List<Revision> revisions = collection.history(id);

@@ -2,7 +2,10 @@ package dev.pleach.replica.internal.commit;
 
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.StateRecord;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Decides which missing parts of transactions are worth waiting for. Used on the engine thread. */
 public interface ExpectedParts {
@@ -18,5 +21,15 @@ public interface ExpectedParts {
   /** Returns true if this device may still join the scope of an expected part. */
   default boolean mayJoin(ScopeId scope) {
     return false;
+  }
+
+  /**
+   * Returns the records that the running commit must write, so that the decisions of {@link
+   * #expect} survive a restart.
+   *
+   * @param isNeeded tests whether a waiting block may refer to a part
+   */
+  default List<StateRecord> takeRecords(Predicate<TransactionMarker.Dependency> isNeeded) {
+    return List.of();
   }
 }

@@ -153,6 +153,12 @@ final class TransactionDependencies {
     return referenceCounts.containsKey(document);
   }
 
+  Set<Dependency> referencedParts() {
+    Set<Dependency> parts = new HashSet<>();
+    waiting.values().forEach(nodes -> nodes.values().forEach(node -> parts.addAll(node.parts)));
+    return parts;
+  }
+
   boolean isMissing(Dependency part) {
     return missingIn(part.part().document()).containsKey(part);
   }

@@ -114,6 +114,19 @@ public final class TransactionGate {
     return waiting.dependencies().missingParts();
   }
 
+  /** Returns all parts that a waiting block refers to. */
+  public Set<TransactionMarker.Dependency> referencedParts() {
+    return waiting.dependencies().referencedParts();
+  }
+
+  /** Returns the decrypted blocks of a document that do not wait, in causal order. */
+  public List<Block> visibleHistory(DocumentId document) {
+    Set<Cid> waitingBlocks = waiting.blocksOf(document);
+    return histories.read(document).stream()
+        .filter(block -> !waitingBlocks.contains(block.cid()))
+        .toList();
+  }
+
   /** Returns true if the last block of an author in a document waits. */
   boolean hidesLastBlockOf(DocumentId document, AuthorId author) {
     return contains(document)
@@ -229,6 +242,7 @@ public final class TransactionGate {
     waiting.addReceived(writes, from.orElseThrow(), clock.millis());
     Change change =
         release(waiting.dependencies().takeReady(), List.copyOf(writes.keySet()), writes, Set.of());
+    change.records().addAll(waiting.takeSenderRecords());
     writes.forEach(
         (id, write) -> {
           if (contains(id) || change.released().containsKey(id)) {

@@ -152,6 +152,11 @@ public final class WaitingDocuments {
     references.forEach(reference -> addDependency(reference, writes, Optional.of(sender)));
   }
 
+  /** Returns the records about the senders of the received blocks that must wait. */
+  List<StateRecord> takeSenderRecords() {
+    return expected.get().takeRecords(part -> dependencies.isReferenced(part.part().document()));
+  }
+
   /** Resolves the missing parts that are erased, have gained effect, or are no longer synced. */
   void recheckMissingParts() {
     for (Dependency part : dependencies().missingParts()) {

@@ -2,7 +2,7 @@ package dev.pleach.replica.internal.state;
 
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
-import dev.pleach.port.Scheduler;
+import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeDirectory;
 import dev.pleach.replica.internal.commit.ExpectedParts;
@@ -12,9 +12,10 @@ import dev.pleach.replica.internal.commit.TransactionMarker.Dependency;
 import dev.pleach.replica.internal.commit.TransactionReleaser;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scheduling.JobRunner;
-import dev.pleach.replica.internal.scheduling.RetryDelays;
+import dev.pleach.replica.internal.scheduling.RetryTimer;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.state.ScopeReport.Flag;
+import dev.pleach.replica.internal.state.UnsharedParts.Sender;
 import dev.pleach.replica.internal.store.CommitEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -38,18 +40,18 @@ import java.util.stream.Collectors;
  * thread.
  */
 public final class PartSources implements ExpectedParts, ReplicaEvents.Listener {
-  private static final Duration FIRST_DELAY = Duration.ofMillis(250);
-  private static final Duration DELAY_MAX = Duration.ofMinutes(10);
+  private static final RetryTimer.Delays DELAYS = RetryTimer.Delays.ofMillis(250, 600_000);
 
-  /** Limits the wait for peers other than the sender, because a busy peer may never be in sync. */
-  private static final Duration OTHER_PEERS_WAIT = Duration.ofMinutes(1);
+  /**
+   * Limits the wait for peers other than the sender, because a busy peer may never be in sync. The
+   * limit includes a comparison, which runs each minute and recovers lost frames.
+   */
+  private static final Duration OTHER_PEERS_WAIT = Duration.ofMinutes(2);
 
   private static final int CACHED_MAX = 4_096;
 
   /** A scope with a missing part, and the scope of a block that refers to the part. */
   private record ScopePair(ScopeId referrer, ScopeId scope) {}
-
-  private record Sender(PeerId peer, ScopePair scopes) {}
 
   private final ReplicaPorts ports;
   private final JobRunner jobs;
@@ -61,6 +63,9 @@ public final class PartSources implements ExpectedParts, ReplicaEvents.Listener 
   private final TransactionReleaser releaser;
   private final Optional<ScopeDirectory> directory;
   private final JobRunner.Handle check;
+  private final JobRunner.Handle delayedCheck;
+  private final RetryTimer retry;
+  private final UnsharedParts unshared;
 
   /** The scopes that this device may still join, each with its referrer. */
   private final Map<ScopeId, ScopeId> unjoined = new TreeMap<>();
@@ -68,17 +73,14 @@ public final class PartSources implements ExpectedParts, ReplicaEvents.Listener 
   /** Caches the scopes that this device will not join. */
   private final Set<ScopePair> unselected = new HashSet<>();
 
-  /** The parts in scopes that their sender has not shared, each with the start of its wait. */
-  private final Map<Sender, Map<Dependency, Long>> unshared = new LinkedHashMap<>();
+  /** The connected peers whose handshake has followed the last join of a scope. */
+  private final Set<PeerId> informed = new HashSet<>();
 
   /** The connected senders that have declined a scope. */
   private final Set<Sender> declined = new HashSet<>();
 
   /** The scopes and senders with an unanswered question. */
   private final Set<Object> asked = new HashSet<>();
-
-  private Scheduler.Cancellation timer = () -> {};
-  private Duration delay = FIRST_DELAY;
 
   /**
    * Creates an instance.
@@ -104,6 +106,22 @@ public final class PartSources implements ExpectedParts, ReplicaEvents.Listener 
     this.releaser = releaser;
     this.directory = directory;
     this.check = jobs.register(JobRunner.Policy.RETRYING, this::checkAll);
+    this.retry = new RetryTimer(ports.scheduler(), DELAYS, check::start);
+    this.delayedCheck =
+        jobs.register(
+            JobRunner.Policy.CONTINUOUS,
+            () -> {
+              checkNow();
+              return false;
+            });
+    this.unshared = new UnsharedParts(ports.store(), ports.ticker());
+  }
+
+  /** Continues the checks that a restart has interrupted. */
+  public void resume() {
+    if (unshared.hasRecords()) {
+      checkNow();
+    }
   }
 
   @Override
@@ -119,17 +137,30 @@ public final class PartSources implements ExpectedParts, ReplicaEvents.Listener 
         checkNow();
       }
     }
-    if (sender.isPresent() && !links.mayReceiveFrom(sender.get(), scope)) {
-      Sender key = new Sender(sender.get(), pair);
-      if (isJoined(scope) && !mayShareLater(key) && providersOf(scope).isEmpty()) {
-        return false;
+    if (sender.isEmpty()) {
+      if (unshared.load(part, referrer)) {
+        delayedCheck.startAfter(DELAYS.first());
       }
-      if (!unshared.containsKey(key)) {
-        checkNow();
-      }
-      unshared.computeIfAbsent(key, any -> new LinkedHashMap<>()).put(part, ports.ticker().nanos());
+    } else if (!links.mayReceiveFrom(sender.get(), scope)) {
+      PeerId peer = sender.get();
+      Sender key = new Sender(peer, referrer, scope);
+      boolean isDeclined = isJoined(scope) && !mayShareLater(key);
+      boolean wasOffered =
+          isJoined(scope) && informed.contains(peer) && !links.isSearchingScopesFor(peer);
+      unshared.add(part, key, isDeclined || wasOffered);
+      return !isDeclined || !providersOf(scope).isEmpty();
     }
     return true;
+  }
+
+  @Override
+  public List<StateRecord> takeRecords(Predicate<Dependency> isNeeded) {
+    boolean wasEmpty = unshared.isEmpty();
+    List<StateRecord> records = unshared.takeRecords(isNeeded);
+    if (wasEmpty && !records.isEmpty()) {
+      checkNow();
+    }
+    return records;
   }
 
   @Override
@@ -139,13 +170,14 @@ public final class PartSources implements ExpectedParts, ReplicaEvents.Listener 
 
   @Override
   public void changed(CommitEvent change) {
-    if (change.from().isPresent() && !delay.equals(FIRST_DELAY) && hasWork()) {
-      checkAfter(FIRST_DELAY); // The directory may know further scopes now.
+    if (change.from().isPresent() && hasWork()) {
+      delayedCheck.startAfter(DELAYS.first()); // The directory may know further scopes now.
     }
   }
 
   @Override
   public void scopeJoined(ScopeId scope) {
+    informed.clear();
     unjoined.remove(scope);
     unselected.removeIf(pair -> pair.scope().equals(scope));
     if (hasWork()) {
@@ -155,6 +187,7 @@ public final class PartSources implements ExpectedParts, ReplicaEvents.Listener 
 
   @Override
   public void peerLinked(PeerId peer) {
+    informed.add(peer);
     if (hasWork()) {
       checkNow();
     }
@@ -162,6 +195,7 @@ public final class PartSources implements ExpectedParts, ReplicaEvents.Listener 
 
   @Override
   public void peerDisconnected(PeerId peer) {
+    informed.remove(peer);
     declined.removeIf(sender -> sender.peer().equals(peer));
   }
 
@@ -175,7 +209,7 @@ public final class PartSources implements ExpectedParts, ReplicaEvents.Listener 
 
   private boolean mayShareLater(Sender sender) {
     PeerId peer = sender.peer();
-    ScopeId scope = sender.scopes().scope();
+    ScopeId scope = sender.scope();
     return links.isSearchingScopesFor(peer)
         || (links.offers(peer, scope) && !links.shares(peer, scope) && !declined.contains(sender));
   }
@@ -187,31 +221,26 @@ public final class PartSources implements ExpectedParts, ReplicaEvents.Listener 
   }
 
   private void checkNow() {
-    delay = FIRST_DELAY;
+    retry.resetDelay();
     check.start();
-  }
-
-  private void checkAfter(Duration next) {
-    delay = next;
-    timer.cancel();
-    timer = ports.scheduler().runAfter(next, check::start);
   }
 
   private boolean checkAll() {
     if (!unjoined.isEmpty()) {
       releaser.releaseExpired(); // The erasure of a scope that was never joined has no event.
     }
-    Set<Dependency> missing = new HashSet<>(gate.missingParts());
     unjoined
         .keySet()
-        .retainAll(missing.stream().map(one -> one.part().scope()).collect(Collectors.toSet()));
-    unshared.values().forEach(parts -> parts.keySet().retainAll(missing));
-    unshared.values().removeIf(Map::isEmpty);
-    if (hasWork()) {
-      checkAfter(RetryDelays.next(delay, DELAY_MAX));
-    }
+        .retainAll(
+            gate.missingParts().stream()
+                .map(one -> one.part().scope())
+                .collect(Collectors.toSet()));
     unjoined.forEach((scope, referrer) -> askDirectory(new ScopePair(referrer, scope)));
-    List.copyOf(unshared.keySet()).forEach(this::checkSender);
+    unshared.bySender(gate::isAwaited).forEach(this::checkSender);
+    unshared.retainAll(gate.referencedParts());
+    if (hasWork()) {
+      retry.schedule();
+    }
     return false;
   }
 
@@ -234,46 +263,42 @@ public final class PartSources implements ExpectedParts, ReplicaEvents.Listener 
         });
   }
 
-  private void checkSender(Sender sender) {
+  private void checkSender(Sender sender, List<Dependency> parts) {
     PeerId peer = sender.peer();
-    ScopePair pair = sender.scopes();
-    if (!isJoined(pair.scope()) || !links.shares(peer, pair.referrer())) {
+    if (!isJoined(sender.scope())) {
       return;
     }
-    if (links.mayReceiveFrom(peer, pair.scope())) {
+    if (!links.shares(peer, sender.referrer())) {
+      abandonOverdue(parts.stream().filter(unshared::isWithheld).toList());
+    } else if (links.mayReceiveFrom(peer, sender.scope())) {
       unshared.remove(sender);
     } else if (mayShareLater(sender)) {
       ask(
           sender,
-          () -> questions.askWhetherDeclined(peer, pair.scope(), pair.referrer()),
+          () -> questions.askWhetherDeclined(peer, sender.scope(), sender.referrer()),
           isDeclined -> {
-            if (isDeclined && links.isLinked(peer) && declined.add(sender)) {
+            if (links.shares(peer, sender.scope())
+                || (isDeclined && links.isLinked(peer) && declined.add(sender))) {
               checkNow();
             }
           });
     } else {
-      askOtherPeers(sender);
+      abandonOverdue(parts);
+      // An answer proves nothing about the parts that become missing after the question.
+      ask(
+          sender,
+          () -> askWhetherDelivered(sender.scope()),
+          isDelivered -> {
+            if (isDelivered) {
+              abandon(parts);
+              checkNow();
+            }
+          });
     }
   }
 
-  private void askOtherPeers(Sender sender) {
-    // An answer proves nothing about the parts that become missing after the question.
-    Map<Dependency, Long> parts = new LinkedHashMap<>(unshared.getOrDefault(sender, Map.of()));
-    long now = ports.ticker().nanos();
-    abandon(
-        parts.entrySet().stream()
-            .filter(part -> now - part.getValue() >= OTHER_PEERS_WAIT.toNanos())
-            .map(Map.Entry::getKey)
-            .toList());
-    ask(
-        sender,
-        () -> askWhetherDelivered(sender.scopes().scope()),
-        isDelivered -> {
-          if (isDelivered) {
-            abandon(List.copyOf(parts.keySet()));
-            checkNow();
-          }
-        });
+  private void abandonOverdue(List<Dependency> parts) {
+    abandon(parts.stream().filter(part -> unshared.hasWaited(part, OTHER_PEERS_WAIT)).toList());
   }
 
   private CompletionStage<Boolean> askWhetherDelivered(ScopeId scope) {

@@ -291,6 +291,9 @@ public final class StoreSchema {
     /** Documents that wait for the rest of a transaction. */
     public static final String WAITING_DOCUMENTS = "held/";
 
+    /** The missing parts of transactions in scopes that the sender has not shared. */
+    public static final String UNSHARED_PARTS = "unshared/";
+
     /** Obsolete: the proofs of forks in format 1. */
     public static final String OLD_FORK_PROOFS = "proof/";
 

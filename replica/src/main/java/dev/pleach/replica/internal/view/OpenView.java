@@ -8,11 +8,14 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.StateRecord;
+import dev.pleach.port.StateStore;
+import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.SnapshotViewFunction;
 import dev.pleach.replica.ViewFunction;
 import dev.pleach.replica.ViewOfView;
 import dev.pleach.replica.ViewRow;
+import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.LogicalStore;
 import dev.pleach.replica.internal.store.StoreFormat;
 import dev.pleach.replica.internal.store.ViewSizes;
@@ -44,6 +47,7 @@ public final class OpenView {
   private final int version;
   private final ViewFunction function;
   private final IndexStore indexes;
+  private final StateStore states;
   private final ViewSizes sizes;
   private final ViewVersions versions;
   private final Consumer<ViewTable> onCorruption;
@@ -66,6 +70,8 @@ public final class OpenView {
    */
   boolean needsRefresh;
 
+  private Runnable refreshListener = () -> {};
+
   /**
    * Opens the rows of a view.
    *
@@ -85,6 +91,7 @@ public final class OpenView {
     this.version = version;
     this.function = function;
     this.indexes = store.indexes();
+    this.states = store.states();
     this.sizes = store.viewSizes();
     this.versions = store.viewVersions();
     this.rebuilds = rebuilds;
@@ -109,6 +116,32 @@ public final class OpenView {
   /** Returns true if an open snapshot can read this view. Thread-safe. */
   public boolean hasSnapshots() {
     return versions.hasReaders(table.keyPrefix());
+  }
+
+  Position storedPosition() {
+    return ViewRecord.find(states, name).map(ViewRecord::position).orElse(Position.START);
+  }
+
+  /** Returns the documents whose rows may be outdated because a refresh has failed. */
+  public List<DocumentId> outdatedDocuments() {
+    List<DocumentId> documents = new ArrayList<>();
+    if (needsRefresh) {
+      ChangeLog log = new ChangeLog(indexes);
+      for (Changes page = log.changes(scope, storedPosition(), Changes.DOCUMENTS_MAX);
+          !page.documents().isEmpty();
+          page = log.changes(scope, page.next(), Changes.DOCUMENTS_MAX)) {
+        documents.addAll(page.documents());
+      }
+    }
+    return documents;
+  }
+
+  public void setRefreshListener(Runnable listener) {
+    refreshListener = listener;
+  }
+
+  void onRefreshRetried() {
+    refreshListener.run();
   }
 
   /** Makes the view readable. */

@@ -604,6 +604,7 @@ public final class ViewManager implements IndexMaintainer, ReplicaEvents.Listene
     // After one successful write, the failed batch is either in the store or never will be.
     store.commit(Batch.ofStates(List.of()));
     updater.refreshTogether(views.values().stream().filter(open -> open.needsRefresh).toList());
+    views.values().forEach(OpenView::onRefreshRetried);
     cache.trim();
     return false;
   }

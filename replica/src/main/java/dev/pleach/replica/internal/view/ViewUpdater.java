@@ -61,7 +61,7 @@ final class ViewUpdater {
 
   /** Processes the next changed documents. Returns false if there are none. */
   boolean step(OpenView open) {
-    Position position = open.pendingPosition.orElseGet(() -> storedPosition(open));
+    Position position = open.pendingPosition.orElseGet(open::storedPosition);
     Changes changes = changeLog.changes(open.scope, position, DOCUMENTS_PER_STEP);
     boolean isCaughtUp = changes.documents().isEmpty();
     // The previous rows of a document are read from the store, so they must be written first.
@@ -91,12 +91,6 @@ final class ViewUpdater {
       LOG.error("{} skips document {}: {}", open.name, document, e.getMessage());
       return Optional.empty();
     }
-  }
-
-  private Position storedPosition(OpenView open) {
-    return ViewRecord.find(store.states(), open.name)
-        .map(ViewRecord::position)
-        .orElse(Position.START);
   }
 
   private void addDocument(OpenView open, DocumentId document, DocumentSnapshot state) {
@@ -153,7 +147,7 @@ final class ViewUpdater {
   /** Derives the rows of the next changed documents. Returns false if there is nothing to write. */
   private boolean readChanges(OpenView open) {
     try {
-      Changes changes = changeLog.changes(open.scope, storedPosition(open), DOCUMENTS_PER_WRITE);
+      Changes changes = changeLog.changes(open.scope, open.storedPosition(), DOCUMENTS_PER_WRITE);
       addChanges(open, changes);
       return !changes.documents().isEmpty();
     } catch (CorruptDataException e) {
