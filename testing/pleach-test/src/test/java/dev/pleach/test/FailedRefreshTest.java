@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests watches while the disk becomes full during a revocation. */
 class FailedRefreshTest {
-  /** Returns a copy that keeps a document for good if an event has a wrong earlier state. */
+  /** Returns a copy that keeps an outdated document if an event has a wrong earlier state. */
   private static List<Document> follow(Collection collection) {
     List<Document> copy = new ArrayList<>();
     collection.watch(

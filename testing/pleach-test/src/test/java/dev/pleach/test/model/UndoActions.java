@@ -74,12 +74,25 @@ final class UndoActions {
               () ->
                   peer.database().revert(call.stream().map(edit -> edit.cid).toList()).outcome()));
     } catch (IllegalArgumentException e) {
-      if (!String.valueOf(e.getMessage()).contains("were purged")
-          || call.stream().noneMatch(edit -> run.recorder.targets().contains(edit.document.id()))) {
+      String message = String.valueOf(e.getMessage());
+      boolean isPurged =
+          message.contains("were purged")
+              && call.stream()
+                  .anyMatch(edit -> run.recorder.targets().contains(edit.document.id()));
+      boolean isWaiting =
+          message.contains("waits for the rest")
+              && call.stream().anyMatch(edit -> isWaiting(run, peer, edit));
+      if (!isPurged && !isWaiting) {
         throw e;
       }
       run.logResult("refused");
     }
+  }
+
+  private static boolean isWaiting(Run run, Peer peer, Edit edit) {
+    return DocumentView.read(run, peer, edit.location())
+        .filter(view -> view.isWaiting() && !run.visibility.editsBeforeWait(view).contains(edit))
+        .isPresent();
   }
 
   private static List<Edit> undo(
