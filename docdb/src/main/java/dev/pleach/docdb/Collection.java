@@ -1171,7 +1171,7 @@ public final class Collection {
     return writer.await(work);
   }
 
-  /** Starts a write, for which a transaction waits before its commit. */
+  /** Starts a write, which must end before its transaction commits. */
   <T> CompletionStage<T> startWrite(Supplier<CompletionStage<T>> work) {
     return access.trackWrite(start(work));
   }

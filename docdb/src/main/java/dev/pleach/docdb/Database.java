@@ -674,9 +674,8 @@ public final class Database implements JsonConvertible {
    * it has read changes before the commit. This check covers only the state of this device: writes
    * that other devices make offline are merged with the transaction as with any other write.
    *
-   * <p>The function starts after the earlier writes of the calling thread. The commit waits for the
-   * asynchronous writes of the function, and nothing is written if such a write fails during that
-   * wait.
+   * <p>The function starts after the earlier writes of the calling thread. The function must wait
+   * for its asynchronous writes.
    *
    * <p>The transactions of a node run one at a time. Other reads and writes do not wait for
    * transactions.

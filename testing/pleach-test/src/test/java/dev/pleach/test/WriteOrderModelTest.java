@@ -110,6 +110,7 @@ class WriteOrderModelTest {
           Random random = new Random(seed);
           Collection within = tx.collection(NAMES.get(index));
           IntStream.range(0, 4).forEach(i -> change(within, model, random));
+          within.deleteOne(Filter.eq("_id", "absent")); // Waits for the earlier writes.
         });
   }
 

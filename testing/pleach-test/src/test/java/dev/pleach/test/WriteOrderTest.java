@@ -17,6 +17,7 @@ import dev.pleach.docdb.WatchStart;
 import dev.pleach.docdb.WriteModel;
 import dev.pleach.port.ForwardingScheduler;
 import dev.pleach.port.Scheduler;
+import dev.pleach.port.Scheduler.Cancellation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -126,54 +127,26 @@ class WriteOrderTest {
     }
   }
 
-  @Test
-  void transaction_ignoredWriteFailsBeforeTheFunctionReturns_commitsNothing() {
-    jobs.insertOne(job(1, 1));
-    for (List<Document> rejected : List.of(List.of(job(1, 2)), List.of(job(3, 1), job(3, 2)))) {
-      assertThatThrownBy(
-              () ->
-                  database.runInTransaction(
-                      tx -> {
-                        start(tx.collection("jobs").insertManyAsync(rejected));
-                        tx.collection("jobs").insertOne(job(2, 1));
-                      }))
-          .isInstanceOf(DuplicateIdException.class);
-    }
-    assertThat(jobs.countDocuments()).isOne();
-  }
-
   @ParameterizedTest
-  @ValueSource(strings = {"blocking", "bulk", "join", "handler", "chain"})
+  @ValueSource(strings = {"blocking", "join", "allOf"})
   void transaction_failureIsReceived_commits(String way) {
     Document job = job(1, 1);
     database.runInTransaction(
         tx -> {
           Collection within = tx.collection("jobs");
           var first = within.insertOneAsync(job);
-          switch (way) {
-            case "blocking" ->
-                assertThatThrownBy(() -> within.insertOne(job))
-                    .isInstanceOf(DuplicateIdException.class);
-            case "bulk" ->
-                start(
-                    within
-                        .bulkWriteAsync(
-                            List.of(WriteModel.insertOne(job), WriteModel.insertOne(job)),
-                            BulkWriteOptions.defaults())
-                        .handle((done, failure) -> true));
-            case "join" -> {
-              var second = within.insertOneAsync(job).toCompletableFuture();
-              network.pass(Duration.ofSeconds(1));
-              assertThatThrownBy(second::join).hasCauseInstanceOf(DuplicateIdException.class);
-            }
-            case "handler" ->
-                start(within.insertOneAsync(job).exceptionallyCompose(failure -> first));
-            default ->
-                start(
-                    first
-                        .thenCompose(done -> within.insertOneAsync(job))
-                        .handle((done, failure) -> true));
+          if (way.equals("blocking")) {
+            assertThatThrownBy(() -> within.insertOne(job))
+                .isInstanceOf(DuplicateIdException.class);
+            return;
           }
+          var second = within.insertOneAsync(job).toCompletableFuture();
+          network.pass(Duration.ofSeconds(1));
+          CompletableFuture<?> awaited =
+              way.equals("join")
+                  ? second
+                  : CompletableFuture.allOf(first.toCompletableFuture(), second);
+          assertThatThrownBy(awaited::join).hasCauseInstanceOf(DuplicateIdException.class);
         });
     assertThat(jobs.find().toList()).containsExactly(job);
   }
@@ -297,7 +270,7 @@ class WriteOrderTest {
   }
 
   @Test
-  void transaction_unawaitedWriteFails_commitsNothing() {
+  void transaction_unawaitedWrite_commitsNothing() {
     assertThatThrownBy(
             () ->
                 database.runInTransaction(
@@ -308,7 +281,7 @@ class WriteOrderTest {
                               .insertOneAsync(job(1, 1))
                               .thenCompose(done -> within.insertOneAsync(job(1, 2))));
                     }))
-        .isInstanceOf(DuplicateIdException.class);
+        .hasMessageContaining("still running");
     assertThat(jobs.countDocuments()).isZero();
   }
 

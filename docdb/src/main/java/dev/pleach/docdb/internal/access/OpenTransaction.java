@@ -4,17 +4,13 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.docdb.internal.undo.UndoRecording;
-import dev.pleach.port.support.ObservedFuture;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.EditResult;
 import dev.pleach.replica.Replica;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,17 +23,11 @@ public final class OpenTransaction {
   private final dev.pleach.replica.Transaction replicaTransaction;
   private final UndoManagers undoManagers;
   private final Map<ScopeId, TransactionalAccess> collections = new ConcurrentHashMap<>();
-
-  /** The number of running writes, plus 1 until the transaction function returns. */
-  private final AtomicInteger pendingWrites = new AtomicInteger(1);
-
-  private final CompletableFuture<Boolean> writesFinished = new CompletableFuture<>();
+  private final AtomicInteger pendingWrites = new AtomicInteger();
   private final AtomicLong documentCount = new AtomicLong();
   private final UndoRecording recording = new UndoRecording();
   private final CompletableFuture<Boolean> isCommitted = new CompletableFuture<>();
-  private final Set<Throwable> unobservedFailures = new LinkedHashSet<>(); // Guarded by this.
   private volatile boolean hasEnded;
-  private volatile boolean hasFunctionReturned;
 
   OpenTransaction(Replica replica, UndoManagers undoManagers) {
     this.replicaTransaction = replica.transaction();
@@ -69,70 +59,22 @@ public final class OpenTransaction {
     requireOpen();
     CommitLimit.requireWithinLimit(
         documentCount.addAndGet(newDocumentCount), 2); // Each document is in memory twice.
+    pendingWrites.incrementAndGet();
     return replicaTransaction
         .edit(newEdits)
-        .thenApply(
-            results -> {
-              onApplied.accept(results);
-              return results;
-            });
-  }
-
-  /** Counts a write as running until its dependent actions, which may start writes, have run. */
-  <T> CompletionStage<T> trackWrite(CompletionStage<T> write) {
-    if (write instanceof ObservedFuture) {
-      return write; // One write method has called another.
-    }
-    pendingWrites.incrementAndGet();
-    CompletableFuture<T> tracked = new ObservedFuture<>(this::onObserved);
-    var unused =
-        write.whenComplete(
-            (result, failure) -> {
-              if (failure == null) {
-                tracked.complete(result);
-              } else {
-                onFailed(failure);
-                tracked.completeExceptionally(failure);
+        .whenComplete(
+            (results, failure) -> {
+              try {
+                Optional.ofNullable(results).ifPresent(onApplied);
+              } finally {
+                pendingWrites.decrementAndGet();
               }
-              onWriteEnded();
             });
-    return tracked;
   }
 
-  private synchronized void onFailed(Throwable failure) {
-    unobservedFailures.add(causeOf(failure));
-  }
-
-  private synchronized void onObserved(Throwable failure) {
-    unobservedFailures.remove(causeOf(failure));
-  }
-
-  private synchronized Optional<Throwable> firstUnobservedFailure() {
-    return unobservedFailures.stream().findFirst();
-  }
-
-  private static Throwable causeOf(Throwable failure) {
-    Throwable cause = failure.getCause();
-    return failure instanceof CompletionException && cause != null ? cause : failure;
-  }
-
-  /**
-   * Completes when all writes have ended. Fails if the application has not received the failure of
-   * a write. Must be called once, when the transaction function has returned.
-   */
-  CompletionStage<Boolean> finishWrites() {
-    hasFunctionReturned = true;
-    onWriteEnded();
-    return writesFinished;
-  }
-
-  private void onWriteEnded() {
-    if (pendingWrites.decrementAndGet() == 0) {
-      end();
-      firstUnobservedFailure()
-          .ifPresentOrElse(
-              writesFinished::completeExceptionally, () -> writesFinished.complete(true));
-    }
+  <T> CompletionStage<T> trackWrite(CompletionStage<T> write) {
+    pendingWrites.incrementAndGet();
+    return write.whenComplete((result, failure) -> pendingWrites.decrementAndGet());
   }
 
   long documentCount() {
@@ -150,12 +92,20 @@ public final class OpenTransaction {
 
   /** Must be called last, whether or not the transaction has committed. */
   void close() {
-    end();
+    hasEnded = true;
     isCommitted.complete(false);
   }
 
-  private void end() {
+  /** Rejects further calls, and throws if a write is unfinished. */
+  void end() {
+    // A queued write fails when the transaction ends, so the count must be read first.
+    boolean hasUnfinishedWrite = pendingWrites.get() > 0;
     hasEnded = true;
+    if (hasUnfinishedWrite) {
+      throw new IllegalStateException(
+          "nothing was committed, because a write of the transaction is still running:"
+              + " wait for each Async call before the transaction function returns");
+    }
   }
 
   /**
@@ -164,11 +114,7 @@ public final class OpenTransaction {
    */
   CompletionStage<Optional<List<Cid>>> commit() {
     end();
-    if (hasFunctionReturned && pendingWrites.get() > 0) {
-      throw new IllegalStateException(
-          "nothing was committed, because a write of the transaction is still running:"
-              + " wait for each Async call before the transaction function returns");
-    }
+
     recording.clear();
     return replicaTransaction
         .commit(() -> collections.values().stream().allMatch(TransactionalAccess::isValid))

@@ -55,8 +55,7 @@ public final class TransactionRunner {
         OpenTransaction transaction = new OpenTransaction(replica, undoManagers);
         try {
           function.accept(transaction);
-          CompletionStage<Boolean> writes = transaction.finishWrites();
-          executor.awaitWrite(() -> writes);
+          transaction.end();
           Optional<List<Cid>> commits = executor.awaitWrite(transaction::commit);
           if (commits.isPresent()) {
             return commits.orElseThrow();
