@@ -249,10 +249,10 @@ public final class Find {
    * Runs the query and returns the documents as a stream. Without a sort, each document is returned
    * as soon as it is found.
    *
-   * <p>The stream returns the documents as they were when this method was called, but omits erased
-   * documents. Once the consuming thread writes to the collection, the stream returns each
-   * remaining document in its latest state and at its original position, unless the document no
-   * longer matches.
+   * <p>The stream returns the documents as they were when this method was called, but omits a
+   * document that is erased before the stream reads or sorts the document. Once the consuming
+   * thread writes to the collection, the stream returns each remaining document in its latest state
+   * and at its original position, unless the document no longer matches.
    *
    * <p>A stream blocks no write. Closing the stream is optional, and releases its snapshot early.
    * The snapshot expires if its index is dropped, or if later writes exceed a memory limit

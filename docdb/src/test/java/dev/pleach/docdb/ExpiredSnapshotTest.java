@@ -149,6 +149,27 @@ class ExpiredSnapshotTest {
   }
 
   @Test
+  void stream_consumerDeletesALaterResult_stillReachesItsLimit() {
+    assertThat(idsOf(byRank.limit(20).stream(), () -> items.deleteOne(Filter.eq("_id", 15))))
+        .hasSize(20)
+        .endsWith(Value.of(20));
+  }
+
+  @Test
+  void stream_inATransaction_returnsItsLaterWrites() {
+    node.pleach()
+        .database("shop")
+        .runInTransaction(
+            transaction -> {
+              Collection within = transaction.collection("items");
+              Stream<Document> stream = within.find().stream();
+              within.updateOne(Filter.eq("_id", 5), Update.set("kind", 2));
+
+              assertThat(stream.toList()).isEqualTo(within.find().toList());
+            });
+  }
+
+  @Test
   void toList_afterAFailedWriteOfALargeDocument_returnsTheStoredStates() {
     items.updateOne(Filter.eq("_id", 0), Update.set("padding", new byte[70_000]));
     node.beforeEachCommit(

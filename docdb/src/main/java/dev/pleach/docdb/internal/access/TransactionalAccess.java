@@ -85,12 +85,22 @@ final class TransactionalAccess implements CollectionAccess {
     Stream<Document> others =
         (limit > Integer.MAX_VALUE ? found : found.limit(limit))
             .filter(item -> !uncommitted.containsKey(item.id().orElseThrow()));
-    return uncommitted.isEmpty()
-        ? others
-        : Stream.concat(
-                others,
-                uncommitted.values().stream().flatMap(Optional::stream).filter(filter::matches))
-            .sorted(ApiBridge.order(sort).comparator());
+    Stream<Document> atStart =
+        uncommitted.isEmpty()
+            ? others
+            : Stream.concat(
+                    others,
+                    uncommitted.values().stream().flatMap(Optional::stream).filter(filter::matches))
+                .sorted(ApiBridge.order(sort).comparator());
+    // The function may write a document before the stream reaches the document.
+    return atStart
+        .map(
+            item -> {
+              Optional<Document> latest = written.get(item.id().orElseThrow());
+              return latest == null ? Optional.of(item) : latest.filter(filter::matches);
+            })
+        .filter(Optional::isPresent)
+        .map(Optional::orElseThrow);
   }
 
   @Override

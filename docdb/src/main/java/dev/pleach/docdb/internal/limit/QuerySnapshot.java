@@ -33,7 +33,7 @@ public final class QuerySnapshot implements AutoCloseable {
   public record Factory(Replica replica, Runnable awaitCommit) {
     /** Computes a complete result from a new snapshot. The query may run more than once. */
     public <T> T readLatest(Supplier<T> query) {
-      try (QuerySnapshot snapshot = new QuerySnapshot(this, CALL_BYTES_MAX)) {
+      try (QuerySnapshot snapshot = new QuerySnapshot(this, false)) {
         return snapshot.run(() -> snapshot.retrying(query));
       }
     }
@@ -52,7 +52,7 @@ public final class QuerySnapshot implements AutoCloseable {
 
     /** Returns a snapshot that the caller should close, but may abandon. */
     public QuerySnapshot openForStream() {
-      return new QuerySnapshot(this, STREAM_BYTES_MAX);
+      return new QuerySnapshot(this, true);
     }
 
     /** Returns the snapshot of the query that the thread is running on this replica. */
@@ -66,18 +66,24 @@ public final class QuerySnapshot implements AutoCloseable {
 
   private final Factory factory;
   private final long bytesMax;
+  private final boolean isStream;
   private ViewSnapshot views;
   private boolean isRetrying;
 
-  private QuerySnapshot(Factory factory, long bytesMax) {
+  private QuerySnapshot(Factory factory, boolean isStream) {
     this.factory = factory;
-    this.bytesMax = bytesMax;
+    this.isStream = isStream;
+    this.bytesMax = isStream ? STREAM_BYTES_MAX : CALL_BYTES_MAX;
     this.views = factory.replica.snapshotViews(bytesMax);
   }
 
   /** Returns the state of the views, which is another instance after each expiry. */
   public ViewSnapshot views() {
     return views;
+  }
+
+  public boolean isStream() {
+    return isStream;
   }
 
   /** Returns true if an enclosing call repeats the current work after an expiry. */
@@ -137,7 +143,7 @@ public final class QuerySnapshot implements AutoCloseable {
   public QueryMemoryException expired(String consequence) {
     return new QueryMemoryException(
         consequence
-            + ", because its snapshot expired: an index was dropped, or concurrent writes replaced more than "
+            + ", because its snapshot expired: an index was dropped, a large document was evicted or reevaluated, or concurrent writes replaced more than "
             + (bytesMax >> 20)
             + " MiB of data; run the query again, or read fewer documents at a time",
         true);

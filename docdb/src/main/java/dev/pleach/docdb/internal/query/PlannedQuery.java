@@ -138,6 +138,7 @@ public final class PlannedQuery {
         new ResumableResults(
                 snapshot.get(),
                 order,
+                order.isPresent() ? limit : Long.MAX_VALUE,
                 (bounds, test) -> source.apply(new PlannedQuery(this, bounds, test)))
             .map(document -> refresh(document, number))
             .iterator());
@@ -150,10 +151,8 @@ public final class PlannedQuery {
   private @Nullable Document refresh(Document document, long stream) {
     CollectionScope scope = query.scope();
     Value id = document.id().orElseThrow();
-    boolean mayBeErased =
-        scope.streams().hasErasure(stream)
-            && !scope.idMapper().currentName(id).equals(scope.idMapper().originalName(id));
-    return mayBeErased || scope.streams().hasThreadWritten(stream)
+
+    return scope.streams().hasThreadWritten(stream)
         ? QuerySnapshot.outside(() -> scope.get(id)).filter(query.filter()).orElse(null)
         : document;
   }

@@ -23,6 +23,7 @@ final class ResumableResults implements Source<Document> {
   private final QuerySnapshot snapshot;
   private final Optional<SortOrder> order;
   private final boolean isById;
+  private final long limit;
   private final BiFunction<Constraint, Predicate<Document>, Source<Document>> query;
   private final Reservation parentMemory = Reservation.current();
   private final ReturnedIds returned = new ReturnedIds();
@@ -30,21 +31,24 @@ final class ResumableResults implements Source<Document> {
   private @Nullable ViewSnapshot plannedAt;
   private Source<Document> results = () -> null;
   private @Nullable Document last;
-  private boolean isFirstOfPlan;
+  private long resultsOfPlan;
   private boolean hasEnded;
 
   /**
    * Plans the query.
    *
    * @param order the order of the results, or empty for any order
+   * @param limit the number of results after which a run of the query may end
    * @param query runs the query with a further condition, which is given for indexes and as a test
    */
   ResumableResults(
       QuerySnapshot snapshot,
       Optional<SortOrder> order,
+      long limit,
       BiFunction<Constraint, Predicate<Document>, Source<Document>> query) {
     this.snapshot = snapshot;
     this.order = order;
+    this.limit = limit;
     this.isById = order.filter(ResumableResults::dependsOnlyOnId).isPresent();
     this.query = query;
     var unused = snapshot.retrying(this::plan);
@@ -72,11 +76,11 @@ final class ResumableResults implements Source<Document> {
   private Optional<Document> advance() {
     Source<Document> source = plan();
     Optional<Document> next = memory.run(() -> Optional.ofNullable(source.poll()));
-    if (isFirstOfPlan && next.isPresent() && isOutOfOrder(next.get())) {
+    if (resultsOfPlan == 0 && next.isPresent() && isOutOfOrder(next.get())) {
       // The document may have matched all the time, so the stream must not omit the document.
       throw snapshot.expired("the stream cannot continue in its sort order");
     }
-    isFirstOfPlan = false;
+    resultsOfPlan++;
     return next;
   }
 
@@ -86,13 +90,14 @@ final class ResumableResults implements Source<Document> {
 
   /** Returns the results for the current state of the snapshot, which a join may have renewed. */
   private Source<Document> plan() {
-    if (!snapshot.views().equals(plannedAt)) {
+    // The caller reads beyond the limit only to replace results that no longer match.
+    if (!snapshot.views().equals(plannedAt) || resultsOfPlan == limit) {
       results = () -> null;
       memory.close();
       memory = parentMemory.child();
       results = memory.run(this::remaining);
       plannedAt = snapshot.views();
-      isFirstOfPlan = true;
+      resultsOfPlan = 0;
     }
     return results;
   }

@@ -53,6 +53,7 @@ public record StepReverter(
     if (parts.isEmpty()) {
       return Result.NOTHING;
     }
+    parts.forEach(part -> part.scope().streams().onWrite());
     UndoRecording recording = new UndoRecording();
     List<PartialSync.Lease> leases = new ArrayList<>();
     try {

@@ -76,7 +76,20 @@ public final class CollectionScope {
     snapshots = new QuerySnapshot.Factory(replica, () -> awaitCommit(executor));
     primaryIndex =
         new PrimaryIndex(
-            materializer, idMapper, id -> snapshot(replica, executor, id), snapshots.awaitCommit());
+            materializer,
+            idMapper,
+            id -> snapshot(replica, executor, id),
+            snapshots.awaitCommit(),
+            this::mayReadErasedRows);
+  }
+
+  /** Returns true if the thread computes a stream whose snapshot is older than an erasure. */
+  private boolean mayReadErasedRows() {
+    return streams.hasErasureAfter(0)
+        && snapshots
+            .current()
+            .filter(one -> one.isStream() && streams.hasErasureAfter(one.views().version()))
+            .isPresent();
   }
 
   private static void awaitCommit(EngineInvoker executor) {
@@ -247,7 +260,7 @@ public final class CollectionScope {
             opened -> {
               view = opened;
               return resources
-                  .subscribe(id(), new SnapshotListener(opened, primaryIndex, streams))
+                  .subscribe(id(), new SnapshotListener(opened, primaryIndex, streams, replica))
                   .thenCompose(done -> resources.subscribe(id(), listener));
             });
   }

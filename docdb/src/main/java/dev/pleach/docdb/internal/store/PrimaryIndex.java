@@ -14,6 +14,7 @@ import dev.pleach.replica.SnapshotViewFunction;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -31,6 +32,7 @@ public final class PrimaryIndex implements SnapshotViewFunction {
   private final Function<DocumentId, Optional<DocumentSnapshot>> snapshots;
   private final DocumentIdMapper idMapper;
   private final Runnable awaitCommit;
+  private final BooleanSupplier mayReadErasedRows;
   private final AtomicLong indexedCount = new AtomicLong();
   private volatile boolean hasSeenLargeDocument;
 
@@ -38,11 +40,13 @@ public final class PrimaryIndex implements SnapshotViewFunction {
       DocumentMaterializer materializer,
       DocumentIdMapper idMapper,
       Function<DocumentId, Optional<DocumentSnapshot>> snapshots,
-      Runnable awaitCommit) {
+      Runnable awaitCommit,
+      BooleanSupplier mayReadErasedRows) {
     this.materializer = materializer;
     this.snapshots = snapshots;
     this.idMapper = idMapper;
     this.awaitCommit = awaitCommit;
+    this.mayReadErasedRows = mayReadErasedRows;
   }
 
   @Override
@@ -116,6 +120,10 @@ public final class PrimaryIndex implements SnapshotViewFunction {
   }
 
   Optional<Document> read(CollectionView view, DocumentId document, byte[] value) {
+    if (mayReadErasedRows.getAsBoolean()
+        && !idMapper.currentName(RowValue.id(value)).documentId().equals(document)) {
+      return Optional.empty();
+    }
     return RowValue.read(value, id -> readLarge(view, id, document));
   }
 

@@ -4,14 +4,17 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.DocumentListener;
+import dev.pleach.replica.Replica;
 import dev.pleach.replica.View;
+import dev.pleach.replica.ViewSnapshot;
 
 /**
  * Gives the open snapshots the former content of documents that are too large for a row, and
  * reports erasures to streams. A snapshot that needs content which this listener has missed
  * expires. Used only on the engine thread.
  */
-record SnapshotListener(CollectionView view, PrimaryIndex index, StreamChanges streams)
+record SnapshotListener(
+    CollectionView view, PrimaryIndex index, StreamChanges streams, Replica replica)
     implements DocumentListener {
   @Override
   public boolean isIdle() {
@@ -23,7 +26,9 @@ record SnapshotListener(CollectionView view, PrimaryIndex index, StreamChanges s
   @Override
   public void changed(DocumentChange change) {
     if (change.cause() == ChangeCause.ERASED || change.cause() == ChangeCause.REPLACED) {
-      streams.onErasure();
+      try (ViewSnapshot now = replica.snapshotViews(0)) {
+        streams.onErasure(now.version());
+      }
     }
     boolean hasWrittenRows =
         change.cause() == ChangeCause.COMMITTED || change.cause() == ChangeCause.RELEASED;

@@ -16,7 +16,7 @@ public final class StreamChanges {
   @SuppressWarnings("ThreadLocalUsage") // The value is specific to the collection.
   private final ThreadLocal<@Nullable Long> streamsAtWrite = new ThreadLocal<>();
 
-  private volatile long streamsAtErasure;
+  private volatile long versionAfterErasure;
 
   StreamChanges() {}
 
@@ -36,8 +36,8 @@ public final class StreamChanges {
     }
   }
 
-  void onErasure() {
-    streamsAtErasure = streams.get();
+  void onErasure(long version) {
+    versionAfterErasure = version;
   }
 
   /** Returns true if the current thread has started a write since a stream was opened. */
@@ -46,8 +46,8 @@ public final class StreamChanges {
     return count != null && count >= stream;
   }
 
-  /** Returns true if a document was erased since a stream was opened. */
-  public boolean hasErasure(long stream) {
-    return streamsAtErasure >= stream;
+  /** Returns true if a document was erased after the snapshot with a version. */
+  boolean hasErasureAfter(long version) {
+    return versionAfterErasure > version;
   }
 }

@@ -58,7 +58,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that {@link HistoryCompactor} packs idle documents , and that corrupt packs are repaired.
+ * Tests that {@link HistoryCompactor} packs idle documents, and that corrupt packs are repaired.
  */
 @Tag("long")
 class HistoryCompactorTest {
