@@ -74,7 +74,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   /** Records the state of a watched document before the store changes. */
   void beforeNewBlocks(DocumentId id, WriteBatch.DocumentWrite write) {
     DocumentName name = write.name();
-    if (!hasSubscribers(name)) {
+    if (!hasSubscribers(name, id)) {
       return;
     }
     if (local.corruption().isCorrupt(id)) {
@@ -153,14 +153,14 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
    * cached.
    */
   private boolean needsStates(DocumentName name, DocumentId id) {
-    return hasSubscribers(name) && !local.corruption().isCorrupt(id);
+    return hasSubscribers(name, id) && !local.corruption().isCorrupt(id);
   }
 
   /** Updates the cache, and notifies subscribers unless an earlier call has done so. */
   void afterNewBlocks(DocumentId id, WriteBatch.DocumentWrite write, boolean isLocal) {
     DocumentName name = write.name();
     retainedWeight = 0;
-    published.resetIfUnwatched(name);
+    published.resetIfUnwatched(name.scope(), id);
     Optional<DocumentSnapshot> before =
         write.isStateBeforeDropped()
             ? Optional.of(published.stateBefore(write))
@@ -360,8 +360,8 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
     }
   }
 
-  private boolean hasSubscribers(DocumentName name) {
-    return documentListeners.hasActiveListener(name.scope(), name.documentId()) && isWatched(name);
+  private boolean hasSubscribers(DocumentName name, DocumentId id) {
+    return documentListeners.hasActiveListener(name.scope(), id) && isWatched(name);
   }
 
   /** Subscribers are not notified of purge records, which have no state, or of hidden documents. */

@@ -33,8 +33,12 @@ public final class DocumentListeners {
   }
 
   boolean hasActiveListener(ScopeId scope, DocumentId document) {
-    return documentListeners.byId.containsKey(document)
-        || !scopeListeners.of(scope).stream().allMatch(DocumentListener::isIdle);
+    for (DocumentListener listener : scopeListeners.of(scope)) {
+      if (!listener.isIdle()) {
+        return true;
+      }
+    }
+    return documentListeners.byId.containsKey(document);
   }
 
   boolean isWatched(ScopeId scope, DocumentId document) {

@@ -4,6 +4,7 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.replica.internal.access.RightsSnapshot;
@@ -163,14 +164,19 @@ public final class PublishedStates {
    * subscriber now.
    */
   boolean resetIfUnwatched(DocumentName name) {
-    if (listeners.hasActiveListener(name.scope(), name.documentId())) {
+    return resetIfUnwatched(name.scope(), name.documentId());
+  }
+
+  /** Like {@link #resetIfUnwatched(DocumentName)}, but saves hashing the name. */
+  boolean resetIfUnwatched(ScopeId scope, DocumentId id) {
+    if (listeners.hasActiveListener(scope, id)) {
       return false;
     }
-    ScopeAccess access = histories.access(name.scope());
+    ScopeAccess access = histories.access(scope);
     access
         .transition()
-        .ifPresent(transition -> transition.advance(name.scope(), access.rights().orElseThrow()));
-    remove(name.documentId());
+        .ifPresent(transition -> transition.advance(scope, access.rights().orElseThrow()));
+    remove(id);
     return true;
   }
 

@@ -23,6 +23,7 @@ import dev.pleach.replica.internal.store.LocalStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -136,7 +137,7 @@ public final class TransactionGate {
   /** Returns true if a block belongs to a hidden document, or links to a waiting block. */
   boolean hidesParentsOf(Block block) {
     return local.hidden().contains(block.document())
-        || block.links().stream().anyMatch(waiting.blocksOf(block.document())::contains);
+        || !Collections.disjoint(waiting.blocksOf(block.document()), block.links());
   }
 
   /** Returns true if some document waits for a part. */

@@ -4,6 +4,7 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
@@ -137,8 +138,10 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
 
   @Override
   public void changed(CommitEvent change) {
-    boolean mayBeLong =
-        change.added().stream().anyMatch(signed -> packer.mayBeEnough(signed.block()));
+    boolean mayBeLong = false;
+    for (SignedBlock signed : change.added()) {
+      mayBeLong = mayBeLong || packer.mayBeEnough(signed.block());
+    }
     // Nearly all documents are short and cost nothing here. An archive may contain documents that
     // cannot be read yet.
     if (mayBeLong && scopes.find(change.scope()).isPresent()) {
