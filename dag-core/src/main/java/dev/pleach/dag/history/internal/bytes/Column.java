@@ -28,7 +28,7 @@ public final class Column {
   private int mark;
 
   public Column() {
-    this(new byte[64], 0, 0);
+    this(new byte[16], 0, 0);
   }
 
   /**
