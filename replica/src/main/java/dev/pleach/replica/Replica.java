@@ -51,6 +51,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -372,11 +373,13 @@ public final class Replica implements AutoCloseable {
    *
    * @param bytesMax the memory for the rows that later commits replace, above which the snapshot
    *     may expire
+   * @param processBytes counts that memory for all replicas that share the limit
    * @hidden
    */
   @InternalApi
-  public ViewSnapshot snapshotViews(long bytesMax) {
-    return new ViewSnapshot(engine.localStore().store().viewVersions().open(bytesMax));
+  public ViewSnapshot snapshotViews(long bytesMax, AtomicLong processBytes) {
+    return new ViewSnapshot(
+        engine.localStore().store().viewVersions().open(bytesMax, processBytes));
   }
 
   /** Applies one edit, like {@link #edit(List)}. */

@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.limit;
 
 import dev.pleach.docdb.QueryMemoryException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Counts the heap that all running calls have reserved. Thread-safe. */
 public final class MemoryBudget {
@@ -9,9 +10,15 @@ public final class MemoryBudget {
 
   private final long capacity;
   private long used;
+  private final AtomicLong snapshotBytes = new AtomicLong();
 
   public MemoryBudget(long capacity) {
     this.capacity = capacity;
+  }
+
+  /** Returns the counter for the undo logs of snapshots, which have their own limits. */
+  AtomicLong snapshotBytes() {
+    return snapshotBytes;
   }
 
   public synchronized long used() {

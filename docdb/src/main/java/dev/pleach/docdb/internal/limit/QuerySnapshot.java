@@ -50,6 +50,17 @@ public final class QuerySnapshot implements AutoCloseable {
       return outer.isPresent() ? outer.get().retrying(query) : query.get();
     }
 
+    private ViewSnapshot open(long bytesMax) {
+      return replica.snapshotViews(bytesMax, MemoryBudget.PROCESS.snapshotBytes());
+    }
+
+    /** Returns the version that a new snapshot would have. */
+    public long latestVersion() {
+      try (ViewSnapshot now = open(0)) {
+        return now.version();
+      }
+    }
+
     /** Returns a snapshot that the caller should close, but may abandon. */
     public QuerySnapshot openForStream() {
       return new QuerySnapshot(this, true);
@@ -74,7 +85,7 @@ public final class QuerySnapshot implements AutoCloseable {
     this.factory = factory;
     this.isStream = isStream;
     this.bytesMax = isStream ? STREAM_BYTES_MAX : CALL_BYTES_MAX;
-    this.views = factory.replica.snapshotViews(bytesMax);
+    this.views = factory.open(bytesMax);
   }
 
   /** Returns the state of the views, which is another instance after each expiry. */
@@ -131,7 +142,7 @@ public final class QuerySnapshot implements AutoCloseable {
           }
           factory.awaitCommit.run();
           views.close();
-          views = factory.replica.snapshotViews(bytesMax);
+          views = factory.open(bytesMax);
         }
       }
     } finally {

@@ -260,7 +260,7 @@ public final class CollectionScope {
             opened -> {
               view = opened;
               return resources
-                  .subscribe(id(), new SnapshotListener(opened, primaryIndex, streams, replica))
+                  .subscribe(id(), new SnapshotListener(opened, primaryIndex, streams, snapshots))
                   .thenCompose(done -> resources.subscribe(id(), listener));
             });
   }

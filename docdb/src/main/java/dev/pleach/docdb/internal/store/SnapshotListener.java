@@ -1,12 +1,11 @@
 package dev.pleach.docdb.internal.store;
 
 import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.docdb.internal.limit.QuerySnapshot;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.DocumentListener;
-import dev.pleach.replica.Replica;
 import dev.pleach.replica.View;
-import dev.pleach.replica.ViewSnapshot;
 
 /**
  * Gives the open snapshots the former content of documents that are too large for a row, and
@@ -14,7 +13,7 @@ import dev.pleach.replica.ViewSnapshot;
  * expires. Used only on the engine thread.
  */
 record SnapshotListener(
-    CollectionView view, PrimaryIndex index, StreamChanges streams, Replica replica)
+    CollectionView view, PrimaryIndex index, StreamChanges streams, QuerySnapshot.Factory snapshots)
     implements DocumentListener {
   @Override
   public boolean isIdle() {
@@ -26,9 +25,7 @@ record SnapshotListener(
   @Override
   public void changed(DocumentChange change) {
     if (change.cause() == ChangeCause.ERASED || change.cause() == ChangeCause.REPLACED) {
-      try (ViewSnapshot now = replica.snapshotViews(0)) {
-        streams.onErasure(now.version());
-      }
+      streams.onErasure(snapshots.latestVersion());
     }
     boolean hasWrittenRows =
         change.cause() == ChangeCause.COMMITTED || change.cause() == ChangeCause.RELEASED;

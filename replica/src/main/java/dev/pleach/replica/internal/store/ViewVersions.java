@@ -47,9 +47,6 @@ public final class ViewVersions {
   /** Limits the versions of readers that are never closed. */
   private static final int VERSIONS_MAX = 16_384;
 
-  /** The memory of all logs of the process, because the replicas share the heap. */
-  private static final AtomicLong PROCESS_BYTES = new AtomicLong();
-
   private static final BooleanSupplier NEVER = () -> false;
 
   private final IndexStore stored;
@@ -67,6 +64,9 @@ public final class ViewVersions {
   private Map<DocumentId, FormerValue> valuesOfLastCommit = Map.of();
   private long latest;
   private long bytes;
+
+  /** The memory of the logs of all replicas that share the heap, including {@link #bytes}. */
+  private AtomicLong sharedBytes = new AtomicLong();
 
   /** Tests whether the store shows the running commit, which creates the latest version. */
   private @Nullable BooleanSupplier running;
@@ -192,7 +192,7 @@ public final class ViewVersions {
   /** Other replicas can use most of the limit, but not all of it. */
   private long limit() {
     long limit = readersByLimit.isEmpty() ? 0 : readersByLimit.lastKey();
-    return Math.max(limit / 16, limit - (PROCESS_BYTES.get() - bytes));
+    return Math.max(limit / 16, limit - (sharedBytes.get() - bytes));
   }
 
   private void trim() {
@@ -212,7 +212,7 @@ public final class ViewVersions {
     long before = bytes;
     bytes = 0;
     usedLogs.forEach(log -> bytes += log.bytes());
-    PROCESS_BYTES.addAndGet(bytes - before);
+    sharedBytes.addAndGet(bytes - before);
   }
 
   /** Returns the estimated memory of the logs. */
@@ -226,8 +226,9 @@ public final class ViewVersions {
    * Takes a snapshot of what the store shows now, without waiting for a running commit.
    *
    * @param bytesMax the memory of the logs above which the snapshot may expire
+   * @param processBytes counts the memory of all replicas that share the limit
    */
-  public Reader open(long bytesMax) {
+  public Reader open(long bytesMax, AtomicLong processBytes) {
     BooleanSupplier failed = inDoubt;
     BooleanSupplier isInvalid = failed == null || failed.getAsBoolean() ? NEVER : failed;
     Reader before;
@@ -235,6 +236,11 @@ public final class ViewVersions {
     BooleanSupplier isVisible;
     lock.lock();
     try {
+      if (sharedBytes != processBytes) {
+        sharedBytes.addAndGet(-bytes);
+        sharedBytes = processBytes;
+        sharedBytes.addAndGet(bytes);
+      }
       after = new Reader(latest, bytesMax, isInvalid);
       if (running == null) {
         return after;

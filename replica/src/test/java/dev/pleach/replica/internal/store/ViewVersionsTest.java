@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import net.jqwik.api.ForAll;
@@ -37,6 +38,7 @@ class ViewVersionsTest {
     final ViewVersions versions = new ViewVersions(store.indexes());
     final TreeMap<Integer, Integer> model = new TreeMap<>();
     final Random random;
+    final AtomicLong processBytes = new AtomicLong();
 
     Fixture(long seed) {
       random = new Random(seed);
@@ -98,7 +100,8 @@ class ViewVersionsTest {
     Consumer<TreeMap<Integer, Integer>> mayOpen =
         state -> {
           if (view.random.nextInt(4) == 0) {
-            readers.put(view.versions.open(Long.MAX_VALUE), new TreeMap<>(state));
+            readers.put(
+                view.versions.open(Long.MAX_VALUE, view.processBytes), new TreeMap<>(state));
           }
         };
     for (int i = 0; i < 10; i++) {
@@ -122,6 +125,7 @@ class ViewVersionsTest {
       reader.close();
     }
     assertThat(view.versions.bytes()).isZero();
+    assertThat(view.processBytes).hasValue(0);
   }
 
   @Property(tries = 100)
@@ -129,7 +133,7 @@ class ViewVersionsTest {
     Fixture view = new Fixture(seed);
     view.write();
     TreeMap<Integer, Integer> before = new TreeMap<>(view.model);
-    ViewVersions.Reader first = view.versions.open(Long.MAX_VALUE);
+    ViewVersions.Reader first = view.versions.open(Long.MAX_VALUE, view.processBytes);
     Batch late = view.nextBatch();
     TreeMap<Integer, Integer> after = new TreeMap<>(view.model);
     assertThatThrownBy(
@@ -141,9 +145,9 @@ class ViewVersionsTest {
                     }))
         .isInstanceOf(StoreException.class);
 
-    ViewVersions.Reader inDoubt = view.versions.open(Long.MAX_VALUE);
+    ViewVersions.Reader inDoubt = view.versions.open(Long.MAX_VALUE, view.processBytes);
     var unused = view.store.commit(late);
-    ViewVersions.Reader second = view.versions.open(Long.MAX_VALUE);
+    ViewVersions.Reader second = view.versions.open(Long.MAX_VALUE, view.processBytes);
 
     if (!before.equals(after)) {
       assertThatThrownBy(() -> inDoubt.rows(Value.of(VIEW)).get(TABLE, key(0)))
@@ -156,9 +160,9 @@ class ViewVersionsTest {
   @Test
   void commit_readersAreNeverClosed_keepsTheLogWithinTheirLimit() {
     Fixture view = new Fixture(1);
-    ViewVersions.Reader forgotten = view.versions.open(20_000);
+    ViewVersions.Reader forgotten = view.versions.open(20_000, view.processBytes);
     for (int i = 0; i < 500; i++) {
-      var unused = view.versions.open(20_000);
+      var unused = view.versions.open(20_000, view.processBytes);
       view.write();
       assertThat(view.versions.bytes()).isLessThanOrEqualTo(20_000);
     }
@@ -172,9 +176,9 @@ class ViewVersionsTest {
     Fixture view = new Fixture(1);
     view.write();
     TreeMap<Integer, Integer> expected = new TreeMap<>(view.model);
-    ViewVersions.Reader reader = view.versions.open(Long.MAX_VALUE);
+    ViewVersions.Reader reader = view.versions.open(Long.MAX_VALUE, view.processBytes);
     for (int i = 0; i < 500; i++) {
-      ViewVersions.Reader brief = view.versions.open(Long.MAX_VALUE);
+      ViewVersions.Reader brief = view.versions.open(Long.MAX_VALUE, view.processBytes);
       view.write();
       brief.close();
     }
