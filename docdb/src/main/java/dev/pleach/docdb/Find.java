@@ -271,7 +271,13 @@ public final class Find {
 
   /** Runs the query and returns the number of resulting documents. */
   public long count() {
-    return readConsistently(this::countOnce);
+    // The size of a collection is one atomic read, which is faster than taking a snapshot.
+    boolean isSize =
+        filter.equals(Filter.all())
+            && skip == 0
+            && limit == Long.MAX_VALUE
+            && !access.isTransactional();
+    return isSize ? withinMaxTime(this::countOnce) : readConsistently(this::countOnce);
   }
 
   private long countOnce() {
