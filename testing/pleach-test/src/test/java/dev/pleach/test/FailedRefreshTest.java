@@ -59,7 +59,9 @@ class FailedRefreshTest {
         till.updateOne(Filter.eq("_id", "x"), Update.set("seen", true));
         team.network.pass(Duration.ofMinutes(2));
 
-        assertThat(copy).hasSize(1).isEqualTo(till.find().toList());
+        assertThat(copy)
+            .containsExactly(Document.of("_id", "x", "sum", 100, "seen", true))
+            .isEqualTo(till.find().toList());
       }
     }
   }

@@ -2,9 +2,14 @@ package dev.pleach.replica.internal.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.port.Batch;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.SubscribedReplica;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** Tests the release of a waiting document when the write of the release fails. */
@@ -19,8 +24,7 @@ class TransactionReleaseRecoveryTest {
 
   @Test
   void release_failedWriteReachedTheStore_isPublishedOnceAfterRecovery() {
-    device.failAfterWriting(SubscribedReplica::changesWaitingDocuments);
-    device.scheduler.advance(Duration.ofDays(1));
+    failRelease(device::failAfterWriting);
     assertThat(device.changes).isEmpty();
 
     device.scheduler.advance(SubscribedReplica.RECOVERY_DELAY);
@@ -35,8 +39,7 @@ class TransactionReleaseRecoveryTest {
 
   @Test
   void release_failedWriteReachedTheStore_isPublishedBeforeTheNextEdit() {
-    device.failAfterWriting(SubscribedReplica::changesWaitingDocuments);
-    device.scheduler.advance(Duration.ofDays(1));
+    failRelease(device::failAfterWriting);
 
     device.setTitle("a", "local").join();
 
@@ -64,10 +67,19 @@ class TransactionReleaseRecoveryTest {
   }
 
   private void failReleaseWithoutWriting() {
-    device.failBeforeWriting(SubscribedReplica::changesWaitingDocuments);
-    device.scheduler.advance(Duration.ofDays(1));
+    failRelease(device::failBeforeWriting);
     device.scheduler.advance(SubscribedReplica.RECOVERY_DELAY);
     assertThat(device.changes).isEmpty();
     assertThat(device.waitingDocuments()).containsExactly(SubscribedReplica.id("a"));
+  }
+
+  /** Lets the wait expire, and asserts that the write of the release has failed. */
+  private void failRelease(Consumer<Predicate<Batch>> injectFailure) {
+    List<Batch> failed = new ArrayList<>();
+    injectFailure.accept(
+        batch -> SubscribedReplica.changesWaitingDocuments(batch) && failed.add(batch));
+    device.scheduler.advance(Duration.ofDays(1));
+    assertThat(failed).hasSize(1);
+    assertThat(device.changes).isEmpty();
   }
 }
