@@ -170,6 +170,24 @@ class ExpiredSnapshotTest {
   }
 
   @Test
+  void stream_transactionDeletesALaterResult_stillReachesItsLimit() {
+    node.pleach()
+        .database("shop")
+        .runInTransaction(
+            transaction -> {
+              Collection within = transaction.collection("items");
+              within.updateOne(Filter.eq("_id", 5), Update.set("kind", 2));
+
+              assertThat(
+                      idsOf(
+                          within.find().limit(20).stream(),
+                          () -> within.deleteMany(Filter.in("_id", 15, 16, 17))))
+                  .hasSize(20)
+                  .endsWith(Value.of(22));
+            });
+  }
+
+  @Test
   void toList_afterAFailedWriteOfALargeDocument_returnsTheStoredStates() {
     items.updateOne(Filter.eq("_id", 0), Update.set("padding", new byte[70_000]));
     node.beforeEachCommit(

@@ -4,10 +4,10 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
@@ -80,18 +80,13 @@ final class TransactionalAccess implements CollectionAccess {
     Map<Value, Optional<Document>> uncommitted = new HashMap<>(written);
     // Each written document may replace one of the committed documents.
     long limit = Counts.saturatedAdd(resultLimit, uncommitted.size());
-    Stream<Document> found = committed.find(filter, sort, limit);
-    // In a browser, Stream.limit uses only the lowest 32 bits of its count (TeaVM 0.16).
     Stream<Document> others =
-        (limit > Integer.MAX_VALUE ? found : found.limit(limit))
+        committed
+            .find(filter, sort, limit)
             .filter(item -> !uncommitted.containsKey(item.id().orElseThrow()));
-    Stream<Document> atStart =
-        uncommitted.isEmpty()
-            ? others
-            : Stream.concat(
-                    others,
-                    uncommitted.values().stream().flatMap(Optional::stream).filter(filter::matches))
-                .sorted(ApiBridge.order(sort).comparator());
+    List<Document> own =
+        uncommitted.values().stream().flatMap(Optional::stream).filter(filter::matches).toList();
+    Stream<Document> atStart = own.isEmpty() ? others : PlannedQuery.merge(others, own, sort);
     // The function may write a document before the stream reaches the document.
     return atStart
         .map(

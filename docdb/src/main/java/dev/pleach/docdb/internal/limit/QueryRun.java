@@ -77,7 +77,7 @@ public final class QueryRun {
 
   /**
    * Starts a lazy query. A stream outside an enclosing reservation uses the budget only while the
-   * stream computes an element, so an abandoned stream leaks nothing. A stream outside another
+   * stream computes an element, so an abandoned stream reserves nothing. A stream outside another
    * query has its own snapshot until the stream ends, fails or is closed.
    */
   public <T> Stream<T> stream(QuerySnapshot.Factory snapshots, Supplier<Stream<T>> query) {

@@ -301,6 +301,15 @@ public final class PlannedQuery {
     }
   }
 
+  /** Lazily inserts documents, given in any order, into a sorted stream. */
+  public static Stream<Document> merge(Stream<Document> sorted, List<Document> more, Sort sort) {
+    SortOrder order = ApiBridge.order(sort);
+    Iterator<Document> rest = sorted.iterator();
+    Source<Document> first = () -> rest.hasNext() ? rest.next() : null;
+    Source<Document> second = Source.of(more.stream().sorted(order.comparator()).toList());
+    return stream(new SortedMerge(List.of(first, second), order).iterator());
+  }
+
   public static <T> Stream<T> stream(Iterator<T> elements) {
     return StreamSupport.stream(
         Spliterators.spliteratorUnknownSize(elements, Spliterator.ORDERED | Spliterator.NONNULL),
