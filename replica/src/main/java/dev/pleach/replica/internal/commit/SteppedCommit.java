@@ -42,7 +42,8 @@ final class SteppedCommit<R> {
   private record Authority(AuthorId author, List<List<Cid>> memberLogHeads) {}
 
   /** The name under which a document was requested, and its stored record at its first edit. */
-  private record Base(DocumentName requestedName, Optional<DocumentRows.Entry> entry) {}
+  private record Base(
+      DocumentId id, DocumentName requestedName, Optional<DocumentRows.Entry> entry) {}
 
   /**
    * The view rows of a document after a number of new blocks, with {@link DocumentCache#clearCount}
@@ -143,7 +144,8 @@ final class SteppedCommit<R> {
         DocumentName name =
             run.applyNext(writeBatch, edited -> prepareViewRows(edited, writeBatch));
         bases.computeIfAbsent(
-            name, any -> new Base(requested, writeBatch.entry(name.documentId())));
+            name,
+            any -> new Base(name.documentId(), requested, writeBatch.entry(name.documentId())));
         if (context.executor().isTimeUp()) {
           return;
         }
@@ -197,7 +199,7 @@ final class SteppedCommit<R> {
     if (hasPaused) {
       // A separate pass for the validation would read each document from the store again.
       run.addTo(writeBatch, name -> validate(name, writeBatch));
-      bases.keySet().forEach(name -> context.documents().restoreDraft(name.documentId()));
+      bases.values().forEach(base -> context.documents().restoreDraft(base.id()));
     } else {
       run.addTo(writeBatch);
     }
@@ -207,9 +209,8 @@ final class SteppedCommit<R> {
 
   /** Checks that the new blocks of a document still fit the store. */
   private void validate(DocumentName name, WriteBatch writeBatch) {
-    DocumentId id = name.documentId();
     Base base = Objects.requireNonNull(bases.get(name));
-    boolean isUnchanged = writeBatch.entry(id).equals(base.entry());
+    boolean isUnchanged = writeBatch.entry(base.id()).equals(base.entry());
     if (!context.local().tombstones().current(base.requestedName()).equals(name)
         || run.blocks().blocksOf(name).stream().anyMatch(context.committer()::hasInvisibleParents)
         || !(isUnchanged || continuesStoredBlocks(run.blocks().blocksOf(name), writeBatch))) {
