@@ -3,8 +3,10 @@ package dev.pleach.crdt.internal.sequence;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -311,6 +313,106 @@ public final class PersistentList<T extends PersistentList.Item> extends Abstrac
       rest -= rest > near ? near + 1 : 0;
     }
     return at;
+  }
+
+  /** A range of an earlier list and the range that replaces it. The ends are exclusive. */
+  public record Difference(int earlierFrom, int earlierTo, int from, int to) {}
+
+  /**
+   * Returns ascending, disjoint ranges outside which both lists have identical items in the same
+   * order. A range may also contain identical items. Shared subtrees are not visited, so the
+   * comparison takes O(log n) time per change, and at most linear time.
+   */
+  public List<Difference> differences(PersistentList<T> earlier) {
+    Comparison comparison = new Comparison();
+    comparison.compare(List.of(earlier.root), List.of(root), Math.max(size(), earlier.size()));
+    return comparison.differences;
+  }
+
+  /**
+   * Compares two sequences of parts from left to right. A part is a subtree or a single item. A
+   * splice never reorders subtrees, so shared subtrees have the same order in both lists.
+   */
+  private static final class Comparison {
+    final List<Difference> differences = new ArrayList<>();
+    private int earlierIndex;
+    private int index;
+
+    /** Compares sequences whose subtrees have at most the given size. */
+    void compare(List<Object> earlier, List<Object> later, int sizeMax) {
+      int start = 0;
+      int earlierEnd = earlier.size();
+      int end = later.size();
+      while (start < Math.min(earlierEnd, end) && earlier.get(start) == later.get(start)) {
+        skip(later.get(start++));
+      }
+      while (start < Math.min(earlierEnd, end)
+          && earlier.get(earlierEnd - 1) == later.get(end - 1)) {
+        earlierEnd--;
+        end--;
+      }
+      List<Object> removed = earlier.subList(start, earlierEnd);
+      List<Object> added = later.subList(start, end);
+      if (sizeMax > 0 && !removed.isEmpty() && !added.isEmpty()) {
+        compareBetweenShared(split(removed, sizeMax / 2), split(added, sizeMax / 2), sizeMax / 2);
+      } else if (!removed.isEmpty() || !added.isEmpty()) {
+        int earlierFrom = earlierIndex;
+        int from = index;
+        removed.forEach(part -> earlierIndex += sizeOf(part));
+        added.forEach(part -> index += sizeOf(part));
+        differences.add(new Difference(earlierFrom, earlierIndex, from, index));
+      }
+      later.subList(end, later.size()).forEach(this::skip);
+    }
+
+    private void compareBetweenShared(List<Object> earlier, List<Object> later, int sizeMax) {
+      Map<Tree, Integer> positions = new HashMap<>();
+      for (int i = 0; i < earlier.size(); i++) {
+        if (earlier.get(i) instanceof Tree tree) {
+          positions.put(tree, i);
+        }
+      }
+      int earlierStart = 0;
+      int start = 0;
+      for (int i = 0; i < later.size(); i++) {
+        int match = later.get(i) instanceof Tree tree ? positions.getOrDefault(tree, -1) : -1;
+        if (match >= earlierStart) {
+          compare(earlier.subList(earlierStart, match), later.subList(start, i), sizeMax);
+          skip(later.get(i));
+          earlierStart = match + 1;
+          start = i + 1;
+        }
+      }
+      compare(
+          earlier.subList(earlierStart, earlier.size()),
+          later.subList(start, later.size()),
+          sizeMax);
+    }
+
+    private void skip(Object part) {
+      earlierIndex += sizeOf(part);
+      index += sizeOf(part);
+    }
+
+    private static int sizeOf(Object part) {
+      return part instanceof Tree tree ? tree.size : 1;
+    }
+
+    private static List<Object> split(List<Object> parts, int sizeMax) {
+      List<Object> smaller = new ArrayList<>();
+      parts.forEach(part -> split(part, sizeMax, smaller));
+      return smaller;
+    }
+
+    private static void split(Object part, int sizeMax, List<Object> smaller) {
+      if (part instanceof Tree tree && tree.size > sizeMax) {
+        split(tree.left, sizeMax, smaller);
+        smaller.add(tree.item);
+        split(tree.right, sizeMax, smaller);
+      } else if (part != Tree.EMPTY) {
+        smaller.add(part);
+      }
+    }
   }
 
   @Override

@@ -47,6 +47,55 @@ class PersistentListTest {
     }
   }
 
+  @Property(tries = 300)
+  void differences_ofTwoEditedCopies_areCompleteAndSmall(@ForAll long seed) {
+    Random random = new Random(seed);
+    PersistentList<Weighted> base =
+        PersistentList.from(items(random, random.nextInt(1 << random.nextInt(13))));
+    int changes = random.nextInt(12);
+    PersistentList<Weighted> earlier = edit(base, random, changes / 4);
+    PersistentList<Weighted> later = edit(base, random, changes);
+    assertThat(checkDifferences(earlier, later)).isLessThanOrEqualTo(16 * changes);
+    checkDifferences(PersistentList.from(new ArrayList<>(earlier)), later);
+  }
+
+  /** Applies the differences, and returns the number of items in them. */
+  private static int checkDifferences(
+      PersistentList<Weighted> earlier, PersistentList<Weighted> later) {
+    List<Weighted> patched = new ArrayList<>();
+    int copied = 0;
+    int size = 0;
+    for (PersistentList.Difference range : later.differences(earlier)) {
+      patched.addAll(earlier.subList(copied, range.earlierFrom()));
+      assertThat(patched).hasSize(range.from());
+      patched.addAll(later.subList(range.from(), range.to()));
+      copied = range.earlierTo();
+      size += range.earlierTo() - range.earlierFrom() + range.to() - range.from();
+    }
+    patched.addAll(earlier.subList(copied, earlier.size()));
+    assertThat(patched).isEqualTo(later);
+    return size;
+  }
+
+  /** Inserts, deletes, replaces and moves up to two items at a time. */
+  private static PersistentList<Weighted> edit(
+      PersistentList<Weighted> base, Random random, int changes) {
+    PersistentList<Weighted> list = base;
+    for (int i = 0; i < changes; i++) {
+      int from = random.nextInt(list.size() + 1);
+      int to = Math.min(list.size(), from + random.nextInt(3));
+      List<Weighted> moved = random.nextBoolean() ? list.subList(from, to) : List.of();
+      list = list.splice(from, to, items(random, random.nextInt(3)));
+      int target = random.nextInt(list.size() + 1);
+      list = list.splice(target, target, moved);
+    }
+    return list;
+  }
+
+  private static List<Weighted> items(Random random, int count) {
+    return random.ints(count).mapToObj(id -> new Weighted(id, 0)).toList();
+  }
+
   @Property(tries = 100)
   void ropeSplice_matchesAStringBuilder(@ForAll long seed) {
     Random random = new Random(seed);
