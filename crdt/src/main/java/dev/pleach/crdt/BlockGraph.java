@@ -12,6 +12,7 @@ import dev.pleach.dag.history.DocumentUpdates;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,8 @@ final class BlockGraph {
   private final Map<Cid, Block> heads = new TreeMap<>();
 
   /**
-   * The last block of each chain. An author has several chains only if two replicas used its key.
+   * The last block of each chain. An author has several chains if the author has undone a delete,
+   * or if two replicas used its key.
    */
   private final Map<AuthorId, List<Block>> tips = new HashMap<>();
 
@@ -159,8 +161,9 @@ final class BlockGraph {
     return List.copyOf(heads.values());
   }
 
+  /** Returns the end of the longest chain of an author. */
   Optional<Block> lastOf(AuthorId author) {
-    return tips.getOrDefault(author, List.of()).stream().max(Block.TOPOLOGICAL);
+    return tips.getOrDefault(author, List.of()).stream().max(Comparator.comparingLong(Block::seq));
   }
 
   List<Tip> tips() {
@@ -190,9 +193,9 @@ final class BlockGraph {
   DocumentUpdates missingIn(EncodedVersion version) {
     List<Integer> known = new ArrayList<>();
     for (Tip tip : version.tips()) {
-      List<Block> own = tips.getOrDefault(tip.author(), List.of());
-      boolean isAhead = !version.isWaiting() && own.size() == 1 && own.get(0).seq() < tip.seq();
-      events.find(isAhead ? own.get(0).cid() : tip.cid()).ifPresent(known::add);
+      Optional<Block> passed =
+          lastOf(tip.author()).filter(last -> !version.isWaiting() && last.seq() < tip.seq());
+      events.find(passed.map(Block::cid).orElse(tip.cid())).ifPresent(known::add);
     }
     return updatesOf(events.outsidePastOf(known));
   }

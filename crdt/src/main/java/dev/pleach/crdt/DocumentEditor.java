@@ -49,6 +49,8 @@ public final class DocumentEditor {
   /** Null until the current block is needed, because the options may still change. */
   private @Nullable BlockDraft block;
 
+  private Predicate<DeleteOverride> overrideWriter = override -> false;
+
   private boolean isClosed;
 
   private DocumentEditor(DocumentState state, Optional<Consumer<DocumentEditor>> onBlockFull) {
@@ -121,6 +123,33 @@ public final class DocumentEditor {
   public DocumentEditor passive() {
     isPassive = true;
     return restartBlock("passive");
+  }
+
+  /**
+   * Sets the callback that lets an undo restore a deleted document. Without the callback, the undo
+   * writes a copy.
+   *
+   * @param writer advances the state by the block and returns true, or changes nothing and returns
+   *     false
+   * @hidden
+   */
+  @InternalApi
+  public DocumentEditor onDeleteOverride(Predicate<DeleteOverride> writer) {
+    overrideWriter = writer;
+    return this;
+  }
+
+  /**
+   * Restores the document with a block that is concurrent with a delete. This editor must have no
+   * ops, and must write an op afterwards, whose block joins the two branches.
+   *
+   * @return false if nothing was written, so that only a copy can restore the content
+   */
+  boolean overrideDelete(int deleteEvent) {
+    restartBlock("overrideDelete");
+    sealEarlierEdits();
+    return events() instanceof EventGraph<?> graph
+        && overrideWriter.test(new DeleteOverride(state.causality(), graph, deleteEvent, time));
   }
 
   private DocumentEditor restartBlock(String method) {

@@ -534,6 +534,10 @@ public final class EventGraph<O> implements Events<O> {
     return Arrays.stream(chainEnds.toArray()).mapToObj(this::id).toList();
   }
 
+  IntStream chainEndsOf(AuthorId author) {
+    return Arrays.stream(chainEnds.toArray()).filter(end -> author(end).equals(author));
+  }
+
   boolean hasAuthor(AuthorId author) {
     return authors.containsKey(author);
   }

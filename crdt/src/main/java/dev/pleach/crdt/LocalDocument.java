@@ -363,7 +363,14 @@ public final class LocalDocument {
   DocumentEditor newEditor() {
     return DocumentEditor.on(writer.state(), this::writeFullBlock)
         .useCurrentRules()
+        .onDeleteOverride(this::writeOverride)
         .with(unit, writer::sealedGraph);
+  }
+
+  private boolean writeOverride(DeleteOverride override) {
+    backup = backup == null ? writer.backup() : backup;
+    writer.write(override);
+    return true;
   }
 
   private void writeFullBlock(DocumentEditor editor) {

@@ -161,6 +161,18 @@ final class LocalWriter {
     append(graph.heads(), payload);
   }
 
+  /** Merges a block of another chain. The end of each chain needs its own signature. */
+  void write(DeleteOverride override) {
+    signedGraph();
+    Block block =
+        override.toBlock(
+            author, cid -> graph.find(cid).orElseThrow(), randomBytes(random, NONCE_BYTES));
+    Payload payload = Payload.of(block);
+    graph.open(block, payload);
+    unsigned = graph.seal(block, payload);
+    signLast();
+  }
+
   private Payload encode(List<Op> ops) {
     if ((needsNonce || isKeyShared) && !DocumentDeletes.isDelete(ops)) {
       Optional<Payload> unique = Payload.withNoteIfSpace(ops, randomBytes(random, NONCE_BYTES));

@@ -326,7 +326,7 @@ public final class DocumentDeletes {
   }
 
   /** Returns true for a delete, and for a block without ops that merges only deletes. */
-  boolean isEmptyAfter(int event) {
+  public boolean isEmptyAfter(int event) {
     return empty.get(event);
   }
 

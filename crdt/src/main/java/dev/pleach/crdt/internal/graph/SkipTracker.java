@@ -224,6 +224,16 @@ public final class SkipTracker {
     return Optional.of(Op.value(OpKind.SKIP, ContainerRef.ROOT, Value.of(toggles)));
   }
 
+  /** Returns a skip op that declares the events that the author of an event had skipped. */
+  public Op declarationOf(Events<?> events, int event) {
+    SkipSet set = at(event);
+    List<Value> toggles = new ArrayList<>();
+    if (set != null) {
+      set.toggles.forEach(toggle -> toggles.add(Value.of(events.id(toggle))));
+    }
+    return Op.value(OpKind.SKIP, ContainerRef.ROOT, Value.of(toggles));
+  }
+
   boolean isHidden(int event) {
     return hidden.get(event);
   }

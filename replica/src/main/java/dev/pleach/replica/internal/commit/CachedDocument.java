@@ -466,7 +466,7 @@ public final class CachedDocument {
    * @return the blocks in order; empty if the edit created no op
    */
   List<Block> edit(DocumentEdit.Edit edit) {
-    return edit(edit, Optional.empty());
+    return edit(edit, Optional.empty(), false);
   }
 
   private DataType<DocumentState, DocumentSnapshot, Payload> containerType() {
@@ -482,16 +482,33 @@ public final class CachedDocument {
   }
 
   /**
-   * Creates and merges the blocks of one edit. The first block contains the {@link
-   * TransactionMarker}, if one is given.
+   * Creates and merges the blocks of one edit.
+   *
+   * @param marker the {@link TransactionMarker} of the document, which the first block in each
+   *     chain needs
+   * @param isFirst true for the first edit of the document in the transaction
    */
-  List<Block> edit(DocumentEdit.Edit edit, Optional<byte[]> marker) {
+  List<Block> edit(DocumentEdit.Edit edit, Optional<byte[]> marker, boolean isFirst) {
     var type = containerType();
     DocumentState state = merged.as(type).state();
     List<Block> created = new ArrayList<>();
+    boolean[] needsMarker = {isFirst};
     Consumer<DocumentEditor> appendBlock =
-        full -> append(type, finish(full, created.isEmpty() ? marker : Optional.empty()), created);
-    DocumentEditor editor = DocumentEditor.on(state, appendBlock).useCurrentRules();
+        full -> {
+          append(type, finish(full, needsMarker[0] ? marker : Optional.empty()), created);
+          needsMarker[0] = false;
+        };
+    DocumentEditor editor =
+        DocumentEditor.on(state, appendBlock)
+            .useCurrentRules()
+            .onDeleteOverride(
+                override -> {
+                  Optional<Block> block =
+                      new DocumentRestorer(this, histories, access)
+                          .createBlock(override, author.get(), marker.orElseGet(this::newNonce));
+                  block.map(this::mergeCreated).ifPresent(created::add);
+                  return block.isPresent();
+                });
     long seconds = Math.floorDiv(clock.millis(), 1_000);
     DocumentSnapshot before = state.snapshot();
     edit.apply(editor.writtenAt(Math.max(0, Math.min(seconds, SECONDS_MAX))), before);
@@ -534,11 +551,15 @@ public final class CachedDocument {
         || (parents.heads().isEmpty() && !histories.hasDiscardedDocuments(name.scope()))) {
       return editor.finish();
     }
-    byte[] nonce = new byte[NONCE_BYTES];
-    entropy.fill(nonce);
-    Payload payload = editor.finish(nonce);
+    Payload payload = editor.finish(newNonce());
     hasUniqueBlock = payload.opCount() > editor.opCount();
     return payload;
+  }
+
+  private byte[] newNonce() {
+    byte[] nonce = new byte[NONCE_BYTES];
+    entropy.fill(nonce);
+    return nonce;
   }
 
   /** Creates and merges the blocks of an op that is computed from the document's value. */

@@ -9,6 +9,7 @@ import dev.pleach.replica.internal.scheduling.EngineExecutor;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -220,8 +221,13 @@ final class SteppedCommit<R> {
 
   /** Returns true if blocks continue the author's chain, and all their ancestors are stored. */
   private boolean continuesStoredBlocks(List<Block> created, WriteBatch writeBatch) {
-    Block first = created.get(0);
     Set<Cid> own = created.stream().map(Block::cid).collect(Collectors.toSet());
+    // A block that restores the document may be in a second, shorter chain.
+    Block first =
+        created.stream()
+            .filter(block -> block.back().filter(own::contains).isEmpty())
+            .max(Comparator.comparingLong(Block::seq))
+            .orElseThrow();
     return context.local().rows().seq(first.document(), first.author()) == first.seq() - 1
         && created.stream()
             .flatMap(block -> block.links().stream())

@@ -129,7 +129,7 @@ final class StoredParts {
     List<Cid> blocks =
         name.isEmpty()
             ? List.of()
-            : local.rows().blocksAt(part.document(), dependency.author(), part.seq());
+            : histories.editsAt(name.orElseThrow(), dependency.author(), part.seq());
     while (blocks.size() == 1) {
       Block block = histories.read(name.orElseThrow(), blocks.get(0));
       if (nonceOf(block).isPresent()) {

@@ -56,9 +56,13 @@ public final class TransactionCutoff {
     Optional<Cid> lastCid;
     Optional<TransactionMarker.Marker> marker = Optional.empty();
 
-    Chain(DocumentName name, Cid tip) {
+    /** Markers refer to positions in the longest chain of an author. */
+    final boolean isLongest;
+
+    Chain(DocumentName name, Tip tip) {
+      this.isLongest = tip.seq() == local.rows().seq(name.documentId(), tip.author());
       this.name = name;
-      this.lastCid = Optional.of(tip);
+      this.lastCid = Optional.of(tip.cid());
       readLast();
     }
 
@@ -73,9 +77,11 @@ public final class TransactionCutoff {
 
     void removeLast() {
       Block removed = last.orElseThrow();
-      limits
-          .computeIfAbsent(name.documentId(), any -> new HashMap<>())
-          .put(removed.author(), removed.seq() - 1);
+      if (isLongest) {
+        limits
+            .computeIfAbsent(name.documentId(), any -> new HashMap<>())
+            .put(removed.author(), removed.seq() - 1);
+      }
       lastCid = removed.back();
       readLast();
     }
@@ -111,7 +117,7 @@ public final class TransactionCutoff {
   private void addChains(DocumentId document, Set<AuthorId> authors, MemberState members) {
     for (Tip tip : local.rows().tips(document)) {
       if (authors.contains(tip.author())) {
-        Chain chain = new Chain(local.name(document).orElseThrow(), tip.cid());
+        Chain chain = new Chain(local.name(document).orElseThrow(), tip);
         Seen inEffect = members.counting(tip.author(), chain.name.scope());
         while (chain.last.filter(block -> !inEffect.names(block.cid())).isPresent()) {
           chain.removeLast();

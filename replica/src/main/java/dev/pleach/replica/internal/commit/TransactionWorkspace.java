@@ -199,6 +199,7 @@ public final class TransactionWorkspace {
      */
     private final Map<DocumentName, TransactionMarker.Part> parts = new LinkedHashMap<>();
 
+    private final Set<DocumentName> written = new HashSet<>();
     private int next;
 
     Preparation(BooleanSupplier isValid) {
@@ -229,18 +230,17 @@ public final class TransactionWorkspace {
                   name.scope(), name.documentId(), (part == null ? stored : part.seq()) + 1));
     }
 
-    /** The first edit that writes a document takes the document's marker from the map. */
     private LocalEdit<List<Cid>> toLocalEdit(
         RecordedEdit recorded, Map<DocumentId, byte[]> markers) {
       DocumentName name = recorded.name();
       return new LocalEdit<>(
           recorded.edit().name(),
           document -> {
-            Optional<byte[]> marker =
-                Optional.ofNullable(recorded.writes() ? markers.remove(document.id()) : null);
+            Optional<byte[]> marker = Optional.ofNullable(markers.get(document.id()));
+            boolean isFirst = marker.isPresent() && recorded.writes() && written.add(name);
             // The markers would be wrong if the engine had written the document in a pause.
-            require(marker.isEmpty() || ownSeq(name) == storedSeqs.getOrDefault(name, 0L));
-            return replay(recorded, document, marker);
+            require(!isFirst || ownSeq(name) == storedSeqs.getOrDefault(name, 0L));
+            return replay(recorded, document, marker, isFirst);
           },
           (document, created) -> created.stream().map(Block::cid).toList());
     }
@@ -251,8 +251,8 @@ public final class TransactionWorkspace {
   }
 
   private static List<Block> replay(
-      RecordedEdit recorded, CachedDocument document, Optional<byte[]> marker) {
-    List<Block> created = document.edit(new Replay(recorded.edit().edit()), marker);
+      RecordedEdit recorded, CachedDocument document, Optional<byte[]> marker, boolean isFirst) {
+    List<Block> created = document.edit(new Replay(recorded.edit().edit()), marker, isFirst);
     require(created.isEmpty() != recorded.writes() && document.name().equals(recorded.name()));
     return created;
   }

@@ -33,7 +33,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -201,7 +200,7 @@ public final class WriteBatch {
   private final Map<DocumentId, Optional<DocumentRows.Entry>> entries = new HashMap<>();
   private final Map<Chain, Long> seqBounds = new HashMap<>();
   private final Set<BlockKey> addedSignatureBlocks = new HashSet<>();
-  private final Set<Conviction> forks = new LinkedHashSet<>();
+  private final NewForks forks = new NewForks();
   private SignatureChainFinder bufferedSignatures =
       new SignatureChainFinder(block -> Stream.empty());
 
@@ -356,12 +355,10 @@ public final class WriteBatch {
   }
 
   private void recordIfFork(DocumentWrite write, Block block) {
+    forks.onBlock(block);
     if (isFork(write, block) && !rows.isForked(block.document(), block.author())) {
-      Conviction fork = new Conviction(block.document(), block.author());
-      if (forks.add(fork)) {
-        rows.onForkAdded();
-        indexRows.add(DocumentRows.putForked(fork));
-      }
+      rows.onForkAdded();
+      forks.add(block);
     }
   }
 
@@ -400,7 +397,7 @@ public final class WriteBatch {
 
   /** Returns the forks that this write batch has detected. */
   Set<Conviction> forks() {
-    return forks;
+    return forks.toReport();
   }
 
   // ---- signature blocks
@@ -577,6 +574,7 @@ public final class WriteBatch {
     List<Batch> parts = new ArrayList<>();
     List<HeadMove> moves = new ArrayList<>();
     List<IndexRow> all = new ArrayList<>(indexRows);
+    forks.addRowsTo(all);
     documentWrites.forEach(
         (id, write) -> {
           moves.add(new HeadMove(id, write.headsBefore(), write.heads()));

@@ -216,7 +216,7 @@ final class OutsideParts implements ReplicaEvents.Listener {
     List<Cid> blocks =
         name.isEmpty()
             ? List.of()
-            : local.rows().blocksAt(part.document(), current.author(), part.seq());
+            : histories.editsAt(name.orElseThrow(), current.author(), part.seq());
     for (int reads = 0; blocks.size() == 1 && reads < READS_MAX; reads++) {
       Block block = histories.read(name.orElseThrow(), blocks.get(0));
       List<TransactionMarker.Dependency> found = TransactionMarker.dependenciesIn(block);

@@ -160,6 +160,11 @@ public final class DocumentDiscarder {
                 block = local.blocks().require(document, block.back().orElseThrow()).block();
                 earlier.add(EvictedWrites.prefix(block.cid().digest().bytes()));
               }
+              // The undo of a delete has a commit in a second chain.
+              localTips(document)
+                  .filter(
+                      tip -> tip.author().equals(last.author()) && !tip.cid().equals(last.cid()))
+                  .forEach(tip -> earlier.add(EvictedWrites.prefix(tip.cid().digest().bytes())));
               return new EvictedWrites.Entry(
                   document,
                   host.exists(document),

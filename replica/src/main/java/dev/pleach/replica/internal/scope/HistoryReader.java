@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.scope;
 
+import dev.pleach.crdt.DeleteOverride;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
@@ -94,6 +95,17 @@ public final class HistoryReader {
   /** Returns the readable view of one stored block. */
   public Block read(DocumentName name, Cid cid) {
     return opener(name.scope()).open(local.blocks().require(name.documentId(), cid).block());
+  }
+
+  /**
+   * Returns the blocks of an author with a sequence number, without those of the additional chains
+   * that only restore the document.
+   */
+  public List<Cid> editsAt(DocumentName name, AuthorId author, long seq) {
+    List<Cid> all = local.rows().blocksAt(name.documentId(), author, seq);
+    return all.size() < 2
+        ? all
+        : all.stream().filter(cid -> !DeleteOverride.isOverride(read(name, cid))).toList();
   }
 
   /** Visits the readable views of all blocks in causal order, without retaining them. */

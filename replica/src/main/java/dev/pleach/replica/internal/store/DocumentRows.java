@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  *       authenticate earlier blocks
  *   <li>{@code outback}: digest(32) digest of the signature block whose {@code back} is this
  *       block(32) → empty
- *   <li>{@code convicted}: d(32) author(32) → empty, one row per author who has forked its chain
+ *   <li>{@code convicted}: d(32) author(32) → empty, or 1 if intended; one row per author who has
+ *       forked its chain
  * </ul>
  *
  * <p>The keys of a stub in {@code out} and {@code outback} end with an additional d(32), because a
@@ -325,6 +326,11 @@ public final class DocumentRows {
     return IndexRow.put(FORKS, key, EMPTY);
   }
 
+  /** Returns the row of a fork that {@link #isForked} and {@link #forEachForked} omit. */
+  public static IndexRow putIntendedFork(Conviction fork) {
+    return IndexRow.put(FORKS, putForked(fork).key(), new byte[] {1});
+  }
+
   /** Must be called before a row of {@link #putForked} is written. */
   public void onForkAdded() {
     mayHaveForks = true;
@@ -338,7 +344,10 @@ public final class DocumentRows {
   }
 
   public boolean isForked(DocumentId document, AuthorId author) {
-    return index.get(FORKS, RowKeys.concat(document.bytes(), author.bytes())).isPresent();
+    return index
+        .get(FORKS, RowKeys.concat(document.bytes(), author.bytes()))
+        .filter(value -> value.length == 0)
+        .isPresent();
   }
 
   /** Returns the deletions of a document's fork rows. */
@@ -357,7 +366,9 @@ public final class DocumentRows {
         EMPTY,
         (key, value) -> {
           DocumentId document = DocumentId.of(slice(key, 0, ID_BYTES));
-          visitor.accept(new Conviction(document, AuthorId.of(slice(key, ID_BYTES, ID_BYTES))));
+          if (value.length == 0) {
+            visitor.accept(new Conviction(document, AuthorId.of(slice(key, ID_BYTES, ID_BYTES))));
+          }
           return true;
         });
   }

@@ -96,37 +96,36 @@ final class DocDeltaHandler {
     TipTable tips = new TipTable(view.tips());
     BlockPrefixLookup blocks = new BlockPrefixLookup(view, tips);
     List<ChainSegment> segments = new ArrayList<>();
-    for (TipItem want : oneWantPerAuthor()) {
-      segments.addAll(segmentsAbove(view, tips, blocks, want));
+    for (Set<TipItem> ofAuthor : wantsByAuthor()) {
+      segments.addAll(segmentsAbove(view, tips, blocks, ofAuthor));
     }
     return segments;
   }
 
-  /**
-   * Returns one request for each author. An author with several different requests has forked at
-   * the peer, and is added to the forks so that its chains are walked only once.
-   */
-  private Collection<TipItem> oneWantPerAuthor() {
-    Map<Long, TipItem> byAuthor = new LinkedHashMap<>();
+  /** Groups the requests, so that the chains of each author are walked only once. */
+  private Collection<Set<TipItem>> wantsByAuthor() {
+    Map<Long, Set<TipItem>> byAuthor = new LinkedHashMap<>();
     for (TipItem want : wants) {
-      TipItem before = byAuthor.putIfAbsent(want.author8(), want);
-      if (before != null && !before.equals(want)) {
-        forks.add(want.author8());
-      }
+      byAuthor.computeIfAbsent(want.author8(), any -> new LinkedHashSet<>(2)).add(want);
     }
     byAuthor.keySet().removeAll(forks);
     return byAuthor.values();
   }
 
   private List<ChainSegment> segmentsAbove(
-      DocumentView view, TipTable tips, BlockPrefixLookup blocks, TipItem want) {
-    if (want.seq() == 0) {
+      DocumentView view, TipTable tips, BlockPrefixLookup blocks, Set<TipItem> ofAuthor) {
+    TipItem want = ofAuthor.iterator().next();
+    if (ofAuthor.size() == 1 && want.seq() == 0) {
       return Chains.above(view, tips.of(want.author8()), List.of());
     }
-    List<Cid> matches = blocks.find(want);
-    if (matches.isEmpty()) {
+    if (ofAuthor.size() > TipDifference.CHAINS_MAX
+        || ofAuthor.stream().anyMatch(one -> one.seq() == 0 || blocks.find(one).isEmpty())) {
       forks.add(want.author8());
       return List.of();
+    }
+    List<Cid> matches = ofAuthor.stream().map(one -> blocks.find(one).get(0)).toList();
+    if (matches.size() > 1) {
+      return Chains.above(view, tips.of(want.author8()), matches);
     }
     BlockHeader base = Chains.header(view, matches.get(0));
     return Chains.above(view, tips.of(base.author()), base);

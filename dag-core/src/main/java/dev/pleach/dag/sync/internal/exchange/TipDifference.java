@@ -8,9 +8,11 @@ import dev.pleach.dag.sync.internal.pack.ChainSegment;
 import dev.pleach.dag.sync.internal.pack.Chains;
 import dev.pleach.dag.sync.internal.pack.TipTable;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Compares the peer's tips with the local tips to determine the blocks to send, the blocks to
@@ -22,6 +24,9 @@ import java.util.Set;
  * that the heads reveal later.
  */
 final class TipDifference {
+  /** The maximum number of chains of one author that are compared by their tips alone. */
+  static final int CHAINS_MAX = 16;
+
   private final DocumentView view;
   private final TipTable local;
   private final List<TipItem> wants = new ArrayList<>();
@@ -115,9 +120,44 @@ final class TipDifference {
       wants.add(TipItem.none(author8));
     } else if (theirs.size() == 1 && mine.size() == 1) {
       compareSingle(theirs.get(0), mine.get(0));
-    } else {
+    } else if (!compareSeveral(theirs, mine)) {
       forks.add(author8);
     }
+  }
+
+  /**
+   * Compares an author with a few chains, such as an author who has undone a delete. Returns false
+   * unless one side appears to be ahead in all chains that differ. The peer reports a fork if the
+   * peer lacks a requested tip.
+   */
+  private boolean compareSeveral(List<TipItem> theirs, List<Tip> mine) {
+    if (theirs.size() > CHAINS_MAX || mine.size() > CHAINS_MAX) {
+      return false;
+    }
+    BlockPrefixLookup blocks = new BlockPrefixLookup(view, local);
+    if (theirs.stream().allMatch(tip -> blocks.find(tip).size() == 1)) {
+      sends.addAll(
+          Chains.above(view, mine, theirs.stream().map(tip -> blocks.find(tip).get(0)).toList()));
+      return true;
+    }
+    List<TipItem> own = mine.stream().map(TipItem::of).toList();
+    List<Long> ownSeqs = descendingSeqs(own, theirs);
+    List<Long> theirSeqs = descendingSeqs(theirs, own);
+    boolean isBehind =
+        ownSeqs.size() <= theirSeqs.size()
+            && IntStream.range(0, ownSeqs.size()).allMatch(i -> ownSeqs.get(i) < theirSeqs.get(i));
+    if (isBehind) {
+      wants.addAll(own);
+    }
+    return isBehind;
+  }
+
+  private static List<Long> descendingSeqs(List<TipItem> tips, List<TipItem> without) {
+    return tips.stream()
+        .filter(tip -> !without.contains(tip))
+        .map(TipItem::seq)
+        .sorted(Comparator.reverseOrder())
+        .toList();
   }
 
   private static List<Cid> cidsOf(List<Tip> tips) {
