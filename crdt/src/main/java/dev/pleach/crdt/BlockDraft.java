@@ -6,6 +6,7 @@ import dev.pleach.crdt.internal.container.Numbers;
 import dev.pleach.crdt.internal.container.Slot;
 import dev.pleach.crdt.internal.container.TreeItem;
 import dev.pleach.crdt.internal.graph.Causality;
+import dev.pleach.crdt.internal.graph.DocumentDeletes;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import java.util.List;
@@ -74,12 +75,32 @@ final class BlockDraft {
     return ops.opCount();
   }
 
-  /** Returns the ops added so far, with adjacent ops combined into runs. */
+  /**
+   * Returns the ops added so far, with adjacent ops combined into runs. A block that deletes a map
+   * document contains no writes, because overriding a delete disables only its clears, and would
+   * make the writes visible.
+   */
   List<Op> ops() {
     if (failed) {
       throw new IllegalStateException("the edit has already failed");
     }
-    return ops.toRuns();
+    List<Op> runs = ops.toRuns();
+    if (root.type == ContainerType.MAP && DocumentDeletes.isDelete(runs)) {
+      Op delete = runs.get(runs.size() - 1);
+      runs.removeIf(op -> !isMetadata(op));
+      runs.add(delete);
+    }
+    return runs;
+  }
+
+  private static boolean isMetadata(Op op) {
+    return op.container().parent().isEmpty()
+        && switch (op.kind()) {
+          case OpKind.SKIP, OpKind.RULES, OpKind.PASSIVE, OpKind.TIME -> true;
+          // A note is stored as the removal of a key that is not a string.
+          case OpKind.REMOVE -> op.values().get(0).kind() != Value.Kind.TEXT;
+          default -> false;
+        };
   }
 
   /** Returns true if an op of this block has cleared the container or one of its ancestors. */

@@ -367,6 +367,8 @@ public final class DocumentEditor {
 
   /**
    * Deletes the current content of the document. Concurrent writes by other authors are preserved.
+   * If this call ends the edit of a map document, the earlier writes of the current block are
+   * discarded.
    */
   public DocumentEditor clear() {
     block().emit(Path.ROOT, Op.plain(OpKind.CLEAR, block().root.ref));

@@ -167,7 +167,10 @@ class DocumentDeleteTest {
    */
   @Test
   void removeAt_inBlockOfOverriddenDelete_staysRemoved() {
-    alice.edit(e -> e.removeAt(at("tags"), 0, 1).clear());
+    // Only earlier releases write such a block.
+    alice.commit(
+        Op.delete(OpKind.DELETE, ContainerRef.ROOT.child("tags", ContainerType.LIST), 0, 1),
+        Op.plain(OpKind.CLEAR, ContainerRef.ROOT));
     bob.edit(e -> e.set(at("done"), ONE));
     assertThat(sync()).isEqualTo(map("title", Value.of("milk"), "tags", list(ONE), "done", ONE));
     bob.edit(e -> e.insertAt(at("tags"), 1, List.of(Value.of("b"))).removeAt(at("tags"), 0, 1));
