@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the blocks of one document in memory with their merged state, and finds the blocks that a
@@ -43,6 +44,9 @@ final class BlockGraph {
    * or if two replicas used its key.
    */
   private final Map<AuthorId, List<Block>> tips = new HashMap<>();
+
+  /** Null until a version is needed, and after a block that may change the order of the tips. */
+  private @Nullable VersionCache versionCache;
 
   BlockGraph(DocumentName name) {
     this.name = name;
@@ -130,6 +134,13 @@ final class BlockGraph {
     block.links().forEach(heads::remove);
     heads.put(block.cid(), block);
     List<Block> own = tips.computeIfAbsent(block.author(), any -> new ArrayList<>(1));
+    if (versionCache != null
+        && own.size() == 1
+        && block.back().equals(Optional.of(own.get(0).cid()))) {
+      versionCache.replace(own.get(0).tip(), block.tip(), event);
+    } else {
+      versionCache = null;
+    }
     block.back().ifPresent(back -> own.removeIf(tip -> tip.cid().equals(back)));
     own.add(block);
   }
@@ -166,11 +177,18 @@ final class BlockGraph {
     return tips.getOrDefault(author, List.of()).stream().max(Comparator.comparingLong(Block::seq));
   }
 
-  List<Tip> tips() {
-    List<Tip> all = new ArrayList<>();
-    tips.values().forEach(own -> own.forEach(block -> all.add(block.tip())));
-    Collections.sort(all);
-    return all;
+  /** Returns the {@linkplain EncodedVersion encoded version} of this graph. */
+  byte[] version(boolean isWaiting) {
+    return versionCache().toBytes(isWaiting);
+  }
+
+  private VersionCache versionCache() {
+    if (versionCache == null) {
+      List<Tip> all = new ArrayList<>();
+      tips.values().forEach(own -> own.forEach(block -> all.add(block.tip())));
+      versionCache = new VersionCache(all, events);
+    }
+    return versionCache;
   }
 
   DocumentUpdates all() {
@@ -190,12 +208,24 @@ final class BlockGraph {
    * assumed to have the local part of that chain. The assumption is wrong if the chain is forked,
    * so it is not made for a peer that waits for blocks.
    */
-  DocumentUpdates missingIn(EncodedVersion version) {
+  DocumentUpdates missingIn(byte[] encoded) {
+    int[] shared = versionCache().findSharedTips(encoded);
+    EncodedVersion version = EncodedVersion.parse(encoded, index -> shared[index] < 0);
     List<Integer> known = new ArrayList<>();
     for (Tip tip : version.tips()) {
       Optional<Block> passed =
           lastOf(tip.author()).filter(last -> !version.isWaiting() && last.seq() < tip.seq());
       events.find(passed.map(Block::cid).orElse(tip.cid())).ifPresent(known::add);
+    }
+    // The newest known event usually has the tips of all former authors in its past.
+    int newest = known.isEmpty() ? -1 : Collections.max(known);
+    for (int event : shared) {
+      newest = Math.max(newest, event);
+    }
+    for (int event : shared) {
+      if (event >= 0 && (event == newest || !events.isAncestor(event, newest))) {
+        known.add(event);
+      }
     }
     return updatesOf(events.outsidePastOf(known));
   }

@@ -384,7 +384,7 @@ public final class LocalDocument {
    */
   public byte[] version() {
     requireNotEditing();
-    return new EncodedVersion(writer.sealedGraph().tips(), hasPendingUpdates()).toBytes();
+    return writer.sealedGraph().version(hasPendingUpdates());
   }
 
   /**
@@ -396,7 +396,7 @@ public final class LocalDocument {
    */
   public byte[] updatesSince(byte[] version) {
     requireNotEditing();
-    return writer.signedGraph().missingIn(EncodedVersion.parse(version)).encode();
+    return writer.signedGraph().missingIn(version).encode();
   }
 
   /**

@@ -52,14 +52,15 @@ final class SnapshotPatches {
     } else if (before instanceof Node.OfList old && after instanceof Node.OfList list) {
       compareLists(path, old.entries(), list.entries());
     } else if (before instanceof Node.OfSet old && after instanceof Node.OfSet set) {
-      PersistentList.CommonEnds common = old.entries().commonEnds(set.entries());
-      addSplices(
-          path,
-          common.prefix(),
-          common.middleOf(old.entries()),
-          common.middleOf(set.entries()),
-          SetMember::value,
-          SetMember::value);
+      for (PersistentList.Difference range : set.entries().differences(old.entries())) {
+        addSplices(
+            path,
+            range.from(),
+            old.entries().subList(range.earlierFrom(), range.earlierTo()),
+            set.entries().subList(range.from(), range.to()),
+            SetMember::value,
+            SetMember::value);
+      }
     } else if (before instanceof Node.OfTree old && after instanceof Node.OfTree tree) {
       new TreeComparison(old.items(), tree.items()).compareChildren(path, null, 1);
     } else if ((isEditedText(before) || isEditedText(after))
@@ -114,12 +115,20 @@ final class SnapshotPatches {
 
   private void compareLists(
       Path path, PersistentList<ListEntry> before, PersistentList<ListEntry> after) {
-    PersistentList.CommonEnds common = before.commonEnds(after);
-    List<ListEntry> old =
-        common.middleOf(before).stream().filter(entry -> entry.hidden() == null).toList();
-    List<ListEntry> now =
-        common.middleOf(after).stream().filter(entry -> entry.hidden() == null).toList();
-    int start = before.weightBefore(ListEntry.VISIBLE, common.prefix());
+    for (PersistentList.Difference range : after.differences(before)) {
+      compareElements(
+          path,
+          after.weightBefore(ListEntry.VISIBLE, range.from()),
+          visibleOf(before.subList(range.earlierFrom(), range.earlierTo())),
+          visibleOf(after.subList(range.from(), range.to())));
+    }
+  }
+
+  private static List<ListEntry> visibleOf(List<ListEntry> entries) {
+    return entries.stream().filter(entry -> entry.hidden() == null).toList();
+  }
+
+  private void compareElements(Path path, int start, List<ListEntry> old, List<ListEntry> now) {
     int[] matches =
         addSplices(
             path, start, old, now, ListEntry::fingerprint, entry -> entry.slot().visible().value());

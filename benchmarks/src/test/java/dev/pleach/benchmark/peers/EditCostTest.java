@@ -9,10 +9,13 @@ import dev.pleach.crdt.Path;
 import dev.pleach.crdt.TreePlace;
 import dev.pleach.dag.Value;
 import java.lang.management.ManagementFactory;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -98,13 +101,57 @@ class EditCostTest {
                     editor ->
                         IntStream.range(part * SMALL, (part + 1) * SMALL)
                             .forEach(i -> grow(shape, editor, i))));
+    return medianBytes(i -> document.edit(editor -> change(shape, editor, i)));
+  }
+
+  @Test
+  void patches_ofDistantChanges_allocateLittleMore() {
+    assertThat(bytesOfDistantChanges(30 * SMALL)).isLessThan(2 * bytesOfDistantChanges(SMALL));
+  }
+
+  private static long bytesOfDistantChanges(int rows) {
+    LocalDocument document = LocalDocument.create("measured", new Random(1)::nextBytes);
+    document.edit(editor -> editor.push(AT, Collections.nCopies(rows, FIELDS)));
+    Runnable unused = document.observe(patches -> assertThat(patches).hasSize(2));
+    return medianBytes(
+        i ->
+            document.edit(
+                editor ->
+                    editor
+                        .set(AT.index(0).key("n"), Value.of(-i))
+                        .set(AT.index(rows - 1).key("n"), Value.of(-i))));
+  }
+
+  /** A version has 68 bytes per author. */
+  @Test
+  void sentKeystroke_perFormerAuthor_allocatesLittleMoreThanTheVersion() {
+    assertThat(bytesOfSentKeystroke(2 * SMALL) - bytesOfSentKeystroke(SMALL))
+        .isLessThan(2L * 68 * SMALL);
+  }
+
+  private static long bytesOfSentKeystroke(int authors) {
+    LocalDocument former = LocalDocument.create("measured", new Random(1)::nextBytes);
+    for (int i = 0; i < authors; i++) {
+      former.edit(editor -> editor.insertText(AT, 0, "x"));
+      former = former.fork();
+    }
+    LocalDocument document = former;
+    return medianBytes(
+        i -> {
+          byte[] sent = document.version();
+          document.edit(editor -> editor.insertText(AT, 0, "x"));
+          assertThat(document.updatesSince(sent)).hasSizeLessThan(500);
+        });
+  }
+
+  private static long medianBytes(IntConsumer step) {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     // The median omits the edits that double an array.
     return IntStream.range(0, EDITS)
         .mapToLong(
             i -> {
               long before = threads.getCurrentThreadAllocatedBytes();
-              document.edit(editor -> change(shape, editor, i));
+              step.accept(i);
               return threads.getCurrentThreadAllocatedBytes() - before;
             })
         .sorted()
