@@ -19,7 +19,7 @@ import java.util.List;
 public record Checkpoint(EventGraph<Payload> events, DocumentState state) {
 
   /** The version of the layout. Increase the version when any {@code transfer} method changes. */
-  public static final int VERSION = 1;
+  public static final int VERSION = 2;
 
   /**
    * Stores the pages of a checkpoint, and the blocks of its events. Exceptions pass through the

@@ -87,8 +87,9 @@ public final class OpKind {
   public static final int PASSIVE = 0x07;
 
   /**
-   * On any other container: the next clear of the container in this block has no effect under the
-   * current merge rules.
+   * On a text: modifies the mark that follows directly (docs/spec/data.md#marks). On any other
+   * container: the next clear of the container in this block has no effect under the current merge
+   * rules.
    */
   public static final int KEEP = 0x07;
 

@@ -125,19 +125,33 @@ final class OpWriter {
     }
 
     OpId emit(Function<ContainerRef, Op> make) {
+      return emitAll(at -> List.of(make.apply(at)));
+    }
+
+    /** Writes adjacent ops on one container into the same block, and returns the last op. */
+    OpId emitAll(Function<ContainerRef, List<Op>> make) {
       prepare();
-      Op op = make.apply(ref.get());
-      int size = HEAD_BYTES + size(op.text());
-      for (Value value : op.values()) {
-        size += size(value);
+      List<Op> ops = make.apply(ref.get());
+      int count = 0;
+      int size = 0;
+      for (Op op : ops) {
+        count += op.opCount();
+        size += HEAD_BYTES + size(op.text());
+        for (Value value : op.values()) {
+          size += size(value);
+        }
       }
-      int referenceBytes = addReference(op.container());
-      if (reserve(op.opCount(), size + referenceBytes)) {
-        op = make.apply(ref.get());
-        referenceBytes = addReference(op.container());
+      int referenceBytes = addReference(ops.get(0).container());
+      if (reserve(count, size + referenceBytes)) {
+        ops = make.apply(ref.get());
+        referenceBytes = addReference(ops.get(0).container());
       }
       bytes += size + referenceBytes;
-      return new OpId(-1 - finishedEvents.size(), editor.block().emit(Path.ROOT, op));
+      int number = -1;
+      for (Op op : ops) {
+        number = editor.block().emit(Path.ROOT, op);
+      }
+      return new OpId(-1 - finishedEvents.size(), number);
     }
   }
 

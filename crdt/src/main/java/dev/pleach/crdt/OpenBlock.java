@@ -106,7 +106,9 @@ final class OpenBlock {
   private boolean accepts(Op op) {
     return !cleared.contains(op.container())
         && switch (op.kind()) {
-          case OpKind.PASSIVE, OpKind.CANCEL -> false;
+          case OpKind.CANCEL -> false;
+          // On the root, this kind is PASSIVE.
+          case OpKind.KEEP -> op.container().type() == ContainerType.TEXT.number();
           case OpKind.SKIP, OpKind.RULES, OpKind.TIME -> ops.isEmpty();
           case OpKind.CLEAR -> op.container().parent().isPresent();
           case OpKind.MAKE -> !changedParents.contains(op.container());

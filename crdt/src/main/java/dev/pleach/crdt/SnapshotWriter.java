@@ -231,7 +231,7 @@ final class SnapshotWriter {
             if (!value.equals(next.get(name))) {
               int start = starts.getOrDefault(name, 0);
               starts.remove(name);
-              text.emit(ref -> Op.mark(ref, start, end - start, name, value));
+              new MarkWrite(start, end - start, name, value).writeTo(text);
             }
           });
       next.keySet().forEach(name -> starts.putIfAbsent(name, end));

@@ -96,17 +96,23 @@ final class TextEdit {
     Draft.OfText text = text();
     editor.block().emit(path, Op.insertText(text.ref, index, inserted));
     SortedMap<String, Value> coveringMarks = text.marksBetween(index);
+    Map<String, Value> inherited = inheritedMarks(text, index);
     text.insert(index, inserted, count);
-    if (marks.equals(coveringMarks)) {
+    if (marks.isEmpty() && coveringMarks.isEmpty()) {
       return;
     }
-    coveringMarks.keySet().stream()
-        .filter(name -> !marks.containsKey(name))
-        .forEach(name -> mark(text, index, count, name, Value.NULL));
+    for (String name : coveringMarks.keySet()) {
+      if (!marks.containsKey(name)) {
+        mark(text, new MarkWrite(index, count, name, Value.NULL));
+      }
+    }
     marks.forEach(
         (name, value) -> {
-          if (!value.equals(coveringMarks.get(name))) {
-            mark(text, index, count, name, value);
+          // A new line gets its own mark, so that its format does not depend on the adjacent lines.
+          boolean formatsNewLine = Span.appliesToLine(name) && inserted.indexOf('\n') >= 0;
+          if (formatsNewLine || !value.equals(coveringMarks.get(name))) {
+            boolean isInherited = Span.isAnnotation(name) && value.equals(inherited.get(name));
+            mark(text, new MarkWrite(index, count, name, value, isInherited));
           }
         });
   }
@@ -129,14 +135,12 @@ final class TextEdit {
     return marks;
   }
 
-  private void mark(Draft.OfText text, int index, int count, String name, Value value) {
-    editor.block().emit(path, Op.mark(text.ref, index, count, name, value));
-    text.mark(
-        index,
-        count,
-        name,
-        value,
-        Span.expands(name) || (value.equals(Value.NULL) && editor.block().followsCurrentRules));
+  private void mark(Draft.OfText text, MarkWrite mark) {
+    mark.toOps(text.ref).forEach(op -> editor.block().emit(path, op));
+    boolean expands =
+        Span.expands(mark.name())
+            || (mark.value().equals(Value.NULL) && editor.block().followsCurrentRules);
+    text.mark(mark.index(), mark.count(), mark.name(), mark.value(), expands);
   }
 
   /** Marks a range, or removes the marks with this name from the range if the value is null. */
@@ -144,7 +148,9 @@ final class TextEdit {
     Draft.OfText text = text();
     Range range = rangeOf(text, index, count);
     if (count > 0) {
-      mark(text, range.index, range.count, name, editor.block().normalize(path, value));
+      mark(
+          text,
+          new MarkWrite(range.index, range.count, name, editor.block().normalize(path, value)));
     }
   }
 

@@ -6,10 +6,12 @@ import dev.pleach.crdt.Decimals;
 import dev.pleach.crdt.DocumentEditor;
 import dev.pleach.crdt.LocalDocument;
 import dev.pleach.crdt.Path;
+import dev.pleach.crdt.TreePlace;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Update;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -40,9 +42,18 @@ class ConflictTableTest {
   private static final String NOTHING = "nothing";
 
   /** One operation in both APIs. */
-  private record Operation(Document update, Consumer<DocumentEditor> edit) {}
+  private record Operation(List<Update> updates, Consumer<DocumentEditor> edit) {
+    Operation then(Operation next) {
+      return new Operation(
+          Stream.concat(updates.stream(), next.updates.stream()).toList(), edit.andThen(next.edit));
+    }
+  }
 
-  private record Pair(String start, String earlier, String later, boolean usesDecimals) {}
+  private record Pair(String start, String earlier, String later, boolean usesDecimals) {
+    boolean hasMarks() {
+      return start.endsWith("[ab]c");
+    }
+  }
 
   @Test
   void tables_inACollection_areTrue() throws IOException {
@@ -56,7 +67,7 @@ class ConflictTableTest {
 
   private static void check(Function<List<Pair>, List<String>> merge) throws IOException {
     Map<Pair, String> expected = readTables();
-    assertThat(expected).hasSizeGreaterThan(190);
+    assertThat(expected).hasSizeGreaterThan(245);
     List<Pair> alone =
         expected.keySet().stream()
             .map(pair -> new Pair(pair.start, pair.earlier, NOTHING, pair.usesDecimals))
@@ -122,7 +133,11 @@ class ConflictTableTest {
       team.network.heal();
       team.network.assertConverged();
       return IntStream.range(0, pairs.size())
-          .mapToObj(id -> show(ann.findById(id).orElseThrow().get("f"), ann.conflicts(id, "f")))
+          .mapToObj(
+              id ->
+                  pairs.get(id).hasMarks()
+                      ? showSpans(ann.spans(id, "f").stream().map(Document::toValue).toList())
+                      : show(ann.findById(id).orElseThrow().get("f"), ann.conflicts(id, "f")))
           .toList();
     }
   }
@@ -133,7 +148,9 @@ class ConflictTableTest {
       if (name.equals(DELETE)) {
         collection.deleteOne(Filter.eq("_id", id));
       } else if (!name.equals(NOTHING)) {
-        collection.updateOne(Filter.eq("_id", id), operation(name, pairs.get(id)).update);
+        for (Update update : operation(name, pairs.get(id)).updates) {
+          collection.updateOne(Filter.eq("_id", id), update);
+        }
       }
     }
   }
@@ -145,7 +162,9 @@ class ConflictTableTest {
     edit(ann, operation(pair.earlier, pair), 100);
     edit(bob, operation(pair.later, pair), 200);
     ann.apply(bob.updatesSince(ann.version()));
-    return show(ann.read().get(FIELD), ann.read().conflicts(FIELD));
+    return pair.hasMarks()
+        ? showSpans(ann.read().spans(FIELD).orElseThrow())
+        : show(ann.read().get(FIELD), ann.read().conflicts(FIELD));
   }
 
   private static void edit(LocalDocument document, Operation operation, int seconds) {
@@ -186,10 +205,66 @@ class ConflictTableTest {
           of("$editText", "f", "ab", editor -> editor.insertText(FIELD, 0, "ab"));
       case "type !" -> of("$editText", "f", "ab!", editor -> editor.insertText(FIELD, 2, "!"));
       case "delete a" -> of("$editText", "f", "b", editor -> editor.deleteText(FIELD, 0, 1));
-      case DELETE -> new Operation(Document.EMPTY, DocumentEditor::clear);
-      case NOTHING -> new Operation(Document.EMPTY, editor -> {});
+      case DELETE -> new Operation(List.of(), DocumentEditor::clear);
+      case NOTHING -> new Operation(List.of(), editor -> {});
+      default ->
+          pair.hasMarks()
+              ? markOperation(name, pair.start.substring(0, pair.start.indexOf(' ')))
+              : treeOperation(name);
+    };
+  }
+
+  private static Operation markOperation(String name, String mark) {
+    return switch (name) {
+      case "bold [ab]c", "link [ab]c" -> type(0, "abc").then(mark(0, 2, mark, Value.of(true)));
+      case "unmark ab" -> mark(0, 2, mark, Value.NULL);
+      case "mark bc" -> mark(1, 2, mark, Value.of(true));
+      case "type x after a" -> type(1, "x");
+      case "type x after b" -> type(2, "x");
+
+      case "add [y] after b" -> type(2, "y").then(mark(2, 1, mark, Value.of(true)));
       default -> throw new AssertionError("the table has the unknown operation " + name);
     };
+  }
+
+  private static Operation type(int index, String text) {
+    return new Operation(
+        List.of(Update.editText("f", index, 0, text)),
+        editor -> editor.insertText(FIELD, index, text));
+  }
+
+  private static Operation mark(int index, int count, String name, Value value) {
+    Document range = Document.of("retain", count).with("attributes", Map.of(name, value));
+    return of(
+        "$editText",
+        "f",
+        index == 0 ? List.of(range) : List.of(Document.of("retain", index), range),
+        editor -> editor.markText(FIELD, index, count, name, value));
+  }
+
+  private static Operation treeOperation(String name) {
+    return switch (name) {
+      case "tree [a b c]" ->
+          addNode("a", TreePlace.top())
+              .then(addNode("b", TreePlace.top()))
+              .then(addNode("c", TreePlace.top()));
+      case "add x to a" -> addNode("x", TreePlace.into("a"));
+      case "a into b", "a into c", "b into a" ->
+          moveNode(name.substring(0, 1), TreePlace.into(name.substring(name.length() - 1)));
+      case "remove a" -> of("$unset", "f.a", "", editor -> editor.removeNode(FIELD, "a"));
+      default -> throw new AssertionError("the table has the unknown operation " + name);
+    };
+  }
+
+  private static Operation addNode(String id, TreePlace place) {
+    return new Operation(
+        List.of(Update.addNode("f", Document.of("_id", id), place)),
+        editor -> editor.addNode(FIELD, id, Document.EMPTY.toValue(), place));
+  }
+
+  private static Operation moveNode(String id, TreePlace place) {
+    return new Operation(
+        List.of(Update.moveNode("f", id, place)), editor -> editor.moveNode(FIELD, id, place));
   }
 
   private static Operation set(String path, Object value) {
@@ -202,7 +277,18 @@ class ConflictTableTest {
 
   private static Operation of(
       String operator, String path, Object operand, Consumer<DocumentEditor> edit) {
-    return new Operation(Document.of(operator, Document.of(path, operand)), edit);
+    return new Operation(
+        List.of(Update.parse(Document.of(operator, Document.of(path, operand)))), edit);
+  }
+
+  private static String showSpans(List<? extends Value> spans) {
+    StringBuilder shown = new StringBuilder();
+    for (Value span : spans) {
+      Map<String, Value> fields = ((Value.MapValue) span).entries();
+      String text = show(fields.get("insert"));
+      shown.append(fields.containsKey("attributes") ? "[" + text + "]" : text);
+    }
+    return shown.toString();
   }
 
   private static String show(Optional<Value> visible, List<Value> conflicts) {
@@ -215,6 +301,15 @@ class ConflictTableTest {
   }
 
   private static String show(Value value) {
+    if (value instanceof Value.ListValue list) {
+      return list.values().stream()
+          .map(ConflictTableTest::show)
+          .collect(Collectors.joining(" ", "[", "]"));
+    }
+    if (value instanceof Value.MapValue node && node.entries().containsKey("_id")) {
+      Value children = node.entries().getOrDefault("children", Value.of(List.of()));
+      return show(node.entries().get("_id")) + show(children).replace("[]", "");
+    }
     return Decimals.toOperand(value)
         .map(number -> Long.toString(number.longValueExact()))
         .orElseGet(

@@ -114,12 +114,7 @@ public abstract class Container {
           invalidate();
         }
       }
-      case OpKind.KEEP ->
-          keptBy =
-              (type == ContainerType.NUMBER || type == ContainerType.REGISTER)
-                      && causality.followsCurrentRules(first)
-                  ? Causality.event(first)
-                  : -1;
+      case OpKind.KEEP -> keep(first);
       case OpKind.MAKE -> {
         if (causality.takesEffect(first)) {
           makes.add(first, true, causality);
@@ -135,6 +130,14 @@ public abstract class Container {
         invalidate();
       }
     }
+  }
+
+  /** Applies an {@link OpKind#KEEP} op. */
+  void keep(long op) {
+    boolean hasEffect =
+        (type == ContainerType.NUMBER || type == ContainerType.REGISTER)
+            && causality.followsCurrentRules(op);
+    keptBy = hasEffect ? Causality.event(op) : -1;
   }
 
   /** Removes everything that the op dominates from this container and its descendants. */

@@ -68,6 +68,11 @@ public final class EditedString extends Container implements RegisterContainer.W
   }
 
   @Override
+  void keep(long op) {
+    text.keep(op);
+  }
+
+  @Override
   void skip(long first, Op run) {
     text.apply(first, run);
   }

@@ -167,6 +167,13 @@ public final class TextContainer extends SequenceContainer {
   }
 
   @Override
+  void keep(long op) {
+    if (causality.takesEffect(op)) {
+      marks().keep(op);
+    }
+  }
+
+  @Override
   void onCleared(long op) {
     if (causality.followsCurrentRules(op)
         && IntStream.range(0, log.size())

@@ -7,6 +7,7 @@ import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,8 @@ import java.util.function.LongConsumer;
  * Merges the marks of a text, such as bold, links and comments (Litt, Lim, Kleppmann, van
  * Hardenberg: Peritext, CSCW 2022). A mark is anchored to two characters, so it keeps its position
  * while other authors type. If several marks with the same name cover a character, the mark with
- * the greatest order key wins. A mark whose value is null removes the other marks.
+ * the greatest order key wins. A mark whose value is null removes the other marks, except for the
+ * {@link KeptMarks}.
  */
 public final class Marks implements SequenceWalker.Effect {
   /**
@@ -35,16 +37,42 @@ public final class Marks implements SequenceWalker.Effect {
   /**
    * A mark that starts at the character {@code from}. An expanding mark ends before the character
    * {@code to}, and any other mark includes that character.
+   *
+   * @param last the last character of the author's range if a keep op precedes the mark, otherwise
+   *     -1
    */
-  private record Mark(
-      long op, String name, Value value, int from, int to, boolean expands, boolean isPurged) {}
+  record Mark(
+      long op,
+      String name,
+      Value value,
+      int from,
+      int to,
+      int last,
+      boolean expands,
+      boolean isPurged) {
+    boolean followsKeep() {
+      return last >= 0;
+    }
+
+    boolean isKeepingRemoval() {
+      return followsKeep() && !isPurged && value.equals(Value.NULL);
+    }
+  }
 
   private final Causality causality;
   private final TextIds ids;
   private final List<Mark> marks = new ArrayList<>();
 
-  /** For each name, the op of the mark with the greatest order key. */
-  private final Map<String, Long> greatestOps = new HashMap<>();
+  /**
+   * For each name, the ops of the marks that no other mark dominates. The arrays are never
+   * modified.
+   */
+  private final Map<String, long[]> heads = new HashMap<>();
+
+  /**
+   * The op after the last keep op. The field is needed only while the block of both ops is applied.
+   */
+  private long opAfterKeep = -1;
 
   /**
    * The marks of the visible characters. The next field also includes deleted and skipped
@@ -69,11 +97,16 @@ public final class Marks implements SequenceWalker.Effect {
   public Marks copy(Causality newCausality, TextIds newIds) {
     Marks copy = new Marks(newCausality, newIds);
     copy.marks.addAll(marks);
-    copy.greatestOps.putAll(greatestOps);
+    copy.heads.putAll(heads);
     copy.visible = visible;
     copy.all = all;
     copy.updatesLeft = updatesLeft;
     return copy;
+  }
+
+  /** Records a keep op, which modifies a mark that follows directly. */
+  public void keep(long op) {
+    opAfterKeep = op + 1;
   }
 
   /**
@@ -99,27 +132,45 @@ public final class Marks implements SequenceWalker.Effect {
       int to = expands ? next : ids.idAt(op, end - 1);
       Value value =
           isPurged && causality.purges().marksValues() ? DocumentState.PURGED_VALUE : pair.get(1);
-      add(new Mark(op, name, value, ids.idAt(op, run.position()), to, expands, isPurged));
+      int last = op == opAfterKeep ? ids.idAt(op, end - 1) : -1;
+      add(new Mark(op, name, value, ids.idAt(op, run.position()), to, last, expands, isPurged));
     }
   }
 
   private void add(Mark mark) {
     marks.add(mark);
-    long greatest =
-        greatestOps.merge(
-            mark.name, mark.op, (one, other) -> causality.compare(one, other) > 0 ? one : other);
+    long[] latest = withHead(heads.getOrDefault(mark.name, new long[0]), mark.op, causality);
+    heads.put(mark.name, latest);
     if (updatesLeft < 0) {
       return;
     }
     List<Span> covered = all.slice(start(mark, true), end(mark, true));
+    boolean winsEverywhere =
+        latest.length == 1
+            || (!mark.isKeepingRemoval()
+                && Arrays.stream(latest)
+                    .allMatch(op -> op == mark.op || causality.compare(op, mark.op) < 0));
     // The lists contain neither order keys nor the marks beyond the limit.
     boolean isKnown =
-        greatest == mark.op && covered.stream().allMatch(span -> span.marks().size() < VISIBLE_MAX);
+        winsEverywhere && covered.stream().allMatch(span -> span.marks().size() < VISIBLE_MAX);
     updatesLeft = isKnown ? updatesLeft - covered.size() : -1;
     if (updatesLeft >= 0) {
       all = all.mark(start(mark, true), end(mark, true), mark.name, mark.value);
       visible = visible.mark(start(mark, false), end(mark, false), mark.name, mark.value);
     }
+  }
+
+  /** Returns an op and the heads that the op does not dominate. */
+  static long[] withHead(long[] heads, long op, Causality causality) {
+    long[] result = new long[heads.length + 1];
+    int count = 0;
+    for (long head : heads) {
+      if (!causality.isPast(head, op)) {
+        result[count++] = head;
+      }
+    }
+    result[count] = op;
+    return Arrays.copyOf(result, count + 1);
   }
 
   @Override
@@ -203,6 +254,33 @@ public final class Marks implements SequenceWalker.Effect {
             valueOf.apply(mark));
       }
     }
+    KeptMarks kept = new KeptMarks(causality, ids);
+    for (List<KeptMarks.Range> sameName : rangesOfRemovedNames().values()) {
+      for (KeptMarks.Range range : kept.find(sameName)) {
+        assignRange(
+            byName.computeIfAbsent(range.mark().name, name -> new TreeMap<>()),
+            includesHidden ? range.from() : kept.toVisible(range.from()),
+            includesHidden ? range.to() : kept.toVisible(range.to()),
+            valueOf.apply(range.mark()));
+      }
+    }
+    return byName;
+  }
+
+  /** Returns the marks of each name that has a removal with a keep op. */
+  private Map<String, List<KeptMarks.Range>> rangesOfRemovedNames() {
+    Map<String, List<KeptMarks.Range>> byName = new HashMap<>();
+    for (Mark mark : marks) {
+      if (mark.isKeepingRemoval()) {
+        byName.putIfAbsent(mark.name, new ArrayList<>());
+      }
+    }
+    for (Mark mark : marks) {
+      List<KeptMarks.Range> ranges = byName.get(mark.name);
+      if (ranges != null) {
+        ranges.add(new KeptMarks.Range(mark, start(mark, true), end(mark, true)));
+      }
+    }
     return byName;
   }
 
@@ -270,10 +348,10 @@ public final class Marks implements SequenceWalker.Effect {
 
   public Marks transfer(StateCodec codec) {
     ids.transfer(codec);
-    codec.entries(greatestOps, "", codec::transfer, name -> 0L, codec::transfer);
+    codec.entries(heads, "", codec::transfer, name -> new long[0], codec::transfer);
     codec.each(
         marks,
-        () -> new Mark(0, "", Value.NULL, 0, 0, false, false),
+        () -> new Mark(0, "", Value.NULL, 0, 0, 0, false, false),
         mark ->
             new Mark(
                 codec.transfer(mark.op),
@@ -281,6 +359,7 @@ public final class Marks implements SequenceWalker.Effect {
                 codec.transfer(mark.value),
                 codec.transfer(mark.from),
                 codec.transfer(mark.to),
+                codec.transfer(mark.last),
                 codec.transfer(mark.expands),
                 codec.transfer(mark.isPurged)));
     return this;

@@ -24,7 +24,16 @@ public record Span(int length, SortedMap<String, Value> marks) implements Persis
    * inherit the mark.
    */
   public static boolean expands(String name) {
-    return !name.equals("link") && !LINE_MARKS.contains(name) && name.indexOf(':') < 0;
+    return !isAnnotation(name) && !appliesToLine(name);
+  }
+
+  /** Returns true for links, and for names with a colon, such as those of comments. */
+  public static boolean isAnnotation(String name) {
+    return name.equals("link") || name.indexOf(':') >= 0;
+  }
+
+  public static boolean appliesToLine(String name) {
+    return LINE_MARKS.contains(name);
   }
 
   /** The marks that are attached to a line break and apply to its line. */

@@ -128,6 +128,11 @@ public final class TextIds {
     return walker().visibleBefore(id, true);
   }
 
+  /** Returns the ids of the visible and hidden characters, in text order. */
+  int[] allIds() {
+    return walker().allIds();
+  }
+
   /** Sets the listener for the runs that are applied from now on. */
   void setListener(SequenceWalker.Effect effect) {
     listener = effect;

@@ -148,6 +148,7 @@ final class DocumentChecks {
           cause.or(() -> causes.ofReturnedCharacter(edit, deleters)),
           "the deleted character " + added + " is back");
     } else if (model.marks.containsKey(write)
+        && !(model.marks.get(write).equals(Model.SHARED_MARK) && model.unmarked.contains(added))
         && !lacksPurgedValue
         && !hasMark(added, model.marks.get(write))) {
       fail(Invariant.DURABILITY, cause, "the mark of " + write + " is missing");

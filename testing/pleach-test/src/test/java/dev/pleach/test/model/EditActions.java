@@ -149,7 +149,9 @@ final class EditActions {
   }
 
   /**
-   * Types a character at the start of the text, and marks the character and some following text.
+   * Types a marked character at the start of the text, and marks or unmarks some following text.
+   * Every second write uses a mark that the writes share, and removes that mark from the following
+   * text.
    */
   static void typeWithMark(Run run, SeededRandom random) {
     int length = random.nextInt(4);
@@ -159,12 +161,22 @@ final class EditActions {
         "types a marked character",
         (write, seen) -> {
           String character = newCharacter(run, write);
-          String mark = "comment:" + write.number();
+          boolean removes = write.number() % 2 == 0;
+          String mark = removes ? Model.SHARED_MARK : "comment:" + write.number();
           run.model.marks.put(write, mark);
           Document marked = Document.of("attributes", Map.of(mark, true));
           List<Document> delta = new ArrayList<>(List.of(marked.with("insert", character)));
           if (length > 0 && length <= seen.text("text").orElse("").length()) {
-            delta.add(marked.with("retain", length));
+            delta.add(
+                Document.of("attributes", Map.of(mark, removes ? Value.NULL : Value.of(true)))
+                    .with("retain", length));
+            if (removes) {
+              seen.text("text")
+                  .orElseThrow()
+                  .substring(0, length)
+                  .chars()
+                  .forEach(one -> run.model.unmarked.add(Character.toString(one)));
+            }
           }
           return new Change(
               Update.editText("text", delta), plain -> plain.editText("text", 0, 0, character));

@@ -43,6 +43,11 @@ final class Model {
   /** The mark that each write has put on its character. */
   final Map<Write, String> marks = new HashMap<>();
 
+  static final String SHARED_MARK = "list";
+
+  /** The characters from which a write has removed the shared mark. */
+  final Set<String> unmarked = new HashSet<>();
+
   /** The list of tags that each write has set. */
   final Map<Write, List<Value>> tags = new HashMap<>();
 

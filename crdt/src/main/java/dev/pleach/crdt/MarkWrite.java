@@ -1,0 +1,30 @@
+package dev.pleach.crdt;
+
+import dev.pleach.dag.Value;
+import java.util.List;
+
+/**
+ * A mark to write on a range of code points. All editors write marks through this record, because a
+ * mark may need two adjacent ops (docs/spec/data.md#marks).
+ *
+ * @param value the value of the mark, or {@link Value#NULL} to remove the mark
+ * @param isInherited true if the mark only extends a link to text that is typed inside the link
+ */
+record MarkWrite(int index, int count, String name, Value value, boolean isInherited) {
+
+  MarkWrite(int index, int count, String name, Value value) {
+    this(index, count, name, value, false);
+  }
+
+  /** Returns the ops, which must be adjacent in one block. */
+  List<Op> toOps(ContainerRef text) {
+    Op mark = Op.mark(text, index, count, name, value);
+    return isInherited || value.equals(Value.NULL)
+        ? List.of(Op.plain(OpKind.KEEP, text), mark)
+        : List.of(mark);
+  }
+
+  void writeTo(OpWriter.Target text) {
+    text.emitAll(this::toOps);
+  }
+}
