@@ -4,6 +4,7 @@ import dev.pleach.benchmark.crowd.CrowdFigures;
 import dev.pleach.benchmark.jmh.JmhOptions;
 import dev.pleach.benchmark.peers.DocumentHeapFigures;
 import dev.pleach.benchmark.peers.PeersRun;
+import dev.pleach.benchmark.peers.UndoFigures;
 import dev.pleach.benchmark.results.QuickRun;
 import dev.pleach.benchmark.results.ResultComparison;
 import dev.pleach.benchmark.scenario.AgedFigures;
@@ -60,6 +61,7 @@ public final class Benchmarks {
           ConvergenceFigures.COMMAND,
           CrowdFigures.COMMAND,
           DocumentHeapFigures.COMMAND,
+          UndoFigures.COMMAND,
           EncryptionFigures.COMMAND,
           ErasureFigures.COMMAND,
           FirstSyncFigures.COMMAND,

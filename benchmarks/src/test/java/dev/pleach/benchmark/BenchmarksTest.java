@@ -59,6 +59,7 @@ class BenchmarksTest {
         new Run("ConvergenceFigures @plot.svg --runs 1 --documents 100", "300 ms( . # / #){3}"),
         new Run("CrowdFigures --devices 2 --minutes 0.01", "writes: #, of which the node lacks 0"),
         new Run("DocumentHeapFigures @trace.json", "streamed: # bytes saved"),
+        new Run("UndoFigures 0.001", "# undos in a row"),
         new Run("EncryptionFigures 1", "64 in flight: # us plain, # us encrypted"),
         new Run("ErasureFigures 20", "store after purging: # MB"),
         new Run("FirstSyncFigures 10 1", "fetched in # s"),

@@ -78,14 +78,15 @@ final class BlockDraft {
   /**
    * Returns the ops added so far, with adjacent ops combined into runs. A block that deletes a map
    * document contains no writes, because overriding a delete disables only its clears, and would
-   * make the writes visible.
+   * make the writes visible. The undo of an upsert is passive, and needs exactly that effect for
+   * its cancellations.
    */
   List<Op> ops() {
     if (failed) {
       throw new IllegalStateException("the edit has already failed");
     }
     List<Op> runs = ops.toRuns();
-    if (root.type == ContainerType.MAP && DocumentDeletes.isDelete(runs)) {
+    if (root.type == ContainerType.MAP && !isPassive && DocumentDeletes.isDelete(runs)) {
       Op delete = runs.get(runs.size() - 1);
       runs.removeIf(op -> !isMetadata(op));
       runs.add(delete);
@@ -131,7 +132,7 @@ final class BlockDraft {
         && state.causality().rules().anyPassive()
         && state
             .visibleContainer(path.parent())
-            .flatMap(map -> map.existingSlot(key.ref(ContainerType.NUMBER), -1))
+            .flatMap(map -> map.existingSlot(key.key))
             .filter(Slot::hasCancelledDecimalIncrements)
             .isPresent();
   }

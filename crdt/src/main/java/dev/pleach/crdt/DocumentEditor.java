@@ -41,6 +41,7 @@ public final class DocumentEditor {
   private long time;
   private boolean usesCurrentRules;
   private boolean isPassive;
+  private boolean restoresTextsAsStrings;
   private TextUnit unit = TextUnit.CODE_POINT;
 
   /** Gives the last event its final CID. */
@@ -150,6 +151,22 @@ public final class DocumentEditor {
     sealEarlierEdits();
     return events() instanceof EventGraph<?> graph
         && overrideWriter.test(new DeleteOverride(state.causality(), graph, deleteEvent, time));
+  }
+
+  /**
+   * Lets an undo restore a whole text as a string, which two concurrent undos cannot double. For
+   * callers whose API has one type for both.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public DocumentEditor restoreTextsAsStrings() {
+    restoresTextsAsStrings = true;
+    return this;
+  }
+
+  boolean restoresTextsAsStrings() {
+    return restoresTextsAsStrings;
   }
 
   private DocumentEditor restartBlock(String method) {

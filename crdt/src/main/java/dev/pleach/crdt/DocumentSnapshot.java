@@ -68,8 +68,7 @@ public final class DocumentSnapshot {
   }
 
   /**
-   * Returns the text or the string at the path. A text becomes a string when it is set as a value,
-   * or is restored entirely by an undo.
+   * Returns the text or the string at the path. A text becomes a string when it is set as a value.
    */
   public Optional<String> string(Path path) {
     return textNode(path).map(Node.OfText::text);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The merged, mutable state of one document.
@@ -37,6 +38,10 @@ public final class DocumentState {
   private final ContainerType rootType;
   private Container root;
   private int applied;
+
+  /** Null until the first undo. */
+  private @Nullable EditIndex editIndex;
+
   private final ShortFormRun run = new ShortFormRun();
   private final FieldRunReader fieldRun = new FieldRunReader();
 
@@ -130,6 +135,17 @@ public final class DocumentState {
     return root.visibleSlot(path.steps().get(0))
         .flatMap(slot -> slot.node(causality))
         .flatMap(field -> new DocumentSnapshot(field.visible(), true).get(rest));
+  }
+
+  ContainerType rootType() {
+    return rootType;
+  }
+
+  EditIndex editIndex() {
+    if (editIndex == null) {
+      editIndex = new EditIndex();
+    }
+    return editIndex;
   }
 
   Causality causality() {

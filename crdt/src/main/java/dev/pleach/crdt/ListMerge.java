@@ -52,7 +52,7 @@ final class ListMerge {
     this.local = local;
     this.current = current;
     localToBase = Alignment.inverse(matchByIdentity(base, local), local.slots().size());
-    baseToCurrent = merge.matchElements(base, current);
+    baseToCurrent = matchByContent(visible(base), visible(current));
     List<Integer> lost = new ArrayList<>();
     for (int place = 0, index = 0; place < current.entries().size(); place++) {
       Node.Hidden reason = current.entries().get(place).hidden();
@@ -75,16 +75,12 @@ final class ListMerge {
     int[] unmoved = Alignment.longestIncreasing(localToBase);
     Map<Integer, List<Integer>> after = new HashMap<>();
     List<Integer> absent = new ArrayList<>();
-    Set<Long> currentFingerprints =
-        merge.prefersRemoteChanges() ? new HashSet<>(fingerprints(current)) : Set.of();
+
     int last = -1;
     for (int i = 0; i < localToBase.length; i++) {
       int index = localToBase[i] < 0 ? -1 : baseToCurrent[localToBase[i]];
       if (index < 0) {
-        if (!merge.prefersRemoteChanges()
-            || (localToBase[i] < 0 && !currentFingerprints.contains(local.fingerprint(i)))) {
-          absent.add(i);
-        }
+        absent.add(i);
         continue;
       }
       OpId element = OpId.of(current.id(index));
@@ -99,11 +95,7 @@ final class ListMerge {
       }
       last = index;
     }
-    if (merge
-        .prefersRemoteChanges()) { // restored elements precede elements that other authors appended
-      after.put(last, absent);
-      absent = List.of();
-    }
+
     int[] baseToLocal = Alignment.inverse(localToBase, baseToCurrent.length);
     int[] currentToBase = Alignment.inverse(baseToCurrent, current.slots().size());
     int place = insert(0, after.getOrDefault(-1, List.of()));
@@ -143,7 +135,7 @@ final class ListMerge {
       while (k < absent.size() && localToBase[absent.get(k)] < 0) {
         run.add(visible(local, absent.get(k++)));
       }
-      merge.snapshotWriter.insert(list, place, run);
+      merge.snapshotWriter.insert(list, place, run, false);
       place += run.size();
       if (k < absent.size()) {
         place += editRemovedElement(place, absent.get(k++));

@@ -186,4 +186,9 @@ public record Op(
     }
     return mapped;
   }
+
+  /** Returns the first position of the range that this run covers. */
+  int lowestPosition() {
+    return kind == OpKind.DELETE_BACKWARD ? Math.max(0, position - length + 1) : position;
+  }
 }

@@ -7,6 +7,7 @@ import dev.pleach.dag.codec.CborWriter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -45,7 +46,16 @@ final class OpWriter {
 
   private int bytes;
 
+  private int writeCount;
+  private final Runnable beforeNextBlock;
+
   OpWriter(DocumentEditor editor) {
+    this(editor, () -> {});
+  }
+
+  /** The action may add a small op to each full block. */
+  OpWriter(DocumentEditor editor, Runnable beforeNextBlock) {
+    this.beforeNextBlock = beforeNextBlock;
     this.editor = editor;
   }
 
@@ -101,8 +111,9 @@ final class OpWriter {
       return prepared;
     }
 
-    ContainerRef ref() {
-      return ref.get();
+    /** Returns the decimal increments of the same map key or list element. */
+    Target decimalIncrements() {
+      return new Target(this, depth, () -> ref.get().decimalIncrements());
     }
 
     void prepare() {
@@ -147,6 +158,7 @@ final class OpWriter {
         referenceBytes = addReference(ops.get(0).container());
       }
       bytes += size + referenceBytes;
+      writeCount++;
       int number = -1;
       for (Op op : ops) {
         number = editor.block().emit(Path.ROOT, op);
@@ -155,16 +167,21 @@ final class OpWriter {
     }
   }
 
-  /** Writes two adjacent ops on one container into the same block. */
-  void emitPair(Op first, Op second) {
-    int size = 2 * HEAD_BYTES + LINK_BYTES + size(second.values().get(0));
-    int referenceBytes = addReference(first.container());
-    if (reserve(2, size + referenceBytes)) {
-      referenceBytes = addReference(first.container());
-    }
-    bytes += size + referenceBytes;
-    editor.block().emit(Path.ROOT, first);
-    editor.block().emit(Path.ROOT, second);
+  /** Writes a cancel of an op, directly followed by the opposite amount if the op is an add. */
+  void emitCancel(Target target, long op, Optional<Value> opposite) {
+    bytes += LINK_BYTES;
+    target.emitAll(
+        at -> {
+          Op cancel = new Op(OpKind.CANCEL, at, 0, 1, List.of(ref(OpId.of(op))), List.of(), "");
+          return opposite
+              .map(amount -> List.of(cancel, Op.value(OpKind.ADD, at, amount)))
+              .orElse(List.of(cancel));
+        });
+  }
+
+  /** Returns a number that grows with each write. */
+  int count() {
+    return writeCount;
   }
 
   Target root() {
@@ -180,21 +197,12 @@ final class OpWriter {
     if (!isFull || !editor.canStartNextBlock() || editor.isEmpty()) {
       return false;
     }
+    beforeNextBlock.run();
     editor.startNextBlock();
     finishedEvents.add(editor.events().size() - 1);
     referenced.clear();
     bytes = 0;
     return true;
-  }
-
-  /**
-   * Resolves the id of an op of this edit, after the last block of the edit has become the event
-   * {@code lastEvent}.
-   */
-  long op(OpId id, int lastEvent) {
-    int block = -1 - id.event();
-    return Causality.op(
-        block < finishedEvents.size() ? finishedEvents.get(block) : lastEvent, id.number());
   }
 
   private OpRef ref(OpId id) {

@@ -2,74 +2,37 @@ package dev.pleach.crdt;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
-import dev.pleach.dag.Value;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.Optional;
 
 /**
- * Records in a reverting block which blocks it reverts, so that a repeated request does not
- * subtract or insert twice (docs/spec/data.md#reverts).
+ * Records in a reverting block which blocks it reverts (docs/spec/data.md#reverts).
+ *
+ * @param isUndo true for an undo or a redo, and false for a revert
  */
-enum RevertMarker {
-  REVERT("pleachrv"),
-
-  /** Prevents only a revert. Another undo manager may undo the edit again after a redo. */
-  UNDO("pleachun");
-
-  private static final int MAGIC_BYTES = 8;
+record RevertMarker(boolean isUndo, Cid first, Cid last) {
+  private static final String REVERT = "pleachrv";
+  private static final String UNDO = "pleachun";
   private static final int DIGEST_BYTES = 32;
-  private static final int BYTES = MAGIC_BYTES + 2 * DIGEST_BYTES;
 
-  private final String magic;
-
-  RevertMarker(String magic) {
-    this.magic = magic;
-  }
-
-  Value of(Cid first, Cid last) {
-    return Value.of(
-        ByteBuffer.allocate(BYTES)
-            .put(magic.getBytes(StandardCharsets.US_ASCII))
+  Op toOp() {
+    return Notes.toOp(
+        isUndo ? UNDO : REVERT,
+        ByteBuffer.allocate(2 * DIGEST_BYTES)
             .put(first.digest().bytes())
-            .put(last.digest().bytes())
-            .array());
+            .put(last.digest().bytes()));
   }
 
-  /**
-   * Returns true if an effective block has reverted any of the consecutive events from one to
-   * another.
-   */
-  boolean coversAny(Events<?> events, int from, int to) {
-    for (int event = from + 1; event < events.size(); event++) {
-      if (events.counts(event)
-          && events.op(event) instanceof Payload payload
-          && payload.ops().stream().anyMatch(op -> overlaps(op, events, from, to))) {
-        return true;
-      }
-    }
-    return false;
+  static Optional<RevertMarker> of(Op op) {
+    Optional<ByteBuffer> undo = Notes.read(op, UNDO);
+    return undo.or(() -> Notes.read(op, REVERT))
+        .filter(bytes -> bytes.remaining() == 2 * DIGEST_BYTES)
+        .map(bytes -> new RevertMarker(undo.isPresent(), readCid(bytes), readCid(bytes)));
   }
 
-  private boolean overlaps(Op op, Events<?> events, int from, int to) {
-    if (op.kind() != OpKind.REMOVE
-        || op.container().parent().isPresent()
-        || !(op.values().get(0) instanceof Value.ByteString key)
-        || key.length() != BYTES
-        || !new String(key.bytes(), 0, MAGIC_BYTES, StandardCharsets.US_ASCII).equals(magic)) {
-      return false;
-    }
-    int first = find(events, key.bytes(), MAGIC_BYTES);
-    int last = find(events, key.bytes(), MAGIC_BYTES + DIGEST_BYTES);
-    return first >= 0
-        && last >= 0
-        && (first == to || events.isAncestor(first, to))
-        && (from == last || events.isAncestor(from, last));
-  }
-
-  private static int find(Events<?> events, byte[] marker, int offset) {
-    return events
-        .find(Cid.ofBlock(Digest.of(Arrays.copyOfRange(marker, offset, offset + DIGEST_BYTES))))
-        .orElse(-1);
+  private static Cid readCid(ByteBuffer bytes) {
+    byte[] digest = new byte[DIGEST_BYTES];
+    bytes.get(digest);
+    return Cid.ofBlock(Digest.of(digest));
   }
 }

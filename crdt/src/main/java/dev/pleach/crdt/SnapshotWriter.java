@@ -2,6 +2,7 @@ package dev.pleach.crdt;
 
 import dev.pleach.crdt.OpWriter.OpId;
 import dev.pleach.crdt.OpWriter.Target;
+import dev.pleach.crdt.internal.container.ListEntry;
 import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.container.Numbers;
 import dev.pleach.crdt.internal.sequence.Span;
@@ -39,13 +40,13 @@ final class SnapshotWriter {
   private final OpWriter out;
 
   /**
-   * True if texts are written as strings and counters as numbers, so that concurrent copies do not
-   * add up.
+   * The types that are written as one value, so that concurrent copies do not add up: a text as a
+   * string, and a counter as a number.
    */
-  private final boolean isIdempotent;
+  private final Set<ContainerType> scalarTypes;
 
-  /** The listener that is notified of each op that sets a number. */
-  private final BiConsumer<OpId, Node> numberListener;
+  /** Receives each copied list element, and the op of the copy. */
+  private final BiConsumer<ListEntry, OpId> elementListener;
 
   /**
    * True if the originals may become visible again, which happens if a concurrent edit overrides
@@ -53,35 +54,32 @@ final class SnapshotWriter {
    */
   private final boolean mayOriginalsReappear;
 
-  /**
-   * True if sums and pushed elements are added again, because an undo has cancelled the originals.
-   */
-  private final boolean repeatsAdditions;
-
   SnapshotWriter(OpWriter out, boolean isIdempotent) {
-    this(out, isIdempotent, (op, number) -> {});
+    this(
+        out,
+        isIdempotent ? Set.of(ContainerType.TEXT, ContainerType.COUNTER) : Set.of(),
+        (original, copy) -> {});
   }
 
-  SnapshotWriter(OpWriter out, boolean isIdempotent, BiConsumer<OpId, Node> numberListener) {
-    this(out, isIdempotent, numberListener, false, false);
+  SnapshotWriter(
+      OpWriter out, Set<ContainerType> scalarTypes, BiConsumer<ListEntry, OpId> elementListener) {
+    this(out, scalarTypes, elementListener, false);
   }
 
   private SnapshotWriter(
       OpWriter out,
-      boolean isIdempotent,
-      BiConsumer<OpId, Node> numberListener,
-      boolean mayOriginalsReappear,
-      boolean repeatsAdditions) {
-    this.repeatsAdditions = repeatsAdditions;
-    this.mayOriginalsReappear = mayOriginalsReappear;
+      Set<ContainerType> scalarTypes,
+      BiConsumer<ListEntry, OpId> elementListener,
+      boolean mayOriginalsReappear) {
     this.out = out;
-    this.numberListener = numberListener;
-    this.isIdempotent = isIdempotent;
+    this.scalarTypes = scalarTypes;
+    this.elementListener = elementListener;
+    this.mayOriginalsReappear = mayOriginalsReappear;
   }
 
   /** Returns a writer with the same settings for restoring the content of a deleted document. */
-  SnapshotWriter forDeletedDocument(boolean isRedo) {
-    return new SnapshotWriter(out, isIdempotent, numberListener, true, isRedo);
+  SnapshotWriter forDeletedDocument() {
+    return new SnapshotWriter(out, scalarTypes, elementListener, true);
   }
 
   /**
@@ -90,19 +88,10 @@ final class SnapshotWriter {
    */
   void put(Function<ContainerType, Target> place, Node node) {
     Target target = place.apply(typeOfCopy(node));
-    if (repeatsAdditions && node instanceof Node.OfNumber sum && sum.write() == 0) {
-      OpId unused =
-          sum.isDecimal()
-              ? addDecimal(target, sum.values().get(0))
-              : add(target, sum.values().get(0), false);
-    } else if (repeatsAdditions
-        && node instanceof Node.OfList list
-        && list.hasOnlyIndividualElements()) {
-      target.emitPlain(OpKind.MAKE);
-      insert(target, 0, ListMerge.visible(list));
-    } else if (isIdempotent && node instanceof Node.OfCounter) {
+    boolean isScalar = scalarTypes.contains(node.type());
+    if (isScalar && node instanceof Node.OfCounter) {
       place.apply(ContainerType.NUMBER).emitValue(OpKind.SET, node.value());
-    } else if (isIdempotent
+    } else if (isScalar
         && node instanceof Node.OfText text
         && !text.text().isEmpty()
         && target.depth < ContainerRef.DEPTH_MAX) {
@@ -114,7 +103,7 @@ final class SnapshotWriter {
 
   /** Returns the container type of a copy. Only a register can be set to a decimal. */
   private static ContainerType typeOfCopy(Node node) {
-    return node.hasDecimalIncrements() ? ContainerType.REGISTER : node.type();
+    return node.hasDecimalIncrements() && node.isDecimal() ? ContainerType.REGISTER : node.type();
   }
 
   void fill(Target target, Node node) {
@@ -122,7 +111,9 @@ final class SnapshotWriter {
       target.emitPlain(OpKind.MAKE);
       writeFields(target, map);
     } else if (node instanceof Node.OfList list) {
-      writeList(target, ListMerge.visible(list), selectInsertOnce(list));
+      report(
+          list.entries().stream().filter(entry -> entry.hidden() == null).toList(),
+          writeList(target, ListMerge.visible(list), selectInsertOnce(list)));
     } else if (node instanceof Node.OfText text) {
       target.emitPlain(OpKind.MAKE);
       insertText(target, 0, text.text());
@@ -137,8 +128,8 @@ final class SnapshotWriter {
       }
       set.members().forEach(member -> target.emitValue(OpKind.ADD, member));
     } else if (node.isNumber()) {
-      numberListener.accept(target.emitValue(OpKind.SET, node.value()), node);
-      if (node.hasDecimalIncrements() && node.type() == ContainerType.NUMBER) {
+      target.emitValue(OpKind.SET, node.value());
+      if (node.hasDecimalIncrements() && node.isDecimal() && node.type() == ContainerType.NUMBER) {
         addZero(target, node.value());
       }
     } else if (node.value() instanceof Value.Text string) {
@@ -263,25 +254,46 @@ final class SnapshotWriter {
    * Writes a list. The elements that a block inserts after clearing and creating a list form one
    * atomic value, so only the elements that fit into that block are atomic.
    */
-  private void writeList(Target list, List<Node> nodes, IntPredicate insertOnce) {
+  private List<OpId> writeList(Target list, List<Node> nodes, IntPredicate insertOnce) {
     List<Node> atomicPart = nodes.subList(0, Math.min(nodes.size(), ELEMENTS_MAX));
     List<Value> values = insertValues(atomicPart);
     list.prepare();
     out.reserve(2 + values.size(), LIST_BYTES + OpWriter.size(Value.of(values)));
     list.emitPlain(OpKind.CLEAR);
     list.emitPlain(OpKind.MAKE);
-    insert(list, 0, atomicPart, values, insertOnce);
-    insert(list, atomicPart.size(), nodes.subList(atomicPart.size(), nodes.size()));
+    List<OpId> elements = insert(list, 0, atomicPart, values, insertOnce);
+    elements.addAll(
+        insert(list, atomicPart.size(), nodes.subList(atomicPart.size(), nodes.size()), false));
+    return elements;
   }
 
-  void insert(Target list, int place, List<Node> nodes) {
-    for (int done = 0; done < nodes.size(); done += ELEMENTS_MAX) {
-      List<Node> run = nodes.subList(done, Math.min(nodes.size(), done + ELEMENTS_MAX));
-      insert(list, place + done, run, insertValues(run), index -> false);
+  void insertCopies(Target list, int place, List<ListEntry> originals, boolean isInsertOnce) {
+    report(
+        originals,
+        insert(
+            list,
+            place,
+            originals.stream().map(entry -> entry.slot().visible()).toList(),
+            isInsertOnce));
+  }
+
+  private void report(List<ListEntry> originals, List<OpId> copies) {
+    for (int i = 0; i < copies.size(); i++) {
+      elementListener.accept(originals.get(i), copies.get(i));
     }
   }
 
-  private void insert(
+  /** Returns the ops of the inserted elements. */
+  List<OpId> insert(Target list, int place, List<Node> nodes, boolean isInsertOnce) {
+    List<OpId> elements = new ArrayList<>();
+    for (int done = 0; done < nodes.size(); done += ELEMENTS_MAX) {
+      List<Node> run = nodes.subList(done, Math.min(nodes.size(), done + ELEMENTS_MAX));
+      elements.addAll(insert(list, place + done, run, insertValues(run), index -> isInsertOnce));
+    }
+    return elements;
+  }
+
+  private List<OpId> insert(
       Target list, int place, List<Node> nodes, List<Value> values, IntPredicate insertOnce) {
     List<OpId> elements = new ArrayList<>(nodes.size());
     while (elements.size() < nodes.size()) {
@@ -312,6 +324,7 @@ final class SnapshotWriter {
         fill(target, node);
       }
     }
+    return elements;
   }
 
   /**
@@ -336,8 +349,14 @@ final class SnapshotWriter {
     node.items()
         .forEach(
             item -> {
-              byte[] key = SiblingKey.between(lastKeys.get(item.parentValue()), null, item.id);
+              // The undo of an earlier move needs the original keys. Canonical bytes have only
+              // ordinals.
+              byte[] key =
+                  item.key.length != Integer.BYTES
+                      ? item.key
+                      : SiblingKey.between(lastKeys.get(item.parentValue()), null, item.id);
               lastKeys.put(item.parentValue(), key);
+
               writePlacement(tree, item.id, item.parentValue(), key);
               writeFields(clearFields(tree, item.id), item.fields);
             });

@@ -9,14 +9,12 @@ import dev.pleach.crdt.internal.sequence.Rope;
 import dev.pleach.crdt.internal.sequence.TextIds;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
 
 /**
  * Gives access to the characters of one text in a document through identities that are the same on
@@ -49,30 +47,9 @@ final class TextCharacters {
         .map(found -> new TextCharacters(causality, (TextContainer) found, -1));
   }
 
-  /** Returns the visible content of the text. */
-  Value value() {
-    return text.node().value();
-  }
-
-  /**
-   * Returns, in text order, the ids of the characters that remain if only the matching ops are
-   * applied.
-   */
-  int[] ids(LongPredicate ops) {
-    return text.ids().remainingAfter(op -> causality.takesEffect(op) && ops.test(op));
-  }
-
   /** Returns the op that wrote the character with the given id. */
   long op(int id) {
     return id < text.ids().startLength() ? writtenBy : text.ids().opOf(id);
-  }
-
-  /** Returns a hash that identifies the character in every state of the document. */
-  long fingerprint(int id) {
-    long opFingerprint = causality.fingerprint(op(id));
-    return id < text.ids().startLength()
-        ? opFingerprint + ((long) id << Short.SIZE)
-        : opFingerprint;
   }
 
   private Rope rope() {
@@ -135,23 +112,5 @@ final class TextCharacters {
     return id.isPresent()
         ? OptionalInt.of(unit.fromCodePoints(rope(), ids.indexAfter(id.getAsInt())))
         : OptionalInt.empty();
-  }
-
-  int indexAfter(int id) {
-    return text.ids().indexAfter(id);
-  }
-
-  /**
-   * Returns the ascending indexes of the visible characters that some ops have inserted into this
-   * text.
-   */
-  int[] visibleIndexes(List<Long> ops) {
-    TextIds ids = text.ids();
-    return ops.stream()
-        .mapToInt(op -> ids.idOf(op).orElse(-1))
-        .filter(id -> id >= 0 && ids.indexOf(id) < ids.indexAfter(id))
-        .map(ids::indexOf)
-        .sorted()
-        .toArray();
   }
 }

@@ -25,30 +25,13 @@ import org.jspecify.annotations.Nullable;
  * base} to {@code local} to the {@code current} state. A container that is missing from the current
  * state is treated as empty, and the first op in the container creates it.
  */
-sealed class ThreeWayMerge permits UndoMerge {
+final class ThreeWayMerge {
   final SnapshotWriter snapshotWriter;
-  final OpWriter out;
+  private final OpWriter out;
 
   ThreeWayMerge(OpWriter out) {
-    this(out, new SnapshotWriter(out, false));
-  }
-
-  ThreeWayMerge(OpWriter out, SnapshotWriter snapshotWriter) {
     this.out = out;
-    this.snapshotWriter = snapshotWriter;
-  }
-
-  /**
-   * Returns true if later changes by other authors take precedence, so that their moves and
-   * removals are preserved.
-   */
-  boolean prefersRemoteChanges() {
-    return false;
-  }
-
-  /** Returns, for each element of the base list, its index in the current list, or -1. */
-  int[] matchElements(Node.OfList base, Node.OfList current) {
-    return ListMerge.matchByContent(ListMerge.visible(base), ListMerge.visible(current));
+    snapshotWriter = new SnapshotWriter(out, false);
   }
 
   /**
@@ -68,8 +51,15 @@ sealed class ThreeWayMerge permits UndoMerge {
       return SnapshotWriter.addDecimal(target(ContainerType.NUMBER), delta);
     }
 
-    void clearDecimalIncrements() {
-      target(ContainerType.NUMBER).emit(ref -> Op.plain(OpKind.CLEAR, ref.decimalIncrements()));
+    /** Clears the visible containers. */
+    void clear() {
+      nodes.forEach(node -> target(node.type()).emitPlain(OpKind.CLEAR));
+      if (nodes.stream().anyMatch(Node::hasDecimalIncrements)) {
+        target(ContainerType.NUMBER).decimalIncrements().emitPlain(OpKind.CLEAR);
+        if (node(ContainerType.NUMBER).isEmpty()) {
+          target(ContainerType.NUMBER).emitPlain(OpKind.CLEAR);
+        }
+      }
     }
 
     Optional<Node> node(ContainerType type) {
@@ -133,14 +123,8 @@ sealed class ThreeWayMerge permits UndoMerge {
     return one.value().equals(other.value()) && one.spans().equals(other.spans());
   }
 
-  void replace(Location place, Node local) {
-    place.nodes().forEach(node -> place.target(node.type()).emitPlain(OpKind.CLEAR));
-    if (place.nodes().stream().anyMatch(Node::hasDecimalIncrements)) {
-      place.clearDecimalIncrements();
-      if (place.node(ContainerType.NUMBER).isEmpty()) {
-        place.target(ContainerType.NUMBER).emitPlain(OpKind.CLEAR);
-      }
-    }
+  private void replace(Location place, Node local) {
+    place.clear();
     snapshotWriter.put(place::target, local);
   }
 
@@ -398,7 +382,6 @@ sealed class ThreeWayMerge permits UndoMerge {
             NodePosition existing = current.get(id);
             if (existing != null
                 && !local.containsKey(id)
-                && (!prefersRemoteChanges() || hasSameParent(old, existing))
                 && isSame(old.item().fields, existing.item().fields)) {
               tree.emitValue(OpKind.REMOVE, Value.of(id));
             }
@@ -409,10 +392,7 @@ sealed class ThreeWayMerge permits UndoMerge {
       NodePosition old = base.get(id);
       NodePosition existing = current.get(id);
       Target target = tree.child(id, ContainerType.MAP);
-      boolean hasParent = local.parent().equals(Value.NULL) || fields.containsKey(local.parent());
-      if (prefersRemoteChanges() && existing == null && (old != null || !hasParent)) {
-        return;
-      }
+
       if (existing == null) {
         target =
             target.withPreparation(
@@ -423,8 +403,7 @@ sealed class ThreeWayMerge permits UndoMerge {
         if (old == null) {
           target.prepare();
         }
-      } else if (!isUnmoved
-          && (!prefersRemoteChanges() || (hasParent && hasSameParent(old, existing)))) {
+      } else if (!isUnmoved) {
         put(id, local.parent());
       } else if (existing.parent().equals(local.parent())) {
         lastKeys.put(local.parent(), existing.item().key);
@@ -436,10 +415,6 @@ sealed class ThreeWayMerge permits UndoMerge {
           old == null ? none : old.item().fields,
           local.item().fields,
           existing == null ? none : existing.item().fields);
-    }
-
-    private static boolean hasSameParent(@Nullable NodePosition old, NodePosition existing) {
-      return old != null && old.parent().equals(existing.parent());
     }
 
     private void put(String id, Value parent) {

@@ -9,7 +9,6 @@ import dev.pleach.crdt.internal.graph.Causality;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -196,8 +195,7 @@ public abstract class Container {
     // Each level calls this method twice, to rank and to compare. Without the cache, the cost would
     // double with each level.
     if (greatest == UNKNOWN) {
-      int make = makes.greatest(causality);
-      greatest = maxOp(make < 0 ? -1 : makes.op(make), hasContent() ? greatestOwn() : -1);
+      greatest = maxOp(greatestMake(), hasContent() ? greatestOwn() : -1);
     }
     return greatest;
   }
@@ -205,6 +203,11 @@ public abstract class Container {
   /** Returns true if a live make has a greater order key than an op. */
   final boolean isMadeAfter(long op) {
     return !makes.isEmpty() && causality.compare(makes.op(0), op) > 0;
+  }
+
+  /** Returns the live make with the greatest order key, or -1 if there is none. */
+  public final long greatestMake() {
+    return makes.isEmpty() ? -1 : makes.op(makes.greatest(causality));
   }
 
   final long maxOp(long op, long other) {
@@ -253,14 +256,6 @@ public abstract class Container {
   /** Adds the live content of this container and its descendants. */
   public abstract void collectLive(LiveContent live);
 
-  /**
-   * Returns true if this container is a number whose visible value includes an increment whose op
-   * matches.
-   */
-  public boolean hasIncrement(LongPredicate ops) {
-    return false;
-  }
-
   /** Returns the visible child container at a path step, or an empty optional if there is none. */
   public Optional<Container> visibleChild(String step) {
     return visibleSlot(step).flatMap(slot -> slot.first(causality));
@@ -295,14 +290,11 @@ public abstract class Container {
     }
   }
 
-  /** Returns the slot that an earlier op has addressed, without changing any state. */
-  public Optional<Slot> existingSlot(ContainerRef ref, long op) {
+  /**
+   * Returns the slot of a map key or tree node, even an invisible one, without changing any state.
+   */
+  public Optional<Slot> existingSlot(String key) {
     return Optional.empty();
-  }
-
-  /** Returns the child that an earlier op has addressed, without changing any state. */
-  public Optional<Container> existingChild(ContainerRef ref, long op) {
-    return existingSlot(ref, op).flatMap(slot -> slot.find(ref.type()));
   }
 
   /** Returns the live sets of a register or number. */

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.LongPredicate;
 
 /**
  * Merges the decimal increments of a map key or list element, and adds the increments to the
@@ -202,18 +201,6 @@ public final class DecimalIncrements extends Container {
 
   private boolean hasPurged() {
     return byScale.values().stream().anyMatch(IncrementLog::hasPurged);
-  }
-
-  /** Returns true if an increment whose op matches is added to the value of the first container. */
-  boolean hasIncrementOn(List<Container> ranked, LongPredicate ops) {
-    Container base = ranked.get(0);
-    List<Long> clears = clearsBefore(base.visibleWrite());
-    LongPredicate isAdded =
-        op -> ops.test(op) && clears.stream().noneMatch(clear -> causality.isPast(op, clear));
-    return byScale.values().stream().anyMatch(log -> log.anyMatch(isAdded))
-        || numberBeside(base, ranked)
-            .filter(number -> number.hasIncrementOn(base.visibleWrite(), ops))
-            .isPresent();
   }
 
   @Override

@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,19 +93,6 @@ final class IncrementLog {
         .values()
         .forEach(increments -> increments.first = increments.firstNotDominatedBy(op, causality));
     byChain.values().removeIf(ChainIncrements::isEmpty);
-  }
-
-  boolean anyMatch(LongPredicate ops) {
-    return anyEntry(op -> isInEffect(op) && ops.test(op));
-  }
-
-  boolean anyEntry(LongPredicate ops) {
-    return byChain.values().stream()
-        .anyMatch(
-            chain ->
-                IntStream.range(chain.first, chain.end)
-                    .mapToLong(i -> chain.ops.get(chain.end - 1 - i + chain.first))
-                    .anyMatch(ops));
   }
 
   /**

@@ -13,10 +13,12 @@ import dev.pleach.crdt.internal.sequence.SequenceWalker;
 import dev.pleach.dag.Value;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -36,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * elements that lost a conflict, are hidden but still occupy an index. Resolving an index therefore
  * needs only the order of the positions.
  */
-final class ListContainer extends SequenceContainer {
+public final class ListContainer extends SequenceContainer {
   private final SequenceWalker walker;
 
   /** The elements by walker id. The entry of a deleted element is null. */
@@ -269,7 +271,13 @@ final class ListContainer extends SequenceContainer {
     return element == null
         ? ListEntry.MOVED_OR_DELETED
         : new ListEntry(
-            element.node(), element.op, element.fingerprint, element.atomicWrite < 0, null);
+            element.node(),
+            element.op,
+            element.fingerprint,
+            element.placedBy,
+            element.atomicWrite < 0,
+            element.isInsertOnce,
+            null);
   }
 
   private boolean mayHaveDuplicates() {
@@ -405,17 +413,49 @@ final class ListContainer extends SequenceContainer {
             });
   }
 
+  /** Returns the containers of the element that an op has inserted. The element must exist. */
+  public Slot slotOf(long insertion) {
+    return element(insertion).orElseThrow().slot;
+  }
+
   /**
-   * Returns empty while arrays are in conflict, because an op in an element would combine the
-   * arrays.
+   * Returns the position of the element that an op has inserted, or -1 if the element does not
+   * exist.
    */
-  @Override
-  public Optional<Slot> existingSlot(ContainerRef ref, long op) {
-    return ref.element()
-        .filter(any -> node().losers().isEmpty())
-        .flatMap(element -> causality.resolve(element, op))
-        .flatMap(this::element)
-        .map(element -> element.slot);
+  public int positionOf(long insertion) {
+    return element(insertion)
+        .map(element -> walker.visibleBefore(element.placedAt, false))
+        .orElse(-1);
+  }
+
+  /**
+   * Returns the indexes among all visible and deleted elements of those that some events have
+   * deleted, by final fingerprint.
+   */
+  public Map<Long, Integer> tombstonesOf(List<Integer> events) {
+    Map<Long, Integer> indexes = new HashMap<>();
+    for (int event : events) {
+      log.forEachOf(
+          event,
+          entry -> {
+            int[] runs = log.kind(entry).deletes() ? walker.targetsOf(entry) : new int[0];
+            for (int i = 0; i < runs.length; i += 2) {
+              for (int id = runs[i]; id < runs[i] + runs[i + 1]; id++) {
+                indexes.put(causality.finalFingerprint(walker.opOf(id)), walker.indexAmongAll(id));
+              }
+            }
+          });
+    }
+    return indexes;
+  }
+
+  /** Returns the ops that have inserted the existing elements. */
+  public Map<Long, Long> opsByFingerprint() {
+    Map<Long, Long> ops = new HashMap<>();
+    elements.stream()
+        .filter(Objects::nonNull)
+        .forEach(element -> ops.put(element.fingerprint, element.op));
+    return ops;
   }
 
   private Optional<Element> element(long insertion) {

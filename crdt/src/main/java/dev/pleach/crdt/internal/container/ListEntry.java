@@ -11,11 +11,19 @@ import org.jspecify.annotations.Nullable;
  * @param op the op that inserted the element, or 0 if the op is unknown
  * @param fingerprint a hash that identifies the op in every state of the document, or 0 if the op
  *     is unknown
+ * @param placedBy the insertion or move that determines the position
  * @param isIndividual true if the element is known not to belong to an atomic array
+ * @param isUnique true if the element was inserted as a unique value
  * @param hidden the reason why the element is hidden, or null if the element is visible
  */
 public record ListEntry(
-    Node.Slot slot, long op, long fingerprint, boolean isIndividual, Node.@Nullable Hidden hidden)
+    Node.Slot slot,
+    long op,
+    long fingerprint,
+    long placedBy,
+    boolean isIndividual,
+    boolean isUnique,
+    Node.@Nullable Hidden hidden)
     implements PersistentList.Item {
 
   /** Counts the visible elements. */
@@ -25,9 +33,9 @@ public record ListEntry(
   public static final Measure LOSING = Measure.SECOND;
 
   static final ListEntry LOST =
-      new ListEntry(new Node.Slot(List.of()), 0, 0, false, Node.Hidden.LOST);
+      new ListEntry(new Node.Slot(List.of()), 0, 0, 0, false, false, Node.Hidden.LOST);
   static final ListEntry MOVED_OR_DELETED =
-      new ListEntry(LOST.slot, 0, 0, false, Node.Hidden.MOVED_OR_DELETED);
+      new ListEntry(LOST.slot, 0, 0, 0, false, false, Node.Hidden.MOVED_OR_DELETED);
 
   @Override
   public int weight(Measure measure) {

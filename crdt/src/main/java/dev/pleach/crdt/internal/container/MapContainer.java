@@ -308,7 +308,7 @@ final class MapContainer extends Container {
   public void collectLive(LiveContent live) {
     slots.forEach(
         (key, slot) -> {
-          if (slot.isVisible() || slot.hasIncrement(any -> true)) {
+          if (slot.isVisible() || slot.hasIncrements()) {
             live.addName(Value.of(key));
           }
           slot.collectLive(live);
@@ -324,10 +324,8 @@ final class MapContainer extends Container {
   }
 
   @Override
-  public Optional<Slot> existingSlot(ContainerRef ref, long op) {
-    return ref.key().orElse(Value.NULL) instanceof Value.Text key
-        ? Optional.ofNullable(slots.get(key.value()))
-        : Optional.empty();
+  public Optional<Slot> existingSlot(String key) {
+    return Optional.ofNullable(slots.get(key));
   }
 
   @Override

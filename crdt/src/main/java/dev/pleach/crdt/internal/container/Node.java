@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -289,7 +288,9 @@ public sealed interface Node {
     static OfList ofSlots(List<Slot> slots, List<List<Slot>> lost) {
       return new OfList(
           PersistentList.from(
-              slots.stream().map(slot -> new ListEntry(slot, 0, 0, false, null)).toList()),
+              slots.stream()
+                  .map(slot -> new ListEntry(slot, 0, 0, 0, false, false, null))
+                  .toList()),
           lost);
     }
 
@@ -359,12 +360,6 @@ public sealed interface Node {
      */
     public boolean isInsertedIndividually(int index) {
       return entry(index).isIndividual();
-    }
-
-    /** Returns true if the list has elements, and none belongs to an atomic array. */
-    public boolean hasOnlyIndividualElements() {
-      return !slots().isEmpty()
-          && IntStream.range(0, slots().size()).allMatch(this::isInsertedIndividually);
     }
 
     @Override
@@ -706,6 +701,11 @@ public sealed interface Node {
 
     public List<Value> members() {
       return entries.stream().map(SetMember::value).toList();
+    }
+
+    public boolean contains(Value value) {
+      SetMember member = new SetMember(value);
+      return entries.search(other -> other.compareTo(member)) >= 0;
     }
 
     /** Returns a copy with or without a value. */

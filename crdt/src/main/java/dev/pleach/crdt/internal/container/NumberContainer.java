@@ -12,7 +12,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -153,11 +152,6 @@ final class NumberContainer extends Container {
     return adds.totalNotDominatedByAny(List.of(op)).map(Numbers::toValue);
   }
 
-  /** Returns true if an increment that the write does not dominate has an op that matches. */
-  boolean hasIncrementOn(long write, LongPredicate ops) {
-    return adds.anyMatch(op -> ops.test(op) && (write < 0 || !causality.isPast(op, write)));
-  }
-
   @Override
   long visibleWrite() {
     for (int i = 0; i < writes.size(); i++) {
@@ -166,11 +160,6 @@ final class NumberContainer extends Container {
       }
     }
     return -1;
-  }
-
-  @Override
-  public boolean hasIncrement(LongPredicate ops) {
-    return hasIncrementOn(visibleWrite(), ops);
   }
 
   @Override

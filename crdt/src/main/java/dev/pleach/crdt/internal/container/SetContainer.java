@@ -15,13 +15,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Merges an add-wins set. A value is a member if at least one add of the value is not dominated by
  * a remove of the value. The graph provides the causal context, so no tombstones are stored.
  */
-final class SetContainer extends Container {
+public final class SetContainer extends Container {
   /**
    * The adds of each member, by the canonical bytes of the member. In a document that contains
    * tokens, the key is the token of the member instead. A sorted map is used because untrusted
@@ -68,6 +70,19 @@ final class SetContainer extends Container {
         updateSnapshot(key, run.values().get(0), false);
       }
     }
+  }
+
+  /** Returns true if a member has a live add that matches. */
+  public boolean isAddedBy(Value member, LongPredicate ops) {
+    Antichain<Value> adds =
+        members.get(
+            DagCbor.encode(
+                causality
+                    .purges()
+                    .nameTokens()
+                    .<Value>map(tokens -> tokens.tokenOf(member))
+                    .orElse(member)));
+    return adds != null && IntStream.range(0, adds.size()).mapToLong(adds::op).anyMatch(ops);
   }
 
   private void updateSnapshot(byte[] key, Value value, boolean isMember) {

@@ -20,6 +20,13 @@ public final class Slot {
   private final List<Container> containers = new ArrayList<>(1);
   private Node.@Nullable Slot cachedSnapshot;
 
+  /** Wraps a container that has no slot of its own: the root, or the fields of a tree node. */
+  public static Slot of(Container only) {
+    Slot slot = new Slot();
+    slot.containers.add(only);
+    return slot;
+  }
+
   Slot copy(Causality newCausality, Container newParent) {
     Slot copy = new Slot();
     containers.forEach(container -> copy.containers.add(container.copy(newCausality, newParent)));
@@ -109,7 +116,7 @@ public final class Slot {
     return nodes;
   }
 
-  Optional<Container> find(int type) {
+  public Optional<Container> find(int type) {
     return containers.stream().filter(container -> container.typeNumber() == type).findFirst();
   }
 
@@ -155,9 +162,9 @@ public final class Slot {
         .anyMatch(increment -> increment != op && increments.test(increment));
   }
 
-  /** Returns true if the slot has a matching increment, even a cancelled one. */
-  public boolean hasIncrement(LongPredicate ops) {
-    return logs().anyMatch(log -> log.anyEntry(ops));
+  /** Returns true if the slot has an increment, even a cancelled one. */
+  boolean hasIncrements() {
+    return logs().anyMatch(IncrementLog::hasEntries);
   }
 
   private @Nullable DecimalIncrements decimalIncrements() {
@@ -167,12 +174,6 @@ public final class Slot {
       }
     }
     return null;
-  }
-
-  /** Returns true if the visible number includes a decimal increment whose op matches. */
-  public boolean hasDecimalIncrement(LongPredicate ops) {
-    DecimalIncrements increments = decimalIncrements();
-    return increments != null && increments.hasIncrementOn(ranked(increments.causality), ops);
   }
 
   /**

@@ -209,10 +209,8 @@ final class TreeContainer extends Container {
   }
 
   @Override
-  public Optional<Container> existingChild(ContainerRef ref, long op) {
-    return ref.key().orElse(Value.NULL) instanceof Value.Text id
-        ? visibleChild(id.value())
-        : Optional.empty();
+  public Optional<Slot> existingSlot(String key) {
+    return Optional.ofNullable(nodes.get(key)).map(node -> Slot.of(node.fields));
   }
 
   @Override

@@ -274,6 +274,11 @@ public final class Causality {
         + 1;
   }
 
+  /** Returns the fingerprint that every replica computes once the op's block has its final CID. */
+  public long finalFingerprint(long op) {
+    return ((long) events.id(event(op)).hashCode() << Integer.SIZE) + number(op) + 1;
+  }
+
   /** Sets the event that may still get more ops and another CID, or -1 for none. */
   public void setOpenEvent(int event) {
     openEvent = event;

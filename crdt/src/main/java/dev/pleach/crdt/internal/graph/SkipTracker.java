@@ -135,7 +135,7 @@ public final class SkipTracker {
   }
 
   /** Returns true if no event is skipped, and no author has declared a skipped event. */
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return skipSetByEvent == null && skipped.isEmpty() && hidden.isEmpty();
   }
 

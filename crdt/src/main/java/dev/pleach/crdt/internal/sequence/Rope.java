@@ -96,6 +96,22 @@ public final class Rope {
     return new Rope(chunks.splice(first, last + 1, split(text, from + count + tail.count - to)));
   }
 
+  /** Returns the code points from an index up to but excluding another. */
+  public String substring(int from, int to) {
+    StringBuilder part = new StringBuilder();
+    int at = chunks.indexAt(CODE_POINTS, from);
+    for (int start = chunks.weightBefore(CODE_POINTS, at);
+        start < to;
+        start += chunks.get(at++).count) {
+      Chunk chunk = chunks.get(at);
+      part.append(
+          chunk.text,
+          chunk.offset(Math.max(0, from - start)),
+          chunk.offset(Math.min(chunk.count, to - start)));
+    }
+    return part.toString();
+  }
+
   private static List<Chunk> split(String text, int count) {
     if (count <= CHUNK_MAX) {
       return count == 0 ? List.of() : List.of(new Chunk(text, count));

@@ -491,7 +491,7 @@ public final class SequenceLog {
   }
 
   /** Calls the action for each entry of an event. */
-  private void forEachOf(int event, IntConsumer action) {
+  public void forEachOf(int event, IntConsumer action) {
     int entry = atOrBefore(Causality.op(event + 1, 0) - 1);
     // The entries of one event are adjacent.
     while (entry >= 0 && Causality.event(op(entry)) == event) {

@@ -252,7 +252,8 @@ public final class SequenceWalker {
     return tree.visibleBefore(record) + inside;
   }
 
-  int indexAmongAll(int id) {
+  /** Returns the number of visible and deleted elements before an element. */
+  public int indexAmongAll(int id) {
     int record = records.findRecord(id);
     return tree.positionOf(record) + id - tree.id(record);
   }

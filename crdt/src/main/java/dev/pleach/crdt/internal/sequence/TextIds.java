@@ -4,8 +4,10 @@ import dev.pleach.crdt.internal.codec.StateCodec;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.IntList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Assigns stable ids to the characters of a text, for marks and cursors that must stay at a
@@ -90,6 +92,31 @@ public final class TextIds {
     return walker().opOf(id);
   }
 
+  /**
+   * Returns the ascending ids of the characters that some events have inserted, or have deleted.
+   */
+  public int[] editedBy(List<Integer> events, boolean isInserted) {
+    IntList ids = new IntList();
+    for (int event : events) {
+      log.forEachOf(
+          event,
+          entry -> {
+            if (log.kind(entry).inserts() == isInserted) {
+              int[] runs =
+                  isInserted
+                      ? new int[] {walker().idOf(entry, 0), log.length(entry)}
+                      : walker().targetsOf(entry);
+              for (int i = 0; i < runs.length; i += 2) {
+                IntStream.range(runs[i], runs[i] + runs[i + 1]).forEach(ids::add);
+              }
+            }
+          });
+    }
+    int[] sorted = ids.toArray();
+    Arrays.sort(sorted);
+    return sorted;
+  }
+
   /** Returns the id of the character that an op inserted into this text. */
   public OptionalInt idOf(long op) {
     int entry = log.atOrBefore(op);
@@ -103,7 +130,7 @@ public final class TextIds {
   }
 
   /** Returns the length of the text that the author of the op saw. */
-  int lengthAt(long op) {
+  public int lengthAt(long op) {
     return walker().lengthAt(op);
   }
 
@@ -139,7 +166,7 @@ public final class TextIds {
   }
 
   /** Returns the number of visible characters, or of all characters that were ever inserted. */
-  int length(boolean includesHidden) {
+  public int length(boolean includesHidden) {
     return walker().length(includesHidden);
   }
 
@@ -147,7 +174,7 @@ public final class TextIds {
    * Returns the number of visible and hidden characters before a character. Applies no run, so the
    * listener may call this method.
    */
-  int indexAmongAll(int id) {
+  public int indexAmongAll(int id) {
     return walker.indexAmongAll(id);
   }
 

@@ -37,7 +37,9 @@ public final class UndoRecording {
   public DocumentEdit undo(UndoStep.Part part, Function<DocumentEditor, Reversible.Start> inverse) {
     Reversible.Start[] start = new Reversible.Start[1];
     return EditHooks.after(
-        new DocumentEdit(part.originalName(), (editor, before) -> start[0] = inverse.apply(editor)),
+        new DocumentEdit(
+            part.originalName(),
+            (editor, before) -> start[0] = inverse.apply(editor.restoreTextsAsStrings())),
         (editor, after) ->
             add(part.scope(), part.schema(), part.originalName(), start[0].end(editor)));
   }

@@ -1,0 +1,157 @@
+package dev.pleach.crdt;
+
+import dev.pleach.crdt.internal.container.ListEntry;
+import dev.pleach.crdt.internal.graph.Causality;
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.block.Block;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * Relates a step to the edits that its author had not seen. A later edit and its revert form a
+ * <em>pair</em>, and count as if neither had happened. The other edits are <em>preserved</em> by
+ * the step's inverse.
+ */
+final class OtherEdits {
+  final Causality causality;
+  final EditIndex index;
+
+  /** The events of the step, in ascending order. */
+  final List<Integer> step;
+
+  /** An op that follows all ops of the step in the step's last event. */
+  final long end;
+
+  /** All events below this number belong to the step or to its past. */
+  final int from;
+
+  final List<EditIndex.Revert> reverts;
+  final boolean hasPreservedRevert;
+
+  /**
+   * For each event from {@link #from} on, the positive number of its pair, or 0. The number is
+   * negated for the reverted edit.
+   */
+  private final int[] pairs;
+
+  private final Predicate<AuthorId> followsCopiesOf;
+
+  OtherEdits(
+      DocumentState state,
+      EditIndex index,
+      List<Integer> step,
+      int from,
+      Predicate<AuthorId> followsCopiesOf) {
+    this.causality = state.causality();
+    this.index = index;
+    this.step = step;
+    this.from = from;
+    this.followsCopiesOf = followsCopiesOf;
+    end = Causality.op(step.get(step.size() - 1), Block.OPS_MAX);
+    index.extend(state, from);
+    reverts = index.reverts(from);
+    pairs = new int[state.eventCount() - from];
+    for (int i = reverts.size() - 1; i >= 0; i--) {
+      EditIndex.Revert revert = reverts.get(i);
+      int pair = i + 1;
+      if (pairOf(revert.events().get(0)) == 0
+          && causality.events().isAncestor(Causality.event(end), revert.target().get(0))) {
+        revert.events().forEach(event -> setPair(event, pair));
+        revert.target().forEach(event -> setPair(event, -pair));
+      }
+    }
+    hasPreservedRevert =
+        reverts.stream().anyMatch(revert -> isPreserved(Causality.op(revert.events().get(0), 0)));
+  }
+
+  private void setPair(int event, int pair) {
+    if (event >= from) {
+      pairs[event - from] = pair;
+    }
+  }
+
+  /** Records a later event whose undo had nothing to write. */
+  void markUndone(int event) {
+    setPair(event, -Integer.MAX_VALUE);
+  }
+
+  int pairOf(int event) {
+    return event < from || event - from >= pairs.length ? 0 : pairs[event - from];
+  }
+
+  /** Returns true if a block of the step was ever reverted, or was undone and not redone. */
+  boolean isStepReverted() {
+    return reverts.stream()
+        .anyMatch(
+            revert ->
+                (!revert.marker().isUndo() || pairOf(revert.events().get(0)) == 0)
+                    && revert.target().stream().anyMatch(this::isInStep));
+  }
+
+  boolean isInStep(int event) {
+    return Collections.binarySearch(step, event) >= 0;
+  }
+
+  /** Returns true if an op belongs neither to the step nor to its past. */
+  boolean isUnseen(long op) {
+    return op >= 0 && !causality.isPast(op, end);
+  }
+
+  boolean isConcurrent(long op) {
+    return isUnseen(op) && !causality.isPast(end, op);
+  }
+
+  boolean isPreserved(long op) {
+    return isUnseen(op) && pairOf(Causality.event(op)) == 0;
+  }
+
+  boolean isRevert(long op) {
+    return index.isRevert(Causality.event(op));
+  }
+
+  /** Returns true if only the step's author has written since, and has reverted all those edits. */
+  boolean isBackAtStep() {
+    Events<?> events = causality.events();
+    int chain = events.chain(Causality.event(end));
+    return causality.excludesNoEvents()
+        && IntStream.range(0, pairs.length)
+            .allMatch(i -> pairs[i] != 0 && events.chain(from + i) == chain);
+  }
+
+  /** Returns the ops that have inserted a list element, or one of its copies, again. */
+  List<Long> copiesOf(ListEntry element) {
+    Set<Long> all = new LinkedHashSet<>();
+    Deque<Long> pending = new ArrayDeque<>(index.copiesOf(finalFingerprint(element)));
+    while (!pending.isEmpty()) {
+      long copy = pending.remove();
+      if (all.add(copy)) {
+        pending.addAll(index.copiesOf(causality.finalFingerprint(copy)));
+      }
+    }
+    return List.copyOf(all);
+  }
+
+  /** Returns true if the step's inverse may change the copy of a list element. */
+  boolean mayChange(long copy) {
+    return followsCopiesOf.test(causality.events().author(Causality.event(copy)));
+  }
+
+  /**
+   * Returns false if the entry's op has another number now, because its snapshot is from another
+   * load of the document.
+   */
+  boolean hasValidOp(ListEntry entry) {
+    return Causality.event(entry.op()) < causality.events().size()
+        && causality.fingerprint(entry.op()) == entry.fingerprint();
+  }
+
+  long finalFingerprint(ListEntry entry) {
+    return hasValidOp(entry) ? causality.finalFingerprint(entry.op()) : entry.fingerprint();
+  }
+}
