@@ -61,7 +61,9 @@ final class OtherEdits {
       EditIndex.Revert revert = reverts.get(i);
       int pair = i + 1;
       if (pairOf(revert.events().get(0)) == 0
-          && causality.events().isAncestor(Causality.event(end), revert.target().get(0))) {
+          && causality
+              .events()
+              .isAncestor(Causality.event(end), revert.target().get(revert.target().size() - 1))) {
         revert.events().forEach(event -> setPair(event, pair));
         revert.target().forEach(event -> setPair(event, -pair));
       }

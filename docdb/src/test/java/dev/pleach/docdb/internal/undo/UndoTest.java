@@ -296,15 +296,14 @@ class UndoTest {
   }
 
   @Test
-  void undoneDelete_concurrentTextEdit_keepsBothTextsAsConflict() {
+  void undoneDelete_concurrentTextEdit_keepsTheEditWithoutConflict() {
     insertDocumentWithAllContainers();
     UndoManager undo = database.undoManager();
     bobCollection.updateOne(DOCUMENT_A, Update.text("t", "beer!"));
     aliceCollection.deleteOne(DOCUMENT_A);
     undo.undo();
     pair.sync();
-    assertThat(bobCollection.conflicts("a", "t"))
-        .containsExactlyInAnyOrder(Value.of("beer"), Value.of("beer!"));
+    assertThat(bobCollection.conflicts("a", "t")).containsExactly(Value.of("beer!"));
   }
 
   @Test
