@@ -6,7 +6,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,18 +23,17 @@ import java.util.stream.IntStream;
  */
 @InternalApi
 public final class DeleteOverride {
-  private static final Op MARKER =
-      Op.value(
-          OpKind.REMOVE,
-          ContainerRef.ROOT,
-          Value.of("pleachrs".getBytes(StandardCharsets.US_ASCII)));
+  private static final Op MARKER = Notes.toOp("pleachrs", ByteBuffer.allocate(0));
 
   private final Causality causality;
   private final EventGraph<?> events;
   private final int delete;
   private final long time;
+  private final DocumentSnapshot deleted;
 
-  DeleteOverride(Causality causality, EventGraph<?> events, int delete, long time) {
+  DeleteOverride(
+      Causality causality, EventGraph<?> events, int delete, long time, DocumentSnapshot deleted) {
+    this.deleted = deleted;
     this.causality = causality;
     this.events = events;
     this.delete = delete;
@@ -43,7 +42,17 @@ public final class DeleteOverride {
 
   /** Returns true if a decrypted block was built by this class. */
   public static boolean isOverride(Block block) {
-    return Payload.of(block).ops().contains(MARKER);
+    return isOverride(Payload.of(block));
+  }
+
+  static boolean isOverride(Payload payload) {
+    return payload.ops().contains(MARKER);
+  }
+
+  /** Returns true if a copy would have purged values that the state with the block lacks. */
+  public boolean needsCopy(DocumentState restored) {
+    return restored.lacksPurgedContent()
+        && !ThreeWayMerge.isSame(restored.snapshot().root(), deleted.root());
   }
 
   /** Returns the CID of the delete. */

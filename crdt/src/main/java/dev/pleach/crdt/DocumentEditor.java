@@ -146,11 +146,12 @@ public final class DocumentEditor {
    *
    * @return false if nothing was written, so that only a copy can restore the content
    */
-  boolean overrideDelete(int deleteEvent) {
+  boolean overrideDelete(int deleteEvent, DocumentSnapshot deleted) {
     restartBlock("overrideDelete");
     sealEarlierEdits();
     return events() instanceof EventGraph<?> graph
-        && overrideWriter.test(new DeleteOverride(state.causality(), graph, deleteEvent, time));
+        && overrideWriter.test(
+            new DeleteOverride(state.causality(), graph, deleteEvent, time, deleted));
   }
 
   /**

@@ -70,8 +70,9 @@ record DocumentInverse(
     EditedValue root = root(after);
     boolean deletes =
         root.isUnchanged()
-            && current().conflicts().isEmpty()
-            && current().conflicts(Path.of("_id")).size() < 2;
+            && current().conflicts().equals(after.conflicts())
+            && current().conflicts(Path.of("_id")).size()
+                <= Math.max(1, after.conflicts(Path.of("_id")).size());
     inverse.editor.passive();
     revertAdditions(root, ListInverse::revertPushes);
     writeNotesIf(deletes);
@@ -83,7 +84,13 @@ record DocumentInverse(
   private void revertDelete() {
     boolean isPlain = inverse.others.step.size() == 1 && onlyCancels(ops);
     boolean wasAbsent = !current().exists();
-    if (wasAbsent && !(isPlain && inverse.editor.overrideDelete(inverse.others.step.get(0)))) {
+    if (wasAbsent
+        && isPlain
+        && inverse.others.causality.isDeletedAgain(inverse.others.step.get(0))) {
+      return;
+    }
+    if (wasAbsent
+        && !(isPlain && inverse.editor.overrideDelete(inverse.others.step.get(0), before))) {
       inverse.copier.forDeletedDocument().fill(inverse.out.root(), before.root());
     } else if (isPlain) {
       inverse.editor.passive();

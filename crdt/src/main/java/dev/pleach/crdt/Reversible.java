@@ -2,6 +2,7 @@ package dev.pleach.crdt;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.block.Block;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -169,6 +170,22 @@ public final class Reversible {
   /** Returns true if this edit changed the value of the document. Marks are ignored. */
   public boolean changesValue() {
     return before.exists() != after.exists() || !before.root().value().equals(after.root().value());
+  }
+
+  /**
+   * Returns true if the {@linkplain #joined combination} with the next edit would include a delete
+   * of the original document, or the undo of a delete. Only a separate delete is undone without a
+   * copy.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean mustStayApartFrom(Reversible next) {
+    return before.exists()
+        ? !after.exists() || !next.after.exists()
+        : written != null
+            && written.previous != null
+            && DeleteOverride.isOverride(written.previous.payload);
   }
 
   /**

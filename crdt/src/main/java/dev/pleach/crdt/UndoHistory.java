@@ -1,5 +1,6 @@
 package dev.pleach.crdt;
 
+import dev.pleach.crdt.internal.graph.DocumentDeletes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -16,13 +17,17 @@ import org.jspecify.annotations.Nullable;
 public final class UndoHistory {
   private final LocalDocument document;
 
-  /** A step has several parts, oldest first, if updates were applied between its edits. */
+  /**
+   * A step has several parts, oldest first, if updates were applied between its edits, or if an
+   * edit deletes the document.
+   */
   private final Deque<List<Reversible>> undoSteps = new ArrayDeque<>();
 
   private final Deque<List<Reversible>> redoSteps = new ArrayDeque<>();
   private final Reversible.Copies copies = new Reversible.Copies();
   private final List<Reversible> openStep = new ArrayList<>();
   private Reversible.@Nullable Start openPart;
+  private boolean existedBeforePart;
   private boolean isGrouping;
   private boolean hasOpenEdits;
   private int stepsMax;
@@ -117,19 +122,32 @@ public final class UndoHistory {
   /** Makes an edit, and adds the edit to a step. */
   boolean record(Optional<String> message, Consumer<DocumentEditor> change) {
     boolean hasWritten = false;
+    boolean[] deletes = {false};
     try {
       hasWritten =
           document.write(
               message,
               editor -> {
-                openPart = openPart == null ? Reversible.start(editor) : openPart;
+                if (openPart == null) {
+                  startPart(editor);
+                }
                 change.accept(editor);
+                // A delete is undone without a copy only as a part of its own.
+                deletes[0] =
+                    existedBeforePart
+                        && isGrouping
+                        && DocumentDeletes.isDelete(editor.block().ops());
+                if (deletes[0]) {
+                  endPart();
+                  startPart(editor);
+                }
               });
     } finally {
       if (hasWritten) {
         redoSteps.clear();
         hasOpenEdits = true;
-      } else {
+      }
+      if (!hasWritten || deletes[0]) {
         endPart();
       }
       if (!isGrouping) {
@@ -137,6 +155,11 @@ public final class UndoHistory {
       }
     }
     return hasWritten;
+  }
+
+  private void startPart(DocumentEditor editor) {
+    openPart = Reversible.start(editor);
+    existedBeforePart = editor.state().snapshot().exists();
   }
 
   /** Must be called before the document merges the blocks of another replica. */

@@ -162,6 +162,14 @@ public final class Causality {
     return mustReplay;
   }
 
+  /**
+   * Returns true if a write has overridden a delete, and a later delete has removed the same
+   * document.
+   */
+  public boolean isDeletedAgain(int delete) {
+    return incarnations != null && incarnations.isDeletedAgain(events, delete);
+  }
+
   /** Returns the times of the events. */
   public EventTimes times() {
     return times;
@@ -209,8 +217,7 @@ public final class Causality {
    */
   public boolean excludesSameEvents(int event, int before) {
     SkipTracker.SkipSet skipped = skips.at(event);
-    return !deletes.anyOverriddenAt(event)
-        && !deletes.anyOverriddenAt(before)
+    return deletes.overridesSame(event, before)
         && skipped == skips.at(before)
         && (skipped == null || !skipped.contains(events, before));
   }

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -313,6 +314,17 @@ public final class DocumentDeletes {
    */
   boolean isOverriddenAt(Events<?> events, int event, int at) {
     return isFrom(overriddenAt.getOrDefault(at, NONE), events.chain(event), event);
+  }
+
+  /**
+   * Returns true if the authors of an event and of its only parent saw the same deletes as
+   * overridden.
+   */
+  boolean overridesSame(int event, int parent) {
+    if (!anyOverriddenAt(event)) {
+      return !anyOverriddenAt(parent);
+    }
+    return !empty.get(parent) && Objects.equals(overriddenAt.get(event), overriddenAt.get(parent));
   }
 
   /** Returns true if the event is a delete that is currently overridden. */

@@ -138,6 +138,11 @@ final class Incarnations {
     return at;
   }
 
+  boolean isDeletedAgain(Events<?> events, int delete) {
+    return deletes.anyMatch(
+        later -> events.isAncestor(delete, later) && find(later) == find(delete));
+  }
+
   private boolean isDead(int event) {
     return !live.contains(find(event));
   }

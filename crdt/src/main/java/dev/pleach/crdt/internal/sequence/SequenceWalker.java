@@ -314,7 +314,15 @@ public final class SequenceWalker {
       return;
     }
     typed = 0;
-    while (prepared.left.size() > 0) {
+    IntList excluded = log.excludedBy(op);
+    IntList left = excluded.size() == 0 ? excluded : excluded.filter(this::isTracked);
+    // Excluding a clear takes time for the whole sequence, so unchanged exclusions stay in place.
+    int kept = 0;
+    while (kept < Math.min(left.size(), prepared.left.size())
+        && left.get(kept) == prepared.left.get(kept)) {
+      kept++;
+    }
+    while (prepared.left.size() > kept) {
       exclude(prepared.left.removeLast(), -1);
     }
     scratch.clear();
@@ -327,10 +335,9 @@ public final class SequenceWalker {
         moveChain(chainIndex, op);
       }
     }
-    IntList left = log.excludedBy(op);
-    if (left.size() > 0) {
-      prepared.left = left.filter(this::isTracked);
-      prepared.left.forEach(one -> exclude(one, 1));
+    for (int i = kept; i < left.size(); i++) {
+      prepared.left.add(left.get(i));
+      exclude(left.get(i), 1);
     }
     flushStateChanges();
   }

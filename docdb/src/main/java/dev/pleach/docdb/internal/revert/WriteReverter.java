@@ -1,9 +1,13 @@
 package dev.pleach.docdb.internal.revert;
 
+import dev.pleach.crdt.ContainerRef;
+import dev.pleach.crdt.DeleteOverride;
 import dev.pleach.crdt.DocumentCrdt;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.crdt.DocumentState;
 import dev.pleach.crdt.EventGraph;
+import dev.pleach.crdt.Op;
+import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.Payload;
 import dev.pleach.crdt.Reversible;
 import dev.pleach.dag.Cid;
@@ -30,7 +34,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -61,7 +67,8 @@ public final class WriteReverter {
             .await(() -> replica.documentsOf(commits))
             .orElseThrow(WriteReverter::unknownCommit);
     CommitLimit.requireWithinLimit(documents.size(), 2);
-    List<UndoStep.Part> parts = documents.stream().map(name -> partOf(name, all)).toList();
+    List<UndoStep.Part> parts =
+        documents.stream().flatMap(name -> partsOf(name, all).stream()).toList();
     if (!documents.stream()
         .map(DocumentName::documentId)
         .collect(Collectors.toSet())
@@ -85,7 +92,7 @@ public final class WriteReverter {
     return executor.await(() -> opener.open(name));
   }
 
-  private UndoStep.Part partOf(DocumentName name, Set<Cid> commits) {
+  private List<UndoStep.Part> partsOf(DocumentName name, Set<Cid> commits) {
     LocalCollection collection = collections.computeIfAbsent(name.scope(), this::open);
     DocumentId document = name.documentId();
     List<Block> history = executor.await(() -> replica.history(document));
@@ -97,14 +104,18 @@ public final class WriteReverter {
             .orElseThrow(WriteReverter::unknownCommit);
     requireVisible(Document.of(Document.ID, id), document, written);
     written.forEach(block -> transactionDocuments.addAll(Transaction.linkedDocuments(block)));
-    Reversible change =
+    List<Reversible> changes =
         replay(
             Document.of(Document.ID, id),
             history,
             written,
             executor.await(() -> replica.hidden(document)));
-    return new UndoStep.Part(
-        collection.scope(), collection.schema(), ids.originalName(id), name, change);
+    return changes.stream()
+        .map(
+            change ->
+                new UndoStep.Part(
+                    collection.scope(), collection.schema(), ids.originalName(id), name, change))
+        .toList();
   }
 
   private void requireVisible(Document key, DocumentId document, List<Block> written) {
@@ -123,36 +134,103 @@ public final class WriteReverter {
     }
   }
 
-  private static Reversible replay(
+  /**
+   * Returns the changes of the written blocks, newest first. A delete and its undo are changes of
+   * their own.
+   */
+  private static List<Reversible> replay(
       Document key, List<Block> history, List<Block> written, Set<Cid> hidden) {
     Block last = written.get(written.size() - 1);
     // Empty blocks before an edit only join many heads.
-    List<Block> edits =
+    List<Block> named =
         written.stream().filter(block -> block.opCount() > 0 || block.equals(last)).toList();
-    for (int i = 1; i < edits.size(); i++) {
-      if (!edits.get(i).links().equals(List.of(edits.get(i - 1).cid()))
-          || !edits.get(i).author().equals(edits.get(0).author())) {
+    requireConsecutive(key, named);
+    List<Block> edits = withOverrides(history, named);
+    Set<Block> own = new HashSet<>(edits);
+    EventGraph<Payload> graph = new EventGraph<>();
+    DocumentState state = DocumentCrdt.MAP.empty();
+    Function<List<Block>, DocumentSnapshot> merge =
+        blocks -> {
+          blocks.forEach(
+              block -> graph.append(block, Payload.of(block), !hidden.contains(block.cid())));
+          DocumentSnapshot merged =
+              DocumentCrdt.MAP.advance(state, graph, state.eventCount()).snapshot();
+          if (state.lacksPurgedContent()) {
+            throw new IllegalArgumentException(
+                "the write to "
+                    + key.toJson()
+                    + " cannot be reverted, because values of that version were purged: write the wanted values instead");
+          }
+          return merged;
+        };
+    DocumentSnapshot before =
+        merge.apply(
+            DocumentHistory.withAncestors(history, Frontier.of(last.links())).stream()
+                .filter(block -> !own.contains(block))
+                .toList());
+    List<Reversible> changes = new ArrayList<>();
+    for (int from = 0, to = 1; to <= edits.size(); to++) {
+      if (to == edits.size()
+          || isDelete(edits.get(to - 1))
+          || (before.exists() && isDelete(edits.get(to)))
+          || (to == from + 2 && DeleteOverride.isOverride(edits.get(from)))) {
+        DocumentSnapshot after = merge.apply(edits.subList(from, to));
+        changes.add(0, Reversible.of(before, after, edits.get(from), edits.get(to - 1)));
+        before = after;
+        from = to;
+      }
+    }
+    return changes;
+  }
+
+  private static boolean isDelete(Block block) {
+    List<Op> ops = Payload.of(block).ops();
+    return !ops.isEmpty()
+        && ops.get(ops.size() - 1).equals(Op.plain(OpKind.CLEAR, ContainerRef.ROOT));
+  }
+
+  /**
+   * Puts each block that restores the document directly before the block that completes the undo,
+   * even if the caller has named only the second block.
+   */
+  private static List<Block> withOverrides(List<Block> history, List<Block> written) {
+    Map<Cid, Block> unjoined = new HashMap<>();
+    Set<Block> wanted = new HashSet<>(written);
+    List<Block> edits = new ArrayList<>();
+    for (Block block : history) {
+      if (!block.author().equals(written.get(0).author())) {
+        continue;
+      }
+      List<Block> joined =
+          block.links().stream().map(unjoined::remove).filter(Objects::nonNull).toList();
+      if (DeleteOverride.isOverride(block)) {
+        unjoined.put(block.cid(), block);
+      } else if (wanted.contains(block)) {
+        edits.addAll(joined);
+        edits.add(block);
+      }
+    }
+    return edits;
+  }
+
+  private static void requireConsecutive(Document key, List<Block> edits) {
+    Set<Cid> overrides =
+        edits.stream()
+            .filter(DeleteOverride::isOverride)
+            .map(Block::cid)
+            .collect(Collectors.toSet());
+    List<Block> chain = edits.stream().filter(block -> !overrides.contains(block.cid())).toList();
+    for (int i = 1; i < chain.size(); i++) {
+      if (!chain.get(i).links().stream()
+              .filter(link -> !overrides.contains(link))
+              .toList()
+              .equals(List.of(chain.get(i - 1).cid()))
+          || !chain.get(i).author().equals(chain.get(0).author())) {
         throw new IllegalArgumentException(
             "the commits of "
                 + key.toJson()
                 + " are not consecutive commits of one author: revert them one by one, newest first");
       }
     }
-    EventGraph<Payload> graph = new EventGraph<>();
-    DocumentState state = DocumentCrdt.MAP.empty();
-    List<DocumentSnapshot> snapshots = new ArrayList<>();
-    for (List<Block> blocks :
-        List.of(DocumentHistory.withAncestors(history, Frontier.of(edits.get(0).links())), edits)) {
-      blocks.forEach(
-          block -> graph.append(block, Payload.of(block), !hidden.contains(block.cid())));
-      snapshots.add(DocumentCrdt.MAP.advance(state, graph, state.eventCount()).snapshot());
-      if (state.lacksPurgedContent()) {
-        throw new IllegalArgumentException(
-            "the write to "
-                + key.toJson()
-                + " cannot be reverted, because values of that version were purged: write the wanted values instead");
-      }
-    }
-    return Reversible.of(snapshots.get(0), snapshots.get(1), edits.get(0), last);
   }
 }

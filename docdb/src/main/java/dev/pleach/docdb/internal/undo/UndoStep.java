@@ -14,7 +14,7 @@ import java.util.Optional;
 public final class UndoStep {
   /**
    * The parts of each document, oldest first. A document has several parts if other writers changed
-   * it between the writes of this step.
+   * it between the writes of this step, or if the step deletes or restores the document.
    */
   private final Map<DocumentName, List<Part>> documents = new LinkedHashMap<>();
 
@@ -54,7 +54,7 @@ public final class UndoStep {
   private void add(Part part) {
     List<Part> parts = documents.computeIfAbsent(part.name(), any -> new ArrayList<>(1));
     Optional<Reversible> merged =
-        parts.isEmpty()
+        parts.isEmpty() || parts.get(parts.size() - 1).change().mustStayApartFrom(part.change())
             ? Optional.empty()
             : parts.get(parts.size() - 1).change().joined(part.change());
     if (merged.isPresent()) {

@@ -24,18 +24,18 @@ record DocumentRestorer(CachedDocument document, HistoryReader histories, ScopeA
     }
     Block plaintext =
         override.toBlock(author, cid -> stored.require(document.id(), cid).block(), note);
-    return lacksPurgedValues(plaintext)
+    return lacksPurgedValues(override, plaintext)
         ? Optional.empty()
         : Optional.of(access.encrypt(plaintext)).filter(this::isAllowed);
   }
 
-  private boolean lacksPurgedValues(Block plaintext) {
+  private boolean lacksPurgedValues(DeleteOverride override, Block plaintext) {
     if (!histories.local().mayHaveStubs()) {
       return false;
     }
     CachedDocument restored = document.copy();
     restored.merge(List.of(plaintext));
-    return !document.isFinal() || restored.state().lacksPurgedContent();
+    return !document.isFinal() || override.needsCopy(restored.state());
   }
 
   /**

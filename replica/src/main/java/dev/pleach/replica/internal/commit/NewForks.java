@@ -1,15 +1,12 @@
 package dev.pleach.replica.internal.commit;
 
-import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
 import dev.pleach.port.IndexRow;
 import dev.pleach.replica.Conviction;
 import dev.pleach.replica.internal.store.DocumentRows;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -19,48 +16,48 @@ import java.util.stream.Collectors;
  * needs no payload, so relays apply the test too. Not thread-safe.
  */
 final class NewForks {
-  private final Map<Cid, Block> forking = new LinkedHashMap<>();
-  private final Set<Cid> intended = new HashSet<>();
+  private final Set<Conviction> all = new LinkedHashSet<>();
+
+  /** The forks with two successors of one block, which an undo never causes. */
+  private final Set<Conviction> branched = new HashSet<>();
+
+  private final Set<Conviction> joined = new HashSet<>();
 
   void add(Block block) {
-    forking.put(block.cid(), block);
+    all.add(forkOf(block));
+    if (block.back().isPresent()) {
+      branched.add(forkOf(block));
+    }
   }
 
-  /** Must be called for each block of the batch, in causal order. */
-  void onBlock(Block block) {
-    if (forking.isEmpty()) {
-      return;
+  /** Must be called for each block of the batch, after {@link #add} for that block. */
+  void onBlock(Block block, WriteBatch batch) {
+    if (!all.isEmpty()
+        && all.contains(forkOf(block))
+        && block.parents().stream()
+            .flatMap(parent -> batch.block(block.document(), parent).stream())
+            .anyMatch(
+                parent -> parent.back().isEmpty() && parent.author().equals(block.author()))) {
+      joined.add(forkOf(block));
     }
-    for (Cid parent : block.parents()) {
-      Block start = forking.get(parent);
-      if (start != null && start.back().isEmpty() && start.author().equals(block.author())) {
-        intended.add(parent);
-      }
-    }
+  }
+
+  private boolean isReported(Conviction fork) {
+    return branched.contains(fork) || !joined.contains(fork);
   }
 
   Set<Conviction> toReport() {
-    if (forking.isEmpty()) {
-      return Set.of();
-    }
-    return forking.values().stream()
-        .filter(block -> !intended.contains(block.cid()))
-        .map(NewForks::forkOf)
-        .collect(Collectors.toCollection(LinkedHashSet::new));
+    return all.isEmpty()
+        ? all
+        : all.stream()
+            .filter(this::isReported)
+            .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
   void addRowsTo(List<IndexRow> rows) {
-    if (!forking.isEmpty()) {
-      Set<Conviction> reported = toReport();
-      forking.values().stream()
-          .map(NewForks::forkOf)
-          .distinct()
-          .forEach(
-              fork ->
-                  rows.add(
-                      reported.contains(fork)
-                          ? DocumentRows.putForked(fork)
-                          : DocumentRows.putIntendedFork(fork)));
+    for (Conviction fork : all) {
+      rows.add(
+          isReported(fork) ? DocumentRows.putForked(fork) : DocumentRows.putIntendedFork(fork));
     }
   }
 

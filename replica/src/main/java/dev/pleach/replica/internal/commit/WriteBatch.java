@@ -355,11 +355,12 @@ public final class WriteBatch {
   }
 
   private void recordIfFork(DocumentWrite write, Block block) {
-    forks.onBlock(block);
+
     if (isFork(write, block) && !rows.isForked(block.document(), block.author())) {
       rows.onForkAdded();
       forks.add(block);
     }
+    forks.onBlock(block, this);
   }
 
   /**

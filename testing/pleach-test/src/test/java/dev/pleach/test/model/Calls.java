@@ -98,6 +98,7 @@ final class Calls {
         (intent, view) ->
             added.stream()
                 .filter(edit -> edit.document.equals(view.document()))
+                .filter(edit -> edit.kind != Edit.Kind.OVERRIDE)
                 .findFirst()
                 .ifPresent(
                     edit -> {
@@ -131,6 +132,7 @@ final class Calls {
                         edit.kind = Edit.Kind.UPDATE; // The other writes keep the document.
                       }
                       edit.call = edits;
+                      recordRestore(edit, added, exists);
                       edits.add(edit);
                       run.check(
                           view.expected().edits.stream()
@@ -142,5 +144,18 @@ final class Calls {
                           () -> edit + " does not follow all visible edits on its device");
                     }));
     return edits;
+  }
+
+  /** Checks that the undo of a delete writes a copy only after a purge. */
+  private void recordRestore(Edit edit, Set<Edit> added, boolean existed) {
+    edit.isCopy =
+        edit.kind == Edit.Kind.RESTORE
+            && !existed
+            && added.stream()
+                .noneMatch(one -> one.kind == Edit.Kind.OVERRIDE && edit.past.contains(one));
+    run.check(
+        !edit.isCopy || run.recorder.targets().contains(edit.document.id()),
+        Invariant.REVERTED,
+        () -> edit + " has written a copy");
   }
 }

@@ -9,8 +9,8 @@ import java.util.Optional;
 enum Cause {
 
   /**
-   * Undoing a delete writes a copy, which doubles or hides content beside concurrent edits, and
-   * which a revert of an earlier write does not match.
+   * Undoing the deletion of a character or of a purged document writes a copy, which doubles or
+   * hides content beside concurrent edits, and which a revert of an earlier write does not match.
    */
   RESTORED_COPY,
   /**

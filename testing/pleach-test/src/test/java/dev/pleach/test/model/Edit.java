@@ -15,6 +15,8 @@ final class Edit {
     DELETE,
     /** The undo of a delete. */
     RESTORE,
+    /** The empty commit before a {@link #RESTORE}, which is concurrent with the delete. */
+    OVERRIDE,
     /** A commit without a call: the result of a conflict handler, or a rebase after an erasure. */
     BACKGROUND;
 
@@ -23,7 +25,7 @@ final class Edit {
       return switch (this) {
         case CREATE, RESTORE -> DELETE;
         case DELETE -> RESTORE;
-        case UPDATE, BACKGROUND -> UPDATE;
+        case UPDATE, OVERRIDE, BACKGROUND -> UPDATE;
       };
     }
   }
@@ -42,6 +44,9 @@ final class Edit {
 
   /** The edit that this edit undoes or reverts. The target of a redo is an undo. */
   Optional<Edit> target = Optional.empty();
+
+  /** True for a restore that had to write a copy, because the document was purged. */
+  boolean isCopy;
 
   /** All edits of the same call. A call with several edits is a transaction. */
   List<Edit> call = List.of(this);
@@ -79,7 +84,9 @@ final class Edit {
 
   /** Returns true for an edit that does not preserve a concurrently deleted document. */
   boolean isPassive() {
-    return kind == Kind.BACKGROUND || (kind == Kind.UPDATE && target.isPresent());
+    return kind == Kind.BACKGROUND
+        || (kind == Kind.RESTORE && !isCopy)
+        || (kind == Kind.UPDATE && target.isPresent());
   }
 
   boolean isUpsert() {

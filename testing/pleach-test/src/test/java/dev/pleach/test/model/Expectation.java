@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  *       concurrent delete has removed that document, the document returns whole.
  *   <li>An undo cancels its target, and a redo cancels the undo. Neither preserves a deleted
  *       document.
+ *   <li>The undo of a delete counts as an edit of the document just before the delete.
  *   <li>A revoked edit has no effect.
  * </ol>
  */
@@ -59,6 +60,11 @@ final class Expectation {
     return edits.stream().filter(edit -> edit.kind == kind);
   }
 
+  /** Returns the undos that have restored a purged document. */
+  Stream<Edit> copies() {
+    return edits.stream().filter(edit -> edit.isCopy);
+  }
+
   /** Returns the undos and redos of an edit. */
   List<Edit> undosOf(Edit edit) {
     return edits.stream().filter(one -> !one.equals(edit) && one.origin().equals(edit)).toList();
@@ -69,7 +75,7 @@ final class Expectation {
     Set<Edit> seen = seenByEdit.get(edit);
     if (seen == null) {
       seen = contentOf(edit.past);
-      if (edit.kind == Edit.Kind.RESTORE) {
+      if (edit.isCopy) {
         seen.addAll(seenBy(edit.target.orElseThrow()));
       }
       seenByEdit.put(edit, seen);

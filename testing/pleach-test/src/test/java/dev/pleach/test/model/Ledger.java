@@ -1,5 +1,6 @@
 package dev.pleach.test.model;
 
+import dev.pleach.crdt.DeleteOverride;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
@@ -56,9 +57,11 @@ final class Ledger {
       if (document != null && block.fields().opCount() > 0 && !edits.containsKey(block.cid())) {
         Set<Cid> ancestors = recorder.withAncestors(block.links());
         Set<Edit> past = select(edits.values(), one -> ancestors.contains(one.cid));
-        edits.put(
-            block.cid(),
-            new Edit(block.cid(), document, recorder.firstDeviceOf(block.cid()), past));
+        Edit edit = new Edit(block.cid(), document, recorder.firstDeviceOf(block.cid()), past);
+        if (DeleteOverride.isOverride(recorder.decrypt(document.scope().scopeId(), block))) {
+          edit.kind = Edit.Kind.OVERRIDE;
+        }
+        edits.put(block.cid(), edit);
       }
     }
     return List.copyOf(edits.values());

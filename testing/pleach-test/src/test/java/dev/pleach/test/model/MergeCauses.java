@@ -54,9 +54,7 @@ final class MergeCauses {
         .filter(
             any ->
                 !expected.undosOf(edit).isEmpty()
-                    || expected
-                        .ofKind(Edit.Kind.RESTORE)
-                        .anyMatch(restore -> mayOmit(restore, edit)));
+                    || expected.copies().anyMatch(restore -> mayOmit(restore, edit)));
   }
 
   /** Explains content that is missing, doubled or visible although removed. */
@@ -70,7 +68,7 @@ final class MergeCauses {
                     one ->
                         rights.isContested(one) || undos.stream().anyMatch(one::isConcurrentWith));
     return Cause.RESTORED_COPY
-        .when(expected.ofKind(Edit.Kind.RESTORE).anyMatch(restore -> affects(restore, edit)))
+        .when(expected.copies().anyMatch(restore -> affects(restore, edit)))
         .or(() -> Cause.REDONE_COPY.when(isRedone && isDisturbed));
   }
 
@@ -100,7 +98,7 @@ final class MergeCauses {
         expected.edits.stream()
             .filter(
                 one ->
-                    one.kind == Edit.Kind.RESTORE
+                    one.isCopy
                         || one.origin()
                             .write
                             .map(added::get)
@@ -108,7 +106,7 @@ final class MergeCauses {
                             .isPresent())
             .toList();
     return Cause.RESTORED_COPY.when(
-        expected.ofKind(Edit.Kind.RESTORE).anyMatch(this::isBesideOtherEdit)
+        expected.copies().anyMatch(this::isBesideOtherEdit)
             && textEdits.stream().anyMatch(insertion::isConcurrentWith)
             && textEdits.stream().anyMatch(later -> later.past.contains(insertion)));
   }

@@ -158,7 +158,7 @@ final class UndoActions {
         || (target.kind == Edit.Kind.UPDATE
             && expected.isInEffect(target)
             && expected.undosOf(target).isEmpty()
-            && expected.ofKind(Edit.Kind.RESTORE).allMatch(target.past::contains)
+            && expected.copies().allMatch(target.past::contains)
             && target
                 .write
                 .filter(run.model.writesIn(view.shown().orElse(Document.EMPTY))::contains)

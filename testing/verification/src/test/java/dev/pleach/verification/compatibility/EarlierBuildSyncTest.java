@@ -38,7 +38,11 @@ class EarlierBuildSyncTest {
 
       joinAndReceiveExistingDocuments(owner, guest);
       editWhileConnected(owner, guest);
+      current.deleteAndUndo("text");
       editWhileOffline(owner, guest);
+      for (String id : List.of("counter", "fields", "list", "text")) {
+        current.deleteAndUndo(id);
+      }
       guest.setOnline(true);
 
       List<Document> merged =

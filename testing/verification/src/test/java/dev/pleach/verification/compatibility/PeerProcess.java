@@ -81,6 +81,10 @@ final class PeerProcess implements AutoCloseable {
     assertThat(request("delete", id)).as("matches of %s", id).isEqualTo("1");
   }
 
+  void deleteAndUndo(String id) throws IOException {
+    assertThat(request("deleteAndUndo", id)).isEqualTo("true");
+  }
+
   /** Syncs once, and returns the outcome and the state of the collection. */
   String sync() throws IOException {
     return request("sync");

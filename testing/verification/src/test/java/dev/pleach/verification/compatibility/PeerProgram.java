@@ -11,6 +11,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.UndoManager;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.UpdateOptions;
 import java.io.PrintStream;
@@ -74,6 +75,12 @@ final class PeerProgram {
               .updateOne(byId(arguments.get(0)), Document.parse(arguments.get(1)))
               .matchedCount();
       case "delete" -> collection().deleteOne(byId(arguments.get(0))).deletedCount();
+      case "deleteAndUndo" -> {
+        try (UndoManager undo = database().undoManager()) {
+          collection().deleteOne(byId(arguments.get(0)));
+          yield undo.undo();
+        }
+      }
       case "sync" ->
           pleach.sync(JOIN_TIMEOUT).outcome() + " " + database().collectionState(COLLECTION);
       case "evict" -> database().evictCollection(COLLECTION, UnsentChanges.KEEP);
