@@ -84,9 +84,7 @@ record DocumentInverse(
   private void revertDelete() {
     boolean isPlain = inverse.others.step.size() == 1 && onlyCancels(ops);
     boolean wasAbsent = !current().exists();
-    if (wasAbsent
-        && isPlain
-        && inverse.others.causality.isDeletedAgain(inverse.others.step.get(0))) {
+    if (wasAbsent && isPlain && inverse.others.isDeletedAgain()) {
       return;
     }
     if (wasAbsent

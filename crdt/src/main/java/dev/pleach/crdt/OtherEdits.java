@@ -72,6 +72,22 @@ final class OtherEdits {
         reverts.stream().anyMatch(revert -> isPreserved(Causality.op(revert.events().get(0), 0)));
   }
 
+  /** The undo of a delete begins with a block that is concurrent with the delete. */
+  private boolean followsStep(List<Integer> edit) {
+    Events<?> events = causality.events();
+    boolean restores =
+        edit.size() > 1 && DeleteOverride.isOverride((Payload) events.op(edit.get(0)));
+    return events.isAncestor(Causality.event(end), edit.get(restores ? 1 : 0));
+  }
+
+  /**
+   * Returns true if the step is a delete that a write has overridden, and a preserved edit has
+   * deleted the same document.
+   */
+  boolean isDeletedAgain() {
+    return causality.anyLaterDelete(step.get(0), later -> pairOf(later) == 0);
+  }
+
   private void setPair(int event, int pair) {
     if (event >= from) {
       pairs[event - from] = pair;

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -162,12 +163,9 @@ public final class Causality {
     return mustReplay;
   }
 
-  /**
-   * Returns true if a write has overridden a delete, and a later delete has removed the same
-   * document.
-   */
-  public boolean isDeletedAgain(int delete) {
-    return incarnations != null && incarnations.isDeletedAgain(events, delete);
+  /** Tests the deletes that follow a delete in the same incarnation. */
+  public boolean anyLaterDelete(int delete, IntPredicate test) {
+    return incarnations != null && incarnations.anyLaterDelete(events, delete, test);
   }
 
   /** Returns the times of the events. */

@@ -138,9 +138,10 @@ final class Incarnations {
     return at;
   }
 
-  boolean isDeletedAgain(Events<?> events, int delete) {
+  boolean anyLaterDelete(Events<?> events, int delete, IntPredicate test) {
     return deletes.anyMatch(
-        later -> events.isAncestor(delete, later) && find(later) == find(delete));
+        later ->
+            events.isAncestor(delete, later) && find(later) == find(delete) && test.test(later));
   }
 
   private boolean isDead(int event) {
