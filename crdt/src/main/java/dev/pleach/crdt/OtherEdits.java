@@ -60,10 +60,7 @@ final class OtherEdits {
     for (int i = reverts.size() - 1; i >= 0; i--) {
       EditIndex.Revert revert = reverts.get(i);
       int pair = i + 1;
-      if (pairOf(revert.events().get(0)) == 0
-          && causality
-              .events()
-              .isAncestor(Causality.event(end), revert.target().get(revert.target().size() - 1))) {
+      if (pairOf(revert.events().get(0)) == 0 && followsStep(revert.target())) {
         revert.events().forEach(event -> setPair(event, pair));
         revert.target().forEach(event -> setPair(event, -pair));
       }
