@@ -82,7 +82,10 @@ record DocumentInverse(
   }
 
   private void revertDelete() {
-    boolean isPlain = inverse.others.step.size() == 1 && onlyCancels(ops);
+    boolean isPlain =
+        inverse.others.step.size() == 1
+            && onlyCancels(ops)
+            && !inverse.others.endsWithEmptiedDocument();
     boolean wasAbsent = !current().exists();
     if (wasAbsent && isPlain && inverse.others.isDeletedAgain()) {
       return;

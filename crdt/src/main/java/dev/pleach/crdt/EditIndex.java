@@ -63,8 +63,7 @@ final class EditIndex {
   }
 
   private void readNotes(Events<?> events, int event, List<Op> ops) {
-    RevertMarker marker =
-        ops.stream().flatMap(op -> RevertMarker.of(op).stream()).findFirst().orElse(null);
+    RevertMarker marker = RevertMarker.in(ops).orElse(null);
     if (marker == null) {
       return;
     }

@@ -1,7 +1,6 @@
 package dev.pleach.crdt;
 
 import dev.pleach.crdt.OpWriter.Target;
-import dev.pleach.crdt.ThreeWayMerge.Location;
 import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.container.SetContainer;
 import dev.pleach.crdt.internal.graph.Causality;
@@ -10,7 +9,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Writes the inverse of one step (docs/design/0047-undo.md). The step's ops select the locations,
@@ -18,7 +16,7 @@ import java.util.stream.Stream;
  * to restore. Use an instance once.
  */
 final class Inverse {
-  private static final List<ContainerType> TYPES_WITH_PARTS =
+  static final List<ContainerType> TYPES_WITH_PARTS =
       List.of(
           ContainerType.MAP,
           ContainerType.LIST,
@@ -71,9 +69,7 @@ final class Inverse {
   /** Reverts the step's ops at and below one location. */
   void revert(EditedValue value) {
     if (value.isReplaced() && !startsTyping(value)) {
-      if (!isOverwritten(value)) {
-        revertReplacement(value);
-      }
+      new ReplacementInverse(this, value).revert();
       return;
     }
     new NumberInverse(this, value).revertIncrements();
@@ -103,46 +99,8 @@ final class Inverse {
     return value.replacements().overwrite(value.lastOp());
   }
 
-  private void revertReplacement(EditedValue value) {
-    List<Node> now = value.now().nodes();
-    if (value.isUnchanged()) {
-      if (now.isEmpty()
-          || !(now.get(0) instanceof Node.OfRegister register)
-          || !others.isPreserved(register.writtenBy())) {
-        replace(value, runnerUp(value).or(() -> value.before().stream().findFirst()));
-      }
-    } else if (!now.isEmpty() && now.get(0).isNumber()) {
-      new NumberInverse(this, value).revertReplacement();
-    } else if (!now.isEmpty()
-        && !value.replacements().anyPreserved()
-        && !value.replacements().mayHideWrite()) {
-      // Others have edited parts of the value, so the value is no longer one that somebody has set.
-      ContainerType type = now.get(0).type();
-      if (TYPES_WITH_PARTS.contains(type)
-          && isAbsentOr(type, value.before())
-          && isAbsentOr(type, value.after())) {
-        revertParts(value, type);
-      }
-    }
-  }
-
-  private static boolean isAbsentOr(ContainerType type, List<Node> nodes) {
+  static boolean isAbsentOr(ContainerType type, List<Node> nodes) {
     return nodes.isEmpty() || nodes.get(0).type() == type;
-  }
-
-  /** Returns the concurrent value that has lost against the step's value. */
-  static Optional<Node> runnerUp(EditedValue value) {
-    Location now = value.now();
-    if (now.nodes().isEmpty()
-        || new Node.Slot(now.nodes())
-            .conflicts()
-            .equals(new Node.Slot(value.after()).conflicts())) {
-      return Optional.empty();
-    }
-    return Stream.<Node>concat(
-            now.nodes().get(0).losers().stream(),
-            now.nodes().stream().skip(1).filter(node -> !now.isElement() || !isNull(node)))
-        .findFirst();
   }
 
   /** A list element retains such a node beside its containers. */

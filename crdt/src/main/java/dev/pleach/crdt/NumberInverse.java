@@ -6,18 +6,15 @@ import dev.pleach.crdt.internal.container.Numbers;
 import dev.pleach.crdt.internal.container.Slot;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
 
 /**
- * Reverts what a step has done to one number or counter, and preserves the increments of other
- * steps.
+ * Reverts the increments that a step has made to one number or counter, and preserves the
+ * increments of other steps.
  */
 record NumberInverse(Inverse inverse, EditedValue value) {
 
@@ -73,7 +70,8 @@ record NumberInverse(Inverse inverse, EditedValue value) {
   void revertIncrements() {
     List<StepOps.Run> missing = cancelIncrements();
     Replacements replacements = value.replacements();
-    missing.removeIf(add -> replacements.overwriteIncrement(add.first()));
+    // A number that a revert has set includes the increments of other steps.
+    missing.removeIf(add -> replacements.overwriteByEdit(add.first()));
     if (missing.isEmpty()
         || (inverse.canCancel() && !replacements.isCopied())
         || EditedValue.areSame(value.before(), value.after())) {
@@ -103,38 +101,5 @@ record NumberInverse(Inverse inverse, EditedValue value) {
     } else {
       target(now == null ? type : now.type().number()).emitValue(OpKind.ADD, amount);
     }
-  }
-
-  /**
-   * Reverts the set or removal of a number that has changed since, if only increments have changed
-   * the number.
-   */
-  void revertReplacement() {
-    Node now = value.now().nodes().get(0);
-    Node zero =
-        Node.empty(now instanceof Node.OfCounter ? ContainerType.COUNTER : ContainerType.NUMBER);
-    Node before = value.before().stream().findFirst().orElse(zero);
-    Node after = value.after().stream().findFirst().orElse(zero);
-    boolean hasOtherBase =
-        (after.write() != now.write() || now instanceof Node.OfCounter)
-            && (value.replacements().anyPreserved() || value.replacements().mayHideWrite());
-    if (hasOtherBase || !before.isNumber() || !after.isNumber()) {
-      return;
-    }
-    inverse.replace(
-        value, Inverse.runnerUp(value).or(() -> Optional.of(withIncrements(before, after, now))));
-  }
-
-  private static Node withIncrements(Node before, Node after, Node now) {
-    boolean isDecimal = before.isDecimal() || after.isDecimal() || now.isDecimal();
-    Function<Node, BigDecimal> amount =
-        isDecimal ? ThreeWayMerge::visibleDecimal : ThreeWayMerge::exact;
-    BigDecimal sum = amount.apply(before).add(amount.apply(now)).subtract(amount.apply(after));
-    if (isDecimal) {
-      return new Node.OfRegister(List.of(Decimals.toValue(sum)), -1, Map.of());
-    }
-    return before instanceof Node.OfCounter && sum.stripTrailingZeros().scale() <= 0
-        ? new Node.OfCounter(sum)
-        : new Node.OfNumber(List.of(sum), 0);
   }
 }

@@ -85,6 +85,15 @@ final class OtherEdits {
     return causality.anyLaterDelete(step.get(0), later -> pairOf(later) == 0);
   }
 
+  /**
+   * Returns true if the newest edit has filled and emptied the document without a delete. Its
+   * removals would apply to a restored document.
+   */
+  boolean endsWithEmptiedDocument() {
+    int newest = from + pairs.length - 1;
+    return pairOf(newest) == -Integer.MAX_VALUE && !causality.deletes().isEmptyAfter(newest);
+  }
+
   private void setPair(int event, int pair) {
     if (event >= from) {
       pairs[event - from] = pair;
@@ -106,7 +115,35 @@ final class OtherEdits {
         .anyMatch(
             revert ->
                 (!revert.marker().isUndo() || pairOf(revert.events().get(0)) == 0)
-                    && revert.target().stream().anyMatch(this::isInStep));
+                    && (revert.target().stream().anyMatch(this::isInStep)
+                        || revertsOriginal(revert)));
+  }
+
+  /**
+   * Returns true if the step is a redo, and a later revert names the original edit or an earlier
+   * redo.
+   */
+  private boolean revertsOriginal(EditIndex.Revert revert) {
+    int target = revert.target().get(0);
+    int event = Causality.event(end);
+    if (!causality.events().isAncestor(event, revert.events().get(0))) {
+      return false;
+    }
+    while (event > target && !revert.target().contains(event)) {
+      event = lastTargetOf(lastTargetOf(event));
+    }
+    return event >= target;
+  }
+
+  /** Returns the last event that an event has reverted, or -1. */
+  private int lastTargetOf(int event) {
+    Events<?> events = causality.events();
+    return event < 0
+        ? -1
+        : RevertMarker.in(((Payload) events.op(event)).ops())
+            .map(marker -> events.find(marker.last()).orElse(-1))
+            .filter(last -> last < event)
+            .orElse(-1);
   }
 
   boolean isInStep(int event) {

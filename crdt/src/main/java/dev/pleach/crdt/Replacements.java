@@ -78,16 +78,16 @@ final class Replacements {
     return preserved().findAny().isPresent();
   }
 
-  /** Returns true if a preserved edit has replaced the result of an op. */
+  /**
+   * Returns true if a preserved edit has replaced the result of an op. The argument -1 stands for a
+   * step without content ops.
+   */
   boolean overwrite(long op) {
-    return preserved().anyMatch(later -> others.causality.isPast(op, later));
+    return preserved().anyMatch(later -> others.causality.isPast(op < 0 ? others.end : op, later));
   }
 
-  /**
-   * Works like {@link #overwrite}, but a number that a revert has set includes the increments of
-   * other steps.
-   */
-  boolean overwriteIncrement(long op) {
+  /** Works like {@link #overwrite}, but ignores the ops of reverts. */
+  boolean overwriteByEdit(long op) {
     return preserved()
         .anyMatch(later -> !others.isRevert(later) && others.causality.isPast(op, later));
   }

@@ -3,6 +3,7 @@ package dev.pleach.crdt;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -23,7 +24,11 @@ record RevertMarker(boolean isUndo, Cid first, Cid last) {
             .put(last.digest().bytes()));
   }
 
-  static Optional<RevertMarker> of(Op op) {
+  static Optional<RevertMarker> in(List<Op> block) {
+    return block.stream().flatMap(op -> of(op).stream()).findFirst();
+  }
+
+  private static Optional<RevertMarker> of(Op op) {
     Optional<ByteBuffer> undo = Notes.read(op, UNDO);
     return undo.or(() -> Notes.read(op, REVERT))
         .filter(bytes -> bytes.remaining() == 2 * DIGEST_BYTES)

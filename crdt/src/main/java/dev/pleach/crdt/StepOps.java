@@ -3,9 +3,11 @@ package dev.pleach.crdt;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,9 @@ final class StepOps {
   /** The last op at or below this location, or -1. */
   long last = -1;
 
+  /** The container type and the kind of each run, one byte each. */
+  private final Set<Integer> kinds = new HashSet<>();
+
   /** Adds a block to the ops of the root. */
   void add(DocumentState state, int event, List<Op> ops) {
     long op = Causality.op(event, 0);
@@ -47,6 +52,7 @@ final class StepOps {
 
   private void add(Run run) {
     runs.add(run);
+    kinds.add((run.type << Byte.SIZE) | run.op.kind());
     int kind = run.op.kind();
     if (kind == OpKind.CLEAR || kind == OpKind.SET || kind == OpKind.SET_TIMED) {
       replacedAt = run.first;
@@ -129,7 +135,7 @@ final class StepOps {
   }
 
   boolean has(ContainerType type, int kind) {
-    return runs.stream().anyMatch(run -> run.type == type.number() && run.op.kind() == kind);
+    return kinds.contains((type.number() << Byte.SIZE) | kind);
   }
 
   /** Returns true if an op addresses the container of a type, or one of its descendants. */

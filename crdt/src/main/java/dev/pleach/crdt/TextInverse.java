@@ -98,7 +98,8 @@ final class TextInverse {
     Replacements replacements = value.replacements();
     Node.OfText after = textOf(value.after()).orElse(Node.OfText.EMPTY);
     TextPositions positions;
-    if (others.isBackAtStep() && after.rope().length() == now.rope().length()) {
+    if ((now.rope().length() > 0 && now.equals(after))
+        || (others.isBackAtStep() && after.rope().length() == now.rope().length())) {
       positions = index -> index; // saves building the ids of all characters
     } else if (container.isPresent() && isOriginal(others, value, container.get())) {
       boolean isString =

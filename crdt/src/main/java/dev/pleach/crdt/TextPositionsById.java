@@ -22,6 +22,9 @@ final class TextPositionsById implements TextPositions {
   private final LongPredicate isCleared;
   private final int[] deleted;
 
+  /** The index at which {@link #skipOthers} continues. */
+  private int scanned;
+
   /**
    * The indexes in the snapshot before the step, by id. Null if the step's author saw that
    * snapshot.
@@ -94,12 +97,19 @@ final class TextPositionsById implements TextPositions {
     }
     return originals.length == count
         ? originals
-        : Arrays.stream(originals).filter(this::takesEffect).toArray();
+        : Arrays.stream(originals)
+            .filter(id -> takesEffect(id) && !copies().containsKey(id))
+            .toArray();
   }
 
   @Override
   public int currentIndex(int indexAfter) {
-    Deque<Integer> pending = new ArrayDeque<>(List.of(ids.idAt(others.end, indexAfter)));
+    return indexOf(ids.idAt(others.end, indexAfter));
+  }
+
+  /** Returns the index of a character or of its copy, or -1. */
+  private int indexOf(int character) {
+    Deque<Integer> pending = new ArrayDeque<>(List.of(character));
     while (!pending.isEmpty() && pending.element() >= 0) {
       int id = pending.remove();
       if (ids.indexOf(id) < ids.indexAfter(id)) {
@@ -129,7 +139,10 @@ final class TextPositionsById implements TextPositions {
   @Override
   public int sourceOfDeleted(int indexBefore, int n) {
     int id = n < deleted.length ? deleted[n] : -1;
-    if (id < 0 || !takesEffect(id) || (id >= ids.startLength() && isCleared.test(ids.opOf(id)))) {
+    if (id < 0
+        || !takesEffect(id)
+        || (others.hasPreservedRevert && indexOf(id) >= 0)
+        || (id >= ids.startLength() && isCleared.test(ids.opOf(id)))) {
       return -1;
     }
     return sources == null ? indexBefore : sources[id];
@@ -140,7 +153,8 @@ final class TextPositionsById implements TextPositions {
     int neighbour = indexAfter == 0 ? -1 : ids.idAt(others.end, indexAfter - 1);
     int afterNeighbour = neighbour < 0 ? 0 : ids.indexAfter(neighbour);
     int result = index;
-    for (int at = index; at < ids.length(false); at++) {
+    scanned = Math.max(scanned, index);
+    for (int at = scanned; at < ids.length(false); at = ++scanned) {
       int id = ids.idAt(at);
       long op = id < ids.startLength() ? -1 : ids.opOf(id);
       if (others.isPreserved(op) && others.isRevert(op) && !copies().isEmpty()) {

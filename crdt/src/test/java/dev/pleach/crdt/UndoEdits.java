@@ -108,11 +108,11 @@ final class UndoEdits {
           listCall(path, current instanceof Value.ListValue list ? list.values() : List.of());
       case "t" -> textCall(path, current instanceof Value.Text text ? text.value() : "");
       case "r" -> treeCall(path, current.toString());
-      default -> wholeCall(path, value(target.kind()));
+      default -> wholeCall(path, value(target.kind()), current);
     };
   }
 
-  private Call wholeCall(Path path, Value value) {
+  private Call wholeCall(Path path, Value value, Value current) {
     // A list element that was made a number conflicts with a later container, even without undo.
     boolean isElement = Character.isDigit(path.last().charAt(0));
     ContainerType type =
@@ -120,7 +120,10 @@ final class UndoEdits {
             Stream.of(ContainerType.values())
                 .filter(one -> !isElement || one != ContainerType.NUMBER)
                 .toList());
-    return switch (random.nextInt(12)) {
+    // The caller of a bound must check that the bound changes the value.
+    int order = ValueOrder.INSTANCE.compare(value, current);
+    int choice = random.nextInt(12);
+    return switch (choice > 1 ? choice : order > 0 ? 0 : order < 0 ? 1 : -1) {
       case 0 -> new Call("setAtLeast " + value, e -> e.setAtLeast(path, value));
       case 1 -> new Call("setAtMost " + value, e -> e.setAtMost(path, value));
       // Making a container beside a value of another type would create a conflict.

@@ -3,13 +3,17 @@ package dev.pleach.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that an undo reverts only its own step, and that restored content keeps its type. */
 class UndoStoriesTest {
@@ -115,6 +119,116 @@ class UndoStoriesTest {
     history.undo();
     ann.edit(e -> e.addToCounter(likes, 1));
     assertThat(ann.read().get(likes)).contains(Value.of(2));
+  }
+
+  @Test
+  void undo_ofAListWhoseRepeatedElementAPeerHasChanged_doublesNothing() {
+    set(bob, list(1));
+    set(ann, list(1, 2));
+    edit(bob, e -> e.set(FIELD.index(0), Value.of(9)));
+    history.undo();
+    assertThat(merged()).contains(list(9, 2));
+  }
+
+  @Test
+  void undo_besideAnEqualConcurrentList_keepsTheListOfThePeer() {
+    bob.edit(e -> e.set(FIELD, list(1)));
+    set(ann, list(1));
+    history.undo();
+    assertThat(merged()).contains(list(1));
+  }
+
+  @Test
+  void undo_ofAValueOfAnotherType_restoresTheListWithAConcurrentPush() {
+    set(bob, list(1));
+    bob.edit(e -> e.push(FIELD, list(2).values()));
+    set(ann, Value.NULL);
+    history.undo();
+    assertThat(merged()).contains(list(1, 2));
+  }
+
+  @Test
+  void undo_ofAValueOfAnotherType_restoresTheNumberWithAConcurrentIncrement() {
+    set(bob, Value.of(10));
+    bob.edit(e -> e.increment(FIELD, Value.of(2)));
+    set(ann, Value.NULL);
+    history.undo();
+    assertThat(merged()).contains(Value.of(12));
+  }
+
+  @Test
+  void undo_ofTheGreaterBound_showsTheBoundOfThePeer() {
+    set(bob, Value.of(10));
+    bob.edit(e -> e.setAtLeast(FIELD, Value.of(20)));
+    edit(ann, e -> e.setAtLeast(FIELD, Value.of(30)));
+    history.undo();
+    assertThat(merged()).contains(Value.of(20));
+  }
+
+  @Test
+  void undo_ofBothConflictingValues_restoresTheFormerValue() {
+    set(bob, Value.of(0));
+    UndoHistory peer = bob.enableUndo(1);
+    bob.edit(e -> e.set(FIELD, Value.of(1)));
+    set(ann, Value.of(2));
+    history.undo();
+    assertThat(merged()).contains(Value.of(1));
+    peer.undo();
+    assertThat(merged()).contains(Value.of(0));
+  }
+
+  @Test
+  void undo_ofOverlappingDeletionsInTurn_restoresEachCharacterOnce() {
+    set(bob, Value.of("oak elm ash"));
+    UndoHistory peer = bob.enableUndo(1);
+    bob.edit(e -> e.deleteText(FIELD, 2, 6));
+    edit(ann, e -> e.deleteText(FIELD, 0, 5));
+    history.undo();
+    sync();
+    peer.undo();
+    assertThat(merged()).contains(Value.of("oak elm ash"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(ContainerType.class)
+  void undoAndRedo_atARootOfAnyType_walkThroughTheStates(ContainerType type) {
+    Replica replica = new Replica(1, type);
+    Reversible.Copies copies = new Reversible.Copies();
+    Deque<Reversible> steps = new ArrayDeque<>();
+    Deque<Value> states = new ArrayDeque<>();
+    for (int i = 1; i <= 5; i++) {
+      int number = i;
+      states.push(replica.snapshot().toValue());
+      Reversible.Start start = replica.query(Reversible::start);
+      replica.edit(number == 3 ? DocumentEditor::clear : e -> editRoot(e, type, number));
+      steps.push(replica.query(start::end).orElseThrow());
+    }
+    for (int round = 0; round < 3; round++) {
+      Deque<Reversible> inverses = new ArrayDeque<>();
+      Deque<Value> undone = new ArrayDeque<>();
+      for (Reversible step : steps) {
+        undone.push(replica.snapshot().toValue());
+        Reversible.Start start = replica.query(Reversible::start);
+        replica.editInBlocks(e -> step.undo(e, copies));
+        inverses.push(replica.query(start::end).orElseThrow());
+        assertThat(replica.snapshot().toValue()).isEqualTo(states.pop());
+      }
+      steps = inverses;
+      states = undone;
+    }
+  }
+
+  private static void editRoot(DocumentEditor editor, ContainerType type, int number) {
+    switch (type) {
+      case MAP -> editor.push(FIELD, list(number).values());
+      case LIST -> editor.push(Path.ROOT, list(number).values());
+      case TEXT -> editor.insertText(Path.ROOT, 0, "w" + number);
+      case REGISTER -> editor.set(Path.ROOT, Value.of("w" + number));
+      case NUMBER -> editor.increment(Path.ROOT, Value.of(number));
+      case COUNTER -> editor.addToCounter(Path.ROOT, number);
+      case SET -> editor.addToSet(Path.ROOT, Value.of(number));
+      case TREE -> editor.addNode(Path.ROOT, "w" + number, object("x", 1), TreePlace.top());
+    }
   }
 
   private void editUndoAndRedo(Consumer<DocumentEditor> change) {

@@ -63,6 +63,19 @@ class RevertTest {
   }
 
   @Test
+  void redoneWrite_isRevertedOnce() {
+    update("{'$set': {'text': 'hedge'}}");
+    try (UndoManager undo = database.undoManager()) {
+      UpdateResult write = till.updateOne(account, Update.editText("text", 0, 2, ""));
+      undo.undo();
+      undo.redo();
+      assertThat(database.revert(write).outcome()).isEqualTo(UndoResult.REVERTED);
+      assertThat(undo.undoStep()).isEqualTo(UndoResult.NOTHING_TO_REVERT);
+      assertThat(till.findById("x").orElseThrow().text("text")).contains("hedge");
+    }
+  }
+
+  @Test
   void laterWritesOfTheSameDevice_areKept() {
     update("{'$set': {'a': 'old', 'b': 'old', 'c': 'old', 'list': [1], 'text': 'Dear '}}");
     UpdateResult typed = till.updateOne(account, Update.editText("text", 5, 0, "Al"));

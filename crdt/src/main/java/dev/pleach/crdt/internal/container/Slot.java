@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -120,6 +121,11 @@ public final class Slot {
     return containers.stream().filter(container -> container.typeNumber() == type).findFirst();
   }
 
+  /** Returns the live writes of the register and the number. */
+  public LongStream writeOps() {
+    return containers.stream().flatMapToLong(Container::writeOps);
+  }
+
   private Stream<IncrementLog> logs() {
     return containers.stream().flatMap(container -> container.incrementLogs().stream());
   }
@@ -135,8 +141,7 @@ public final class Slot {
             log -> {
               Causality causality = containers.get(0).causality;
               long visible = node(causality).map(slot -> slot.visible().write()).orElse(0L);
-              return containers.stream()
-                  .flatMapToLong(Container::writeOps)
+              return writeOps()
                   .noneMatch(
                       write ->
                           causality.fingerprint(write) == visible
