@@ -106,6 +106,7 @@ record DocumentInverse(
     for (StepOps.Run run : ops.runs) {
       int kind = run.op().kind();
       if (!(kind == OpKind.CANCEL
+          || kind == OpKind.UNDO_INSERT
           || (kind == OpKind.MAKE && previous == OpKind.ADD)
           || (kind == OpKind.ADD && previous == OpKind.CANCEL)
           || (kind == OpKind.CLEAR && run.op().container().parent().isEmpty())

@@ -5,21 +5,20 @@ import dev.pleach.crdt.ThreeWayMerge.Location;
 import dev.pleach.crdt.internal.container.ListContainer;
 import dev.pleach.crdt.internal.container.ListEntry;
 import dev.pleach.crdt.internal.container.Node;
+import dev.pleach.crdt.internal.container.RedoneInsertions;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.sequence.PersistentList;
 import dev.pleach.dag.Value;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +34,7 @@ final class ListInverse {
   private final PersistentList<ListEntry> now;
   private final @Nullable ListContainer container;
   private final ListWriter writer;
+  private final InsertionInverse insertions;
   private final Map<List<Integer>, Map<Long, Integer>> tombstones = new HashMap<>();
 
   /**
@@ -62,7 +62,17 @@ final class ListInverse {
     before = ((Node.OfList) value.contentBefore(ContainerType.LIST)).entries();
     now = current.entries();
     container = (ListContainer) value.container(ContainerType.LIST).orElse(null);
-    writer = new ListWriter(value.now().target(ContainerType.LIST), current, inverse.copier);
+    writer =
+        new ListWriter(
+            value.now().target(ContainerType.LIST), current, inverse.out, inverse.copier);
+    insertions =
+        new InsertionInverse(
+            others,
+            value.ops(),
+            container == null
+                ? new RedoneInsertions(others.causality)
+                : container.redoneInsertions(),
+            writer);
   }
 
   private PersistentList<ListEntry> after() {
@@ -75,15 +85,10 @@ final class ListInverse {
 
   /** Deletes only the elements that the step has inserted individually. */
   void revertPushes() {
-    Set<Long> inserted = new HashSet<>();
-    for (StepOps.Run run : value.ops().runsOn(ContainerType.LIST)) {
-      for (int i = 0; i < run.op().opCount(); i++) {
-        inserted.add(others.causality.fingerprint(run.first()) + i);
-      }
-    }
     after().stream()
-        .filter(entry -> entry.isIndividual() && inserted.contains(entry.fingerprint()))
+        .filter(entry -> entry.isIndividual() && insertions.insertionOf(entry) >= 0)
         .forEach(this::delete);
+    insertions.cancelRemaining();
     writer.write();
   }
 
@@ -109,7 +114,7 @@ final class ListInverse {
     Map<Long, ListEntry> changed = new LinkedHashMap<>();
     for (PersistentList.Difference range : differences) {
       after.subList(range.from(), range.to()).stream()
-          .filter(entry -> entry.hidden() == null)
+          .filter(ListEntry::hasElement)
           .forEach(entry -> changed.put(entry.fingerprint(), entry));
     }
     boolean restores = !inverse.isSuperseded(value, ContainerType.LIST);
@@ -121,13 +126,16 @@ final class ListInverse {
         if (result != null) {
           revertMove(index, result);
           contentOf(old, result).ifPresent(edited::add);
-        } else if (restores && old.hidden() == null && anyPositionOf(old) < 0) {
+        } else if (restores && old.hasElement()) {
           restore(index, old);
         }
       }
     }
     changed.values().forEach(this::delete);
     edited.forEach(inverse::revert);
+    if (restores) {
+      insertions.cancelRemaining();
+    }
     writer.write();
   }
 
@@ -163,11 +171,22 @@ final class ListInverse {
   }
 
   private void restore(int index, ListEntry old) {
-    long equal = old.isUnique() ? opOfValue(old.slot().visible().value()) : -1;
-    if (!others.isPreserved(equal)) {
-      lastGap = skipEarlierCopies(gapFor(index), old);
-      writer.insert(old, old.isUnique() && equal < 0, lastGap);
+    long undo = insertions.undoOf(old);
+    insertions.exclude(undo);
+    if (undo >= 0 ? !insertions.isInEffect(undo) : old.hidden() != null || isPresent(old)) {
+      return;
     }
+    long equal = old.isUnique() ? opOfValue(old.slot().visible().value()) : -1;
+    boolean hasEqual = equal >= 0 && !insertions.haveSameOriginal(equal, undo);
+    if (!hasEqual || !others.isPreserved(equal)) {
+      lastGap = skipEarlierCopies(gapFor(index), old);
+      writer.insert(old, old.isUnique() && !hasEqual, lastGap, undo);
+    }
+  }
+
+  private boolean isPresent(ListEntry entry) {
+    int position = anyPositionOf(entry);
+    return position >= 0 && now.get(position).hidden() != Node.Hidden.CANCELLED;
   }
 
   /**
@@ -213,13 +232,30 @@ final class ListInverse {
 
   /** Deletes an inserted element, unless others have changed its content. */
   private void delete(ListEntry inserted) {
-    positionsOf(inserted, others::mayChange)
-        .filter(
-            position ->
-                now.get(position).hidden() != null
-                    || EditedValue.areSame(
-                        inserted.slot().candidates(), now.get(position).slot().candidates()))
-        .forEach(writer::delete);
+    long insertion = insertions.insertionOf(inserted);
+    List<Long> copies = insertions.copiesOf(insertion);
+    if (copies.stream().anyMatch(copy -> isChanged(inserted, copy))) {
+      insertions.exclude(insertion);
+      return;
+    }
+    if (copies.contains(insertion + 1) && positionOfOp(insertion + 1) < 0) {
+      insertions.exclude(insertion); // A user has deleted the copy of this redo.
+    }
+    Stream.concat(
+            opsOf(inserted, others::mayChange),
+            insertions.isOriginal(insertion) ? copies.stream() : Stream.empty())
+        .distinct()
+        .filter(op -> positionOfOp(op) >= 0 && !isChanged(inserted, op))
+        .forEach(op -> insertions.delete(insertion, op, positionOfOp(op)));
+  }
+
+  /** Returns true if an element is visible, and differs from the element that the step inserted. */
+  private boolean isChanged(ListEntry inserted, long element) {
+    int position = positionOfOp(element);
+    return position >= 0
+        && now.get(position).hidden() == null
+        && !EditedValue.areSame(
+            inserted.slot().candidates(), now.get(position).slot().candidates());
   }
 
   private Optional<EditedValue> contentOf(ListEntry old, ListEntry result) {
@@ -263,23 +299,34 @@ final class ListInverse {
 
   /** Returns the current position of an element or of its copy, or -1. */
   private int positionOf(ListEntry entry) {
-    return positionsOf(entry, others::mayChange).findFirst().orElse(-1);
+    return firstPosition(opsOf(entry, others::mayChange));
   }
 
   /** Also finds a copy that another user has restored. */
   private int anyPositionOf(ListEntry entry) {
-    return positionsOf(entry, copy -> true).findFirst().orElse(-1);
+    return firstPosition(opsOf(entry, copy -> true));
   }
 
-  private IntStream positionsOf(ListEntry entry, Predicate<Long> isFollowed) {
-    ListContainer list = container;
-    return list == null || entry.hidden() != null
-        ? IntStream.empty()
+  /** Prefers a visible element. */
+  private int firstPosition(Stream<Long> elements) {
+    return elements
+        .map(this::positionOfOp)
+        .filter(position -> position >= 0)
+        .min(Comparator.comparing(position -> now.get(position).hidden() != null))
+        .orElse(-1);
+  }
+
+  private int positionOfOp(long element) {
+    int position = container == null || element < 0 ? -1 : container.positionOf(element);
+    return position < now.size() ? position : -1;
+  }
+
+  /** Returns the ops that have inserted an element and its copies. */
+  private Stream<Long> opsOf(ListEntry entry, Predicate<Long> isFollowed) {
+    return container == null || !entry.hasElement()
+        ? Stream.empty()
         : Stream.concat(
-                Stream.of(opOf(list, entry)), others.copiesOf(entry).stream().filter(isFollowed))
-            .filter(op -> op >= 0)
-            .mapToInt(list::positionOf)
-            .filter(position -> position >= 0 && position < now.size());
+            Stream.of(opOf(container, entry)), others.copiesOf(entry).stream().filter(isFollowed));
   }
 
   private long opOf(ListContainer list, ListEntry entry) {

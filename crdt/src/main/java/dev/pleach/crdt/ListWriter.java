@@ -19,13 +19,18 @@ final class ListWriter {
   /**
    * Moves the element at {@code source}, or inserts copies if that is -1, before the position
    * {@code gap}.
+   *
+   * @param undo the undo that the only copy cancels, or -1
    */
-  private record Placement(int gap, int source, List<ListEntry> copies, boolean isUnique) {}
+  private record Placement(
+      int gap, int source, List<ListEntry> copies, boolean isUnique, long undo) {}
 
   /** The target for all ops on the list and in its elements. */
   final Target list;
 
+  private final OpWriter out;
   private final SnapshotWriter copier;
+  private final List<Runnable> cancellations = new ArrayList<>();
   private final List<Placement> placements = new ArrayList<>();
   private final Set<Integer> deletions = new TreeSet<>();
 
@@ -37,7 +42,8 @@ final class ListWriter {
 
   private final IntList filled = new IntList();
 
-  ListWriter(Target target, Node.OfList current, SnapshotWriter copier) {
+  ListWriter(Target target, Node.OfList current, OpWriter out, SnapshotWriter copier) {
+    this.out = out;
     this.copier = copier;
     // An op would otherwise combine the arrays that are in conflict.
     list =
@@ -56,13 +62,26 @@ final class ListWriter {
   }
 
   void move(int position, int gap) {
-    placements.add(new Placement(gap, position, List.of(), false));
+    placements.add(new Placement(gap, position, List.of(), false, -1));
   }
 
-  void insert(ListEntry original, boolean isUnique, int gap) {
+  void undoInsertion(long target, long element) {
+    cancellations.add(() -> out.emitReferences(list, OpKind.UNDO_INSERT, List.of(target, element)));
+  }
+
+  void redoWithoutCopy(long undo) {
+    cancellations.add(() -> out.emitReferences(list, OpKind.REDO_INSERT, List.of(undo)));
+  }
+
+  /** Inserts a copy, and cancels an undo unless {@code undo} is -1. */
+  void insert(ListEntry original, boolean isUnique, int gap, long undo) {
     Placement last = placements.isEmpty() ? null : placements.get(placements.size() - 1);
-    if (last == null || last.gap != gap || last.source >= 0 || last.isUnique != isUnique) {
-      last = new Placement(gap, -1, new ArrayList<>(), isUnique);
+    if (last == null
+        || last.gap != gap
+        || last.source >= 0
+        || last.isUnique != isUnique
+        || last.undo != undo) {
+      last = new Placement(gap, -1, new ArrayList<>(), isUnique, undo);
       placements.add(last);
     }
     last.copies.add(original);
@@ -75,7 +94,15 @@ final class ListWriter {
     deletions.forEach(position -> writeDeletion(list, position));
     placements.sort(Comparator.comparingInt(Placement::gap));
     for (Placement placement : placements) {
-      if (placement.source < 0) {
+      if (placement.undo >= 0) {
+        copier.redoInsertion(
+            list,
+            shift(placement.gap),
+            placement.copies.get(0),
+            placement.isUnique,
+            placement.undo);
+        filled.add(placement.gap);
+      } else if (placement.source < 0) {
         copier.insertCopies(list, shift(placement.gap), placement.copies, placement.isUnique);
         placement.copies.forEach(copy -> filled.add(placement.gap));
       } else {
@@ -85,6 +112,7 @@ final class ListWriter {
         filled.add(placement.gap);
       }
     }
+    cancellations.forEach(Runnable::run);
   }
 
   private void writeDeletion(Target target, int position) {

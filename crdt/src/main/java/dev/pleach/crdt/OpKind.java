@@ -87,9 +87,9 @@ public final class OpKind {
   public static final int PASSIVE = 0x07;
 
   /**
-   * On a text: modifies the mark that follows directly (docs/spec/data.md#marks). On any other
-   * container: the next clear of the container in this block has no effect under the current merge
-   * rules.
+   * On a text: modifies the mark that follows directly (docs/spec/data.md#marks). On a counter: the
+   * add that follows directly restores a total. On any other container: the next clear of the
+   * container in this block has no effect under the current merge rules.
    */
   public static final int KEEP = 0x07;
 
@@ -98,6 +98,18 @@ public final class OpKind {
    * that add cancels the referenced add instead of adding its value.
    */
   public static final int CANCEL = 0x20;
+
+  /**
+   * List: cancels the insertion or the {@link #REDO_INSERT} that the first reference names. The
+   * second reference names the element that the author deletes for this reason.
+   */
+  public static final int UNDO_INSERT = 0x24;
+
+  /**
+   * List: cancels the referenced {@link #UNDO_INSERT}. An element that the next op inserts is a
+   * copy of the original element.
+   */
+  public static final int REDO_INSERT = 0x21;
 
   /** An alias of {@link #PLACE}. */
   public static final int TREE_CREATE_TOP = PLACE;

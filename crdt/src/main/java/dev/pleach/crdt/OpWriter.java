@@ -179,6 +179,17 @@ final class OpWriter {
         });
   }
 
+  /** Writes an op that consists of references to ops of the document. */
+  void emitReferences(Target target, int kind, List<Long> ops) {
+    target.emit(
+        at ->
+            new Op(
+                kind, at, 0, 1, ops.stream().map(op -> ref(OpId.of(op))).toList(), List.of(), ""));
+    for (long op : ops) {
+      bytes += referenced.add(editor.events().id(Causality.event(op)).digest()) ? LINK_BYTES : 0;
+    }
+  }
+
   /** Returns a number that grows with each write. */
   int count() {
     return writeCount;

@@ -190,7 +190,16 @@ record ReplacementInverse(Inverse inverse, EditedValue value) {
     Node after = value.after().stream().findFirst().orElse(zero);
     boolean hasOtherBase =
         (after.write() != now.write() || now instanceof Node.OfCounter) && mayBeSetByOthers();
-    if (!hasOtherBase && before.isNumber() && after.isNumber()) {
+    if (hasOtherBase || !before.isNumber() || !after.isNumber()) {
+      return;
+    }
+    if (before instanceof Node.OfCounter
+        && now instanceof Node.OfCounter
+        && value.after().isEmpty()
+        && !value.replacements().isCopied()) {
+      // The increments stay outside the total, because a concurrently restored total may win.
+      inverse.copier.put(value.now()::target, before);
+    } else {
       runnerUp()
           .ifPresentOrElse(
               other -> inverse.replace(value, Optional.of(other)),

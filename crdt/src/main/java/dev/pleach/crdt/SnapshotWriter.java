@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the ops that copy the visible content of snapshot nodes into empty containers. */
 final class SnapshotWriter {
@@ -45,8 +46,11 @@ final class SnapshotWriter {
    */
   private final Set<ContainerType> scalarTypes;
 
-  /** Receives each copied list element, and the op of the copy. */
-  private final BiConsumer<ListEntry, OpId> elementListener;
+  /**
+   * Receives each copied list element, and the op of the copy. Null unless the writer restores
+   * content for an undo.
+   */
+  private final @Nullable BiConsumer<ListEntry, OpId> elementListener;
 
   /**
    * True if the originals may become visible again, which happens if a concurrent edit overrides
@@ -58,7 +62,8 @@ final class SnapshotWriter {
     this(
         out,
         isIdempotent ? Set.of(ContainerType.TEXT, ContainerType.COUNTER) : Set.of(),
-        (original, copy) -> {});
+        null,
+        false);
   }
 
   SnapshotWriter(
@@ -69,7 +74,7 @@ final class SnapshotWriter {
   private SnapshotWriter(
       OpWriter out,
       Set<ContainerType> scalarTypes,
-      BiConsumer<ListEntry, OpId> elementListener,
+      @Nullable BiConsumer<ListEntry, OpId> elementListener,
       boolean mayOriginalsReappear) {
     this.out = out;
     this.scalarTypes = scalarTypes;
@@ -121,7 +126,7 @@ final class SnapshotWriter {
     } else if (node instanceof Node.OfTree tree) {
       writeTree(target, tree);
     } else if (node instanceof Node.OfCounter counter) {
-      add(target, counter.total(), true);
+      add(target, counter.total(), true, elementListener != null);
     } else if (node instanceof Node.OfSet set) {
       if (set.members().isEmpty()) {
         target.emitPlain(OpKind.MAKE);
@@ -148,11 +153,19 @@ final class SnapshotWriter {
    * Returns the last op.
    */
   static OpId add(Target target, BigDecimal sum, boolean isCounter) {
+    return add(target, sum, isCounter, false);
+  }
+
+  private static OpId add(Target target, BigDecimal sum, boolean isCounter, boolean restores) {
     BigDecimal rest = sum;
     OpId last;
     do {
       Value part = isCounter ? new Node.OfCounter(rest).value() : Numbers.toValue(rest);
-      last = target.emitValue(OpKind.ADD, part);
+      last =
+          restores
+              ? target.emitAll(
+                  at -> List.of(Op.plain(OpKind.KEEP, at), Op.value(OpKind.ADD, at, part)))
+              : target.emitValue(OpKind.ADD, part);
       rest = rest.subtract(Numbers.exact(part).orElseThrow());
     } while (rest.signum() != 0);
     return last;
@@ -277,8 +290,16 @@ final class SnapshotWriter {
             isInsertOnce));
   }
 
+  /** Cancels the undo of an insertion, and inserts a copy with the next op of the same block. */
+  void redoInsertion(Target list, int place, ListEntry original, boolean isInsertOnce, long undo) {
+    Value value = insertValues(List.of(original.slot().visible())).get(0);
+    out.reserve(2, LIST_BYTES + OpWriter.size(value));
+    out.emitReferences(list, OpKind.REDO_INSERT, List.of(undo));
+    insertCopies(list, place, List.of(original), isInsertOnce);
+  }
+
   private void report(List<ListEntry> originals, List<OpId> copies) {
-    for (int i = 0; i < copies.size(); i++) {
+    for (int i = 0; elementListener != null && i < copies.size(); i++) {
       elementListener.accept(originals.get(i), copies.get(i));
     }
   }

@@ -54,7 +54,8 @@ final class StepOps {
     runs.add(run);
     kinds.add((run.type << Byte.SIZE) | run.op.kind());
     int kind = run.op.kind();
-    if (kind == OpKind.CLEAR || kind == OpKind.SET || kind == OpKind.SET_TIMED) {
+    boolean restoresTotal = kind == OpKind.KEEP && run.type == ContainerType.COUNTER.number();
+    if (restoresTotal || kind == OpKind.CLEAR || kind == OpKind.SET || kind == OpKind.SET_TIMED) {
       replacedAt = run.first;
     } else if (kind == OpKind.REMOVE && run.op.values().get(0) instanceof Value.Text key) {
       if (run.type == ContainerType.MAP.number()) {

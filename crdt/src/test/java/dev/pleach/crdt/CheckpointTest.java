@@ -65,6 +65,10 @@ class CheckpointTest {
   void restoredState_withLateSkippedAndPurgedBlocks_equalsAReplay(@ForAll long seed) {
     Random random = new Random(seed);
     Replica history = randomHistory(random);
+    assertRestoredEqualsReplay(history, random, seed);
+  }
+
+  static void assertRestoredEqualsReplay(Replica history, Random random, long seed) {
     DeadContent dead = new DeadContent(ContainerType.MAP, history.graph);
     dead.retain(history.query(DocumentEditor::state));
     int purged = random.nextInt(3) == 0 ? history.graph.size() / 2 : 0;

@@ -171,10 +171,7 @@ final class RandomCalls {
     Reversible.Start start = replica.query(Reversible::start);
     // An undo without ops counts too, because the user expects its effect.
     calls.put(replica.edit(editor -> apply(editor, call)).cid(), call);
-    // The redo of a push inserts a copy, for which the rules promise less.
-    if (kind == Kind.PUSH
-        || kind == Kind.INCREMENT
-        || (kind == Kind.UNDO && !field.equals("log"))) {
+    if (kind == Kind.PUSH || kind == Kind.INCREMENT || kind == Kind.UNDO) {
       revertible.put(call, replica.query(start::end).orElseThrow());
     }
   }

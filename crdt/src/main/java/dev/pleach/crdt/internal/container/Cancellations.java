@@ -6,15 +6,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tracks the cancellations of the increments in one {@link IncrementLog}. An increment or a
- * cancellation is in effect unless one of its own cancellations is in effect.
+ * Tracks the cancellations of the increments in one {@link IncrementLog}, or of the insertions into
+ * one list. Such an original op or a cancellation is in effect unless one of its own cancellations
+ * is in effect.
  */
 final class Cancellations {
   /**
-   * The op that a cancellation names, and the increment at the start of that series of
+   * The op that a cancellation names, and the original op at the start of that series of
    * cancellations.
    */
-  private record Target(long op, long increment) {}
+  private record Target(long op, long original) {}
 
   private final Map<Long, Target> targets = new HashMap<>();
 
@@ -29,12 +30,12 @@ final class Cancellations {
   }
 
   /**
-   * Returns the increment that a cancellation concerns, or the argument if the argument is no
+   * Returns the original op that a cancellation concerns, or the argument if the argument is no
    * cancellation.
    */
-  long incrementOf(long op) {
+  long originalOf(long op) {
     Target target = targets.get(op);
-    return target == null ? op : target.increment;
+    return target == null ? op : target.original;
   }
 
   boolean isInEffect(long op) {
@@ -42,7 +43,7 @@ final class Cancellations {
   }
 
   void add(long op, long cancelled) {
-    Target target = new Target(cancelled, incrementOf(cancelled));
+    Target target = new Target(cancelled, originalOf(cancelled));
     targets.put(op, target);
     for (int change = 1; target != null; change = -change) {
       boolean wasInEffect = isInEffect(target.op);
@@ -61,7 +62,7 @@ final class Cancellations {
         0L,
         codec::transfer,
         op -> new Target(0, 0),
-        target -> new Target(codec.transfer(target.op), codec.transfer(target.increment)));
+        target -> new Target(codec.transfer(target.op), codec.transfer(target.original)));
     codec.entries(counts, 0L, codec::transfer, op -> 0, codec::transfer);
     return this;
   }

@@ -53,7 +53,7 @@ final class IncrementLog {
   }
 
   long incrementOf(long op) {
-    return cancellations == null ? op : cancellations.incrementOf(op);
+    return cancellations == null ? op : cancellations.originalOf(op);
   }
 
   boolean isInEffect(long op) {

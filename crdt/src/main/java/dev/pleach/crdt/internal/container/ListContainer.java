@@ -42,7 +42,7 @@ public final class ListContainer extends SequenceContainer {
   private final SequenceWalker walker;
 
   /** The elements by walker id. The entry of a deleted element is null. */
-  private final List<@Nullable Element> elements = new ArrayList<>();
+  private final List<@Nullable ListElement> elements = new ArrayList<>();
 
   private final ListEntries entries;
   private int count;
@@ -55,6 +55,9 @@ public final class ListContainer extends SequenceContainer {
 
   /** The latest ops on containers inside the elements. */
   private final Antichain<Boolean> nestedOps;
+
+  /** Null until an insertion is undone. */
+  private @Nullable RedoneInsertions redone;
 
   private boolean hasInsertOnce;
 
@@ -75,12 +78,16 @@ public final class ListContainer extends SequenceContainer {
   private ListContainer(ListContainer original, Causality causality) {
     super(original, causality);
     walker = new SequenceWalker(original.walker, log, causality);
-    Map<Element, Element> copies = new IdentityHashMap<>(); // a moved element occurs more than once
-    for (Element element : original.elements) {
+    Map<ListElement, ListElement> copies =
+        new IdentityHashMap<>(); // a moved element occurs more than once
+    for (ListElement element : original.elements) {
       elements.add(
-          element == null ? null : copies.computeIfAbsent(element, one -> new Element(one, this)));
+          element == null
+              ? null
+              : copies.computeIfAbsent(element, one -> new ListElement(one, this)));
     }
     count = original.count;
+    redone = original.redone == null ? null : new RedoneInsertions(original.redone, causality);
     entries = original.entries.copy();
     atomicWrites = original.atomicWrites.copy();
     atomicWrite = original.atomicWrite;
@@ -99,13 +106,19 @@ public final class ListContainer extends SequenceContainer {
     switch (run.kind()) {
       case OpKind.INSERT, OpKind.INSERT_ONCE -> insert(first, run);
       case OpKind.SET_AT -> {
-        Element element = elementAt(first, run.position());
+        int id = editedIdAt(first, run.position());
+        ListElement element = id < 0 ? null : elements.get(id);
         if (element != null) {
           entries.markChanged(element.placedAt);
           element.write(first, Op.value(OpKind.SET, ContainerRef.ROOT, run.values().get(0)));
         }
       }
       case OpKind.MOVE -> move(first, run);
+      case OpKind.UNDO_INSERT, OpKind.REDO_INSERT -> {
+        redone = redoneInsertions();
+        redone.apply(first, run, this::markChanged);
+        return false; // The list has the same order key as on a peer that ignores the op.
+      }
       default -> {
         return false;
       }
@@ -113,9 +126,25 @@ public final class ListContainer extends SequenceContainer {
     return true;
   }
 
-  private @Nullable Element elementAt(long op, int position) {
+  /** Returns the id at the position that an op writes or moves, or -1, and records the edit. */
+  private int editedIdAt(long op, int position) {
     int id = walker.idAt(op, position);
-    return id < 0 ? null : elements.get(id);
+    if (id >= 0 && redone != null) {
+      redone.onEdited(walker.opOf(id), op, this::markChanged);
+    }
+    return id;
+  }
+
+  public RedoneInsertions redoneInsertions() {
+    return redone == null ? new RedoneInsertions(causality) : redone;
+  }
+
+  private void markChanged(long insertion) {
+    element(insertion).ifPresent(element -> entries.markChanged(element.placedAt));
+  }
+
+  private boolean isCancelled(ListElement element) {
+    return redone != null && redone.isHidden(element.op);
   }
 
   /** Treats all further insertions by the block of the op as one atomic array. */
@@ -144,10 +173,10 @@ public final class ListContainer extends SequenceContainer {
     }
     long fingerprint = causality.fingerprint(first);
     for (int i = 0; i < run.length(); i++) {
-      Element element = null;
+      ListElement element = null;
       if (takesEffect) {
         element =
-            new Element(
+            new ListElement(
                 this, elements.size(), first + i, isAtomic ? atomicWrite : -1, isInsertOnce);
         element.fingerprint = fingerprint + i;
         element.write(first + i, Op.value(OpKind.SET, ContainerRef.ROOT, run.values().get(i)));
@@ -156,17 +185,20 @@ public final class ListContainer extends SequenceContainer {
       elements.add(element);
     }
     appendRun(SequenceLog.Kind.INSERT, first, run.position(), run.length(), "");
+    if (redone != null) {
+      redone.onInserted(first, this::markChanged);
+    }
   }
 
   private void move(long op, Op run) {
-    int id = walker.idAt(op, run.position());
+    int id = editedIdAt(op, run.position());
     boolean isIndex =
         run.values().get(0) instanceof Value.Int to
             && to.isInt64()
             && to.int64() >= 0
             && to.int64() <= Integer.MAX_VALUE;
     if (id >= 0 && isIndex) {
-      Element element = elements.get(id);
+      ListElement element = elements.get(id);
       if (element != null && causality.takesEffect(op)) {
         entries.markChanged(element.placedAt);
         element.placedBy = maxOp(element.placedBy, op);
@@ -193,7 +225,7 @@ public final class ListContainer extends SequenceContainer {
 
   private void delete(int firstId, int length) {
     for (int id = firstId; id < firstId + length; id++) {
-      Element element = elements.get(id);
+      ListElement element = elements.get(id);
       if (element != null && !element.isDeleted) {
         entries.markChanged(element.placedAt);
         element.delete();
@@ -211,7 +243,7 @@ public final class ListContainer extends SequenceContainer {
   @Override
   long greatestBelow() {
     long greatest = -1;
-    for (Element element : elements) {
+    for (ListElement element : elements) {
       if (element != null) {
         for (Container container : element.slot.ranked(causality)) {
           greatest = maxOp(greatest, container.greatest());
@@ -248,7 +280,7 @@ public final class ListContainer extends SequenceContainer {
         new TreeMap<>((left, right) -> causality.compare(right, left));
     losingArrays.forEach(array -> lost.put(array, new ArrayList<>()));
     for (int i = 0; i < ids.size(); i++) {
-      Element element = elementPlacedAt(ids.get(i));
+      ListElement element = elementPlacedAt(ids.get(i));
       if (element != null && losingArrays.contains(element.atomicWrite)) {
         all.add(ListEntry.LOST);
         lost.computeIfAbsent(element.atomicWrite, any -> new ArrayList<>()).add(element.node());
@@ -256,6 +288,7 @@ public final class ListContainer extends SequenceContainer {
         boolean isDuplicate =
             element != null
                 && element.isInsertOnce
+                && !isCancelled(element)
                 && mayBeDuplicate(element.id)
                 && duplicates.isDuplicate(element.value(), element.op);
         all.add(isDuplicate ? ListEntry.LOST : entryOf(ids.get(i)));
@@ -267,7 +300,7 @@ public final class ListContainer extends SequenceContainer {
   }
 
   private ListEntry entryOf(int id) {
-    Element element = elementPlacedAt(id);
+    ListElement element = elementPlacedAt(id);
     return element == null
         ? ListEntry.MOVED_OR_DELETED
         : new ListEntry(
@@ -277,15 +310,15 @@ public final class ListContainer extends SequenceContainer {
             element.placedBy,
             element.atomicWrite < 0,
             element.isInsertOnce,
-            null);
+            isCancelled(element) ? Node.Hidden.CANCELLED : null);
   }
 
   private boolean mayHaveDuplicates() {
     return hasInsertOnce && mayBeDuplicate(elements.size());
   }
 
-  private @Nullable Element elementPlacedAt(int id) {
-    Element element = elements.get(id);
+  private @Nullable ListElement elementPlacedAt(int id) {
+    ListElement element = elements.get(id);
     boolean isPlacedHere =
         element != null
             && !element.isDeleted
@@ -298,7 +331,7 @@ public final class ListContainer extends SequenceContainer {
     Set<Long> arrays = new HashSet<>();
     long last = -1;
     for (int i = 0; i < ids.size(); i++) {
-      Element element = elementPlacedAt(ids.get(i));
+      ListElement element = elementPlacedAt(ids.get(i));
       if (element != null && element.atomicWrite >= 0 && element.atomicWrite != last) {
         last = element.atomicWrite;
         arrays.add(last);
@@ -346,9 +379,10 @@ public final class ListContainer extends SequenceContainer {
   private DuplicateFinder collectDuplicates(Set<Long> losingArrays) {
     DuplicateFinder duplicates = new DuplicateFinder(causality, this::mayHaveMissed);
     for (int id = 0; hasInsertOnce && id < elements.size(); id++) {
-      Element element = elements.get(id);
+      ListElement element = elements.get(id);
       boolean isCandidate = element != null && !element.isDeleted && mayBeDuplicate(element.id);
       if (isCandidate
+          && !isCancelled(element)
           && element.op == walker.opOf(id)
           && !losingArrays.contains(element.atomicWrite)) {
         duplicates.add(element.value(), element.op, element.isInsertOnce);
@@ -380,7 +414,7 @@ public final class ListContainer extends SequenceContainer {
   @Override
   public void collectLive(LiveContent live) {
     for (int id = 0; id < elements.size(); id++) {
-      Element element = elements.get(id);
+      ListElement element = elements.get(id);
       if (element != null && element.id == id) { // a moved element occurs more than once
         element.slot.collectLive(live);
       }
@@ -402,8 +436,11 @@ public final class ListContainer extends SequenceContainer {
       nestedOps.add(op, true, causality);
     }
     invalidate(); // even a failed lookup may change which arrays are combined
-    return ref.element()
-        .flatMap(element -> causality.resolve(element, op))
+    Optional<Long> insertion = ref.element().flatMap(element -> causality.resolve(element, op));
+    if (redone != null && insertion.isPresent()) {
+      redone.onEdited(insertion.get(), op, this::markChanged);
+    }
+    return insertion
         .flatMap(this::element)
         .filter(element -> Slot.supports(ref.type()))
         .map(
@@ -458,7 +495,7 @@ public final class ListContainer extends SequenceContainer {
     return ops;
   }
 
-  private Optional<Element> element(long insertion) {
+  private Optional<ListElement> element(long insertion) {
     int entry = log.atOrBefore(insertion);
     if (entry < 0 || log.kind(entry) != SequenceLog.Kind.INSERT) {
       return Optional.empty();
@@ -470,102 +507,6 @@ public final class ListContainer extends SequenceContainer {
         : Optional.empty();
   }
 
-  /** One list element, with its register and its nested containers. */
-  private static final class Element {
-    private static final Node.Slot EMPTY =
-        new Node.Slot(List.of(Node.empty(ContainerType.REGISTER)));
-
-    private final ListContainer list;
-    private Slot slot;
-    private final int id;
-
-    /** The op that inserted the element, which is also the identity of the element. */
-    private final long op;
-
-    private long fingerprint;
-
-    /**
-     * The op that started the atomic array of the element, or -1 if the element was inserted
-     * individually.
-     */
-    private final long atomicWrite;
-
-    private final boolean isInsertOnce;
-
-    /** The op that determines the current position of the element. */
-    private long placedBy;
-
-    /** The walker id of the current position. */
-    private int placedAt;
-
-    private boolean isDeleted;
-
-    Element(ListContainer list, int id, long op, long atomicWrite, boolean isInsertOnce) {
-      this.list = list;
-      this.id = id;
-      this.op = op;
-      this.atomicWrite = atomicWrite;
-      this.isInsertOnce = isInsertOnce;
-      this.placedBy = op;
-      this.placedAt = id;
-      slot = new Slot();
-    }
-
-    Element(Element original, ListContainer list) {
-      this.list = list;
-      id = original.id;
-      op = original.op;
-      fingerprint = original.fingerprint;
-      atomicWrite = original.atomicWrite;
-      isInsertOnce = original.isInsertOnce;
-      placedBy = original.placedBy;
-      placedAt = original.placedAt;
-      isDeleted = original.isDeleted;
-      slot = original.slot.copy(list.causality, list);
-    }
-
-    Element transfer(StateCodec codec, int firstId) {
-      Element read =
-          new Element(
-              list,
-              firstId,
-              codec.transfer(op),
-              codec.transfer(atomicWrite),
-              codec.transfer(isInsertOnce));
-      Element element = codec.isReading() ? read : this;
-      element.fingerprint = codec.transfer(fingerprint);
-      element.placedBy = element.op + codec.transfer(placedBy - op);
-      element.placedAt = firstId + codec.transfer(placedAt - id);
-      element.slot.transfer(codec, list);
-      codec.markLive(Causality.event(op));
-      return element;
-    }
-
-    void write(long by, Op set) {
-      if (!isDeleted) {
-        slot.child(ContainerType.REGISTER.number(), list).apply(by, set);
-      }
-    }
-
-    /** Frees the content of the element. Its former positions still refer to the element. */
-    void delete() {
-      isDeleted = true;
-      slot = new Slot();
-    }
-
-    /**
-     * Returns the snapshot of the element. If an op has cleared the register itself, the element
-     * exists but is empty.
-     */
-    Node.Slot node() {
-      return slot.node(list.causality).orElse(EMPTY);
-    }
-
-    Value value() {
-      return node().visible().value();
-    }
-  }
-
   @Override
   void transferOwn(StateCodec codec) {
     log.transfer(codec);
@@ -574,6 +515,7 @@ public final class ListContainer extends SequenceContainer {
       Antichain.transferOps(codec, ops);
     }
     count = codec.transfer(count);
+    redone = codec.optional(redone, this::redoneInsertions, known -> known.transfer(codec));
     atomicWrite = codec.transfer(atomicWrite);
     hasInsertOnce = codec.transfer(hasInsertOnce);
     firstConcurrentId = codec.transfer(firstConcurrentId);
@@ -588,9 +530,9 @@ public final class ListContainer extends SequenceContainer {
                 .toArray(),
             1);
     elements.addAll(Collections.nCopies(codec.transfer(elements.size()) - elements.size(), null));
-    Element blank = new Element(this, 0, 0, -1, false);
+    ListElement blank = new ListElement(this, 0, 0, -1, false);
     for (int id : liveIds) {
-      Element element = Optional.ofNullable(elements.get(id)).orElse(blank);
+      ListElement element = Optional.ofNullable(elements.get(id)).orElse(blank);
       int distance = codec.transfer(id - element.id); // A moved element occurs more than once.
       elements.set(id, distance == 0 ? element.transfer(codec, id) : elements.get(id - distance));
     }

@@ -37,6 +37,11 @@ public record ListEntry(
   static final ListEntry MOVED_OR_DELETED =
       new ListEntry(LOST.slot, 0, 0, 0, false, false, Node.Hidden.MOVED_OR_DELETED);
 
+  /** Returns true if the entry has the identity and the content of an element. */
+  public boolean hasElement() {
+    return hidden == null || hidden == Node.Hidden.CANCELLED;
+  }
+
   @Override
   public int weight(Measure measure) {
     return hidden == (measure == VISIBLE ? null : Node.Hidden.LOST) ? 1 : 0;

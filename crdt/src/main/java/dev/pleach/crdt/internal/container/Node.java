@@ -260,6 +260,11 @@ public sealed interface Node {
      * the element.
      */
     LOST,
+    /**
+     * The insertion is cancelled, or another copy of the element is visible. The element may become
+     * visible again, and its entry has all fields.
+     */
+    CANCELLED,
     /** The element has moved to another position, or was deleted concurrently with a move. */
     MOVED_OR_DELETED
   }

@@ -129,6 +129,7 @@ final class CommitFormatter {
     return switch (op.kind()) {
       case OpKind.MAKE, OpKind.AT_LEAST, OpKind.AT_MOST, OpKind.SKIP, OpKind.TIME -> false;
       case OpKind.RULES, OpKind.PASSIVE, OpKind.CANCEL -> false;
+      case OpKind.UNDO_INSERT, OpKind.REDO_INSERT -> false;
       case OpKind.CLEAR -> !isInTreeNode;
       default -> !isNonce;
     };
