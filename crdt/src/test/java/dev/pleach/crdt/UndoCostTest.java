@@ -34,6 +34,22 @@ class UndoCostTest {
     assertNoGrowth(UndoCostTest::rows, e -> e.set(Path.parse("rows.7.x"), Value.of(2)));
   }
 
+  @Test
+  void undo_ofAPush_doesNotGrowWithRedoneRows() {
+    Consumer<DocumentEditor> push = e -> e.push(Path.of("rows"), List.of(Value.of(1)));
+    assertNoGrowth(
+        count -> {
+          LocalDocument document = rows(1);
+          UndoHistory history = document.enableUndo(100);
+          for (int i = 0; i < count; i++) {
+            document.edit(push);
+            assertThat(history.undo() && history.redo()).isTrue();
+          }
+          return document;
+        },
+        push);
+  }
+
   private static void assertNoGrowth(
       IntFunction<LocalDocument> ofSize, Consumer<DocumentEditor> step) {
     long small = allocated(ofSize.apply(300), step);

@@ -9,15 +9,15 @@ import java.util.Optional;
 enum Cause {
 
   /**
-   * Undoing the deletion of a character or of a purged document writes a copy, which doubles or
-   * hides content beside concurrent edits, and which a revert of an earlier write does not match.
+   * Undoing the deletion of a purged document writes a copy, which doubles or hides content beside
+   * concurrent edits, and which a revert of an earlier write does not match.
    */
   RESTORED_COPY,
   /**
-   * A redo inserts a copy of an element or a character, which stays beside a concurrent undo, redo
-   * or deletion of the original, or after a revocation.
+   * An undo or a redo inserts a copy of a character. The copy stays if another device concurrently
+   * undoes or redoes the same write, or if the write or its undo is revoked.
    */
-  REDONE_COPY,
+  COPIED_CHARACTER,
 
   /** The only remaining copy of an evicted write belongs to a removed member. */
   EVICTED_TO_REMOVED_MEMBER,

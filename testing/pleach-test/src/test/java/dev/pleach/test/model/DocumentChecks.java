@@ -132,9 +132,14 @@ final class DocumentChecks {
         Stream.concat(Stream.of(edit), deleters.stream())
             .flatMap(one -> causes.of(one).stream())
             .findFirst();
-    if (content.indexOf(added) != content.lastIndexOf(added)) {
-      fail(Invariant.EXACTLY_ONCE, cause, added + " of " + write + " is there twice");
-    } else if (!content.contains(added)) {
+    CharacterCopies copies = new CharacterCopies(expected, run.rights, edit, deleters);
+    int count = (content.length() - content.replace(added, "").length()) / added.length();
+    if (count > (isCharacter ? copies.countMax() : 1)) {
+      fail(
+          Invariant.EXACTLY_ONCE,
+          isCharacter ? cause.or(copies::causeOfSurplus) : cause,
+          added + " of " + write + " is there " + count + " times");
+    } else if (count == 0) {
       if (!(isCharacter ? isDeleted : Exemption.TREE_NODE.covers(isDeleted))
           && !hasConflictWith(field, added)) {
         fail(
@@ -142,10 +147,10 @@ final class DocumentChecks {
             isCharacter ? cause.or(() -> causes.ofMissingCharacter(edit)) : cause,
             added + " of " + write + " is missing");
       }
-    } else if (isCharacter && isDeleted) {
+    } else if (isCharacter && isDeleted && !copies.maySurviveDeletion()) {
       fail(
           Invariant.STAYS_REMOVED,
-          cause.or(() -> causes.ofReturnedCharacter(edit, deleters)),
+          cause.or(copies::causeOfSurplus),
           "the deleted character " + added + " is back");
     } else if (model.marks.containsKey(write)
         && !(model.marks.get(write).equals(Model.SHARED_MARK) && model.unmarked.contains(added))

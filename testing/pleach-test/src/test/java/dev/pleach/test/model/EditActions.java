@@ -139,13 +139,16 @@ final class EditActions {
         peer,
         location,
         replaces ? "replaces a character" : "types a character",
-        (write, seen) -> {
-          String text = seen.text("text").orElse("");
-          int at = (int) (position * (text.length() + 1));
-          int deleted = replaces && at < text.length() ? 1 : 0;
-          run.model.deleted.put(write, List.of(text.substring(at, at + deleted)));
-          return Change.editText("text", at, deleted, newCharacter(run, write));
-        });
+        (write, seen) -> type(run, write, seen, position, replaces));
+  }
+
+  /** Types a character at a position between 0 for the start and 1 for the end of the text. */
+  static Change type(Run run, Write write, Document seen, double position, boolean replaces) {
+    String text = seen.text("text").orElse("");
+    int at = (int) (position * (text.length() + 1));
+    int deleted = replaces && at < text.length() ? 1 : 0;
+    run.model.deleted.put(write, List.of(text.substring(at, at + deleted)));
+    return Change.editText("text", at, deleted, newCharacter(run, write));
   }
 
   /**

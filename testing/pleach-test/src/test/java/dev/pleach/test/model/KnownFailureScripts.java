@@ -10,6 +10,8 @@ final class KnownFailureScripts {
 
   static void perform(Cause cause, Script script) {
     switch (cause) {
+      case RESTORED_COPY -> undoBesideCopiedDocument(script);
+      case COPIED_CHARACTER -> revertDeletionTwice(script);
       case REVOKED_PURGE -> revokePurge(script);
       case ERASED_BEFORE_REVOCATION -> eraseOnlyCopy(script);
       case EDIT_AFTER_REVOKED_ERASURE -> evictEditAfterErasure(script);
@@ -18,6 +20,28 @@ final class KnownFailureScripts {
       default -> throw new IllegalArgumentException(cause + " has no script");
     }
     new FinalChecks(script.run).check();
+  }
+
+  private static void undoBesideCopiedDocument(Script script) {
+    script.write(script.writer);
+    script.meet(script.owner, script.writer);
+    EditActions.delete(script.run, script.owner, Script.JOB, false);
+    script.write(script.owner);
+    PurgeActions.purge(script.run, script.owner, DocumentLocation.JOBS);
+    UndoActions.undoOrRedo(script.run, script.owner, true);
+    UndoActions.undoOrRedo(script.run, script.owner, true);
+    UndoActions.undoOrRedo(script.run, script.writer, true);
+  }
+
+  private static void revertDeletionTwice(Script script) {
+    for (boolean replaces : List.of(false, true)) {
+      script.update(
+          script.owner, (write, seen) -> EditActions.type(script.run, write, seen, 0, replaces));
+    }
+    List<Edit> deletion = script.lastCall();
+    script.meet(script.owner, script.writer);
+    UndoActions.revert(script.run, script.owner, deletion);
+    UndoActions.revert(script.run, script.writer, deletion);
   }
 
   private static void revokePurge(Script script) {

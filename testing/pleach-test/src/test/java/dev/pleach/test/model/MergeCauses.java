@@ -59,34 +59,7 @@ final class MergeCauses {
 
   /** Explains content that is missing, doubled or visible although removed. */
   Optional<Cause> of(Edit edit) {
-    List<Edit> undos = expected.undosOf(edit);
-    boolean isRedone = undos.stream().anyMatch(one -> !one.target.equals(Optional.of(edit)));
-    boolean isDisturbed =
-        rights.isContested(edit)
-            || undos.stream()
-                .anyMatch(
-                    one ->
-                        rights.isContested(one) || undos.stream().anyMatch(one::isConcurrentWith));
-    return Cause.RESTORED_COPY
-        .when(expected.copies().anyMatch(restore -> affects(restore, edit)))
-        .or(() -> Cause.REDONE_COPY.when(isRedone && isDisturbed));
-  }
-
-  /**
-   * Explains a deleted character that is visible, because an undo or a redo has inserted a copy.
-   */
-  Optional<Cause> ofReturnedCharacter(Edit insertion, Set<Edit> deleters) {
-    boolean isRestored =
-        deleters.stream()
-            .anyMatch(
-                one ->
-                    !expected.undosOf(one).isEmpty()
-                        && deleters.stream().anyMatch(one::isConcurrentWith));
-    boolean isRedone =
-        expected.undosOf(insertion).stream()
-            .filter(one -> !one.target.equals(Optional.of(insertion)))
-            .anyMatch(redo -> deleters.stream().anyMatch(one -> !one.past.contains(redo)));
-    return Cause.RESTORED_COPY.when(isRestored).or(() -> Cause.REDONE_COPY.when(isRedone));
+    return Cause.RESTORED_COPY.when(expected.copies().anyMatch(restore -> affects(restore, edit)));
   }
 
   /**

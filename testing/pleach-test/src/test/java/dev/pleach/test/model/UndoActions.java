@@ -22,7 +22,10 @@ final class UndoActions {
   static void undoOrRedo(Run run, SeededRandom random) {
     Peer drawn = run.drawPeer(random);
     Peer peer = random.chance(0.5) ? drawn : run.lastWriter;
-    boolean isUndo = random.chance(0.6) || peer.redoSteps.isEmpty();
+    undoOrRedo(run, peer, random.chance(0.6) || peer.redoSteps.isEmpty());
+  }
+
+  static void undoOrRedo(Run run, Peer peer, boolean isUndo) {
     Deque<List<Edit>> from = isUndo ? peer.undoSteps : peer.redoSteps;
     if (from.isEmpty()
         || !run.sequential.canUndo(
