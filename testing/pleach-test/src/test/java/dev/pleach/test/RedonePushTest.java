@@ -52,14 +52,16 @@ class RedonePushTest {
     team.database(joe).revert(undo);
 
     team.database(team.ann).members().grant(revoked, Role.READ, List.of());
-    assertCountEverywhere(count);
+    assertCount(count, revoked);
     team.database(team.ann).members().acceptWrites(revoked);
-    assertCountEverywhere(1);
+    assertCount(1, revoked);
   }
 
-  private void assertCountEverywhere(int count) {
+  /** The revoked member's own device still shows the revoked writes. */
+  private void assertCount(int countOnOthers, String revoked) {
     team.connect();
     for (TestDevice device : team.network.devices()) {
+      int count = device.name().equals(revoked) ? 1 : countOnOthers;
       Document document = team.collection(device, "till").findOne(ACCOUNT).orElseThrow();
       assertThat(document.decimal("sum").orElseThrow().intValueExact()).isEqualTo(count);
       assertThat(document.list("log").orElseThrow()).hasSize(count);
