@@ -2,8 +2,11 @@ package dev.pleach.crdt.internal.container;
 
 import dev.pleach.crdt.internal.codec.StateCodec;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the cancellations of the increments in one {@link IncrementLog}, or of the insertions into
@@ -12,20 +15,47 @@ import java.util.Set;
  */
 final class Cancellations {
   /**
-   * The op that a cancellation names, and the original op at the start of that series of
-   * cancellations.
+   * Ops that each cancel the preceding op. Every second op from the end is in effect, so repeated
+   * undos and redos take constant time.
    */
-  private record Target(long op, long original) {}
+  private static final class Series {
+    final long original;
 
-  private final Map<Long, Target> targets = new HashMap<>();
+    /** The op that the first op cancels, or null if the first op is the original. */
+    final @Nullable Position parent;
 
-  /** For each op, the number of its cancellations that are in effect. */
-  private final Map<Long, Integer> counts = new HashMap<>();
+    /**
+     * By index, the positive number of an op's cancellations in other series that are in effect.
+     */
+    final TreeMap<Integer, Integer> branches = new TreeMap<>();
+
+    int length;
+
+    Series(long original, @Nullable Position parent) {
+      this.original = original;
+      this.parent = parent;
+    }
+
+    Position append() {
+      return new Position(this, length++);
+    }
+
+    boolean isInEffect(int index) {
+      Integer cancelled = branches.ceilingKey(index);
+      return ((cancelled == null ? length : cancelled) - index) % 2 != 0;
+    }
+  }
+
+  private record Position(Series series, int index) {}
+
+  /** The op that each cancellation names, in the order of arrival. */
+  private final Map<Long, Long> targets = new LinkedHashMap<>();
+
+  private final Map<Long, Position> positions = new HashMap<>();
 
   Cancellations copy() {
     Cancellations copy = new Cancellations();
-    copy.targets.putAll(targets);
-    copy.counts.putAll(counts);
+    targets.forEach(copy::add);
     return copy;
   }
 
@@ -34,21 +64,35 @@ final class Cancellations {
    * cancellation.
    */
   long originalOf(long op) {
-    Target target = targets.get(op);
-    return target == null ? op : target.original;
+    Position position = positions.get(op);
+    return position == null ? op : position.series.original;
   }
 
   boolean isInEffect(long op) {
-    return counts.getOrDefault(op, 0) == 0;
+    Position position = positions.get(op);
+    return position == null || position.series.isInEffect(position.index);
   }
 
   void add(long op, long cancelled) {
-    Target target = new Target(cancelled, originalOf(cancelled));
-    targets.put(op, target);
-    for (int change = 1; target != null; change = -change) {
-      boolean wasInEffect = isInEffect(target.op);
-      counts.merge(target.op, change, Integer::sum);
-      target = wasInEffect == isInEffect(target.op) ? null : targets.get(target.op);
+    targets.put(op, cancelled);
+    Position target = positions.computeIfAbsent(cancelled, one -> new Series(one, null).append());
+    Series series = target.series;
+    if (target.index + 1 < series.length) {
+      series = new Series(series.original, target);
+    }
+    boolean wasInEffect = series.isInEffect(0);
+    positions.put(op, series.append());
+    Position parent = series.parent;
+    while (parent != null && series.isInEffect(0) != wasInEffect) {
+      series = parent.series;
+      int count = series.branches.getOrDefault(parent.index, 0) + (wasInEffect ? -1 : 1);
+      wasInEffect = series.isInEffect(0);
+      if (count == 0) {
+        series.branches.remove(parent.index);
+      } else {
+        series.branches.put(parent.index, count);
+      }
+      parent = series.parent;
     }
   }
 
@@ -57,13 +101,11 @@ final class Cancellations {
   }
 
   Cancellations transfer(StateCodec codec) {
-    codec.entries(
-        targets,
-        0L,
-        codec::transfer,
-        op -> new Target(0, 0),
-        target -> new Target(codec.transfer(target.op), codec.transfer(target.original)));
-    codec.entries(counts, 0L, codec::transfer, op -> 0, codec::transfer);
+    Map<Long, Long> all = new LinkedHashMap<>(targets);
+    codec.entries(all, 0L, codec::transfer, op -> 0L, codec::transfer);
+    if (codec.isReading()) {
+      all.forEach(this::add);
+    }
     return this;
   }
 }
