@@ -39,6 +39,12 @@ public final class DocumentState {
   private Container root;
   private int applied;
 
+  /**
+   * The root before the last event, if that event is a delete whose merge is deferred. An undo can
+   * then continue from this root without a replay. {@link #root} is an empty container meanwhile.
+   */
+  private @Nullable Container rootBeforeDelete;
+
   /** Null until the first undo. */
   private @Nullable EditIndex editIndex;
 
@@ -56,6 +62,8 @@ public final class DocumentState {
     rootType = original.rootType;
     root = original.root.copy(causality, null);
     applied = original.applied;
+    rootBeforeDelete =
+        original.rootBeforeDelete == null ? null : original.rootBeforeDelete.copy(causality, null);
   }
 
   /**
@@ -170,6 +178,40 @@ public final class DocumentState {
           all, all instanceof EventGraph<Payload> graph ? graph::otherChainsVector : null);
     }
     boolean mustReplay = readMetadata(all, from);
+    if (rootBeforeDelete == null && !mustReplay && addsOnlyCompleteDelete(all, from)) {
+      rootBeforeDelete = root;
+      root = Container.create(rootType, causality, null);
+    } else if (rootBeforeDelete == null || from < all.size()) {
+      merge(all, mustReplay);
+    }
+    applied = all.size();
+  }
+
+  /** Returns true if the only new event is a delete that has seen all other events. */
+  private boolean addsOnlyCompleteDelete(Events<Payload> all, int from) {
+    return rootType == ContainerType.MAP
+        && from == all.size() - 1
+        && isDelete(all.op(from))
+        && causality.skips().isEmpty()
+        && causality.deletes().followsAllHeads(all, from);
+  }
+
+  /** Merges a deferred delete. The events must not have grown since the last advance. */
+  @SuppressWarnings("unchecked") // Only advance sets the events.
+  void mergeDeferredDelete() {
+    if (rootBeforeDelete != null) {
+      merge((Events<Payload>) causality.events(), false);
+    }
+  }
+
+  private void merge(Events<Payload> all, boolean hasNewTokens) {
+    int from = applied;
+    if (rootBeforeDelete != null) {
+      root = rootBeforeDelete;
+      rootBeforeDelete = null;
+      from--;
+    }
+    boolean mustReplay = hasNewTokens;
     // Only a map document is deleted as a unit. Clearing a list or text document deletes individual
     // elements.
     mustReplay |=
@@ -182,7 +224,6 @@ public final class DocumentState {
     if (root instanceof TextContainer text) {
       text.flush();
     }
-    applied = all.size();
   }
 
   /**
@@ -242,6 +283,7 @@ public final class DocumentState {
 
   /** Applies the ops that an {@link OpenBlock} has accepted. */
   void extendLastEvent(int firstNumber, List<Op> added) {
+    mergeDeferredDelete();
     ops().apply(applied - 1, firstNumber, added);
   }
 
@@ -250,6 +292,7 @@ public final class DocumentState {
   }
 
   void transfer(StateCodec codec) {
+    mergeDeferredDelete();
     applied = codec.transfer(applied);
     causality.transfer(codec);
     root.transfer(codec);

@@ -151,6 +151,9 @@ public final class Reversible {
       payloads.put(one.block, one.payload);
     }
     Events<?> events = editor.events();
+    if (others.step.get(0) < events.size() - 1) {
+      editor.state().mergeDeferredDelete(); // The inverse depends on the deletes after its step.
+    }
     StepOps ops = new StepOps();
     for (int event : others.step) {
       Payload payload = payloads.get(events.id(event));

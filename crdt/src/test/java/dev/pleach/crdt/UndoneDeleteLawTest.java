@@ -162,6 +162,41 @@ class UndoneDeleteLawTest {
     assertThat(ann.read().conflicts(TEXT)).containsExactly(Value.of("Dear Al"));
   }
 
+  /** A load merges all blocks at once, so a load neither defers a delete nor reuses a state. */
+  @Property(tries = 40)
+  void deletesAndUndos_mergedOneByOne_equalALoad(@ForAll long seed) {
+    Random random = new Random(seed);
+    LocalDocument first = create();
+    List<LocalDocument> all = List.of(first, first.fork());
+    for (int turn = 0; turn < 30; turn++) {
+      LocalDocument one = all.get(random.nextInt(2));
+      UndoHistory undo = one.enableUndo(100);
+      switch (random.nextInt(12)) {
+        case 0 -> one.edit(DocumentEditor::clear);
+        case 1 -> deleteAndUndo(one, 0);
+        case 2 -> undo.undo();
+        case 3, 4, 5 -> all.forEach(other -> pull(one, other));
+        default -> edit(one, random);
+      }
+      assertThat(one.read().root().canonical())
+          .isEqualTo(LocalDocument.load(one.save(), bytes -> {}).read().root().canonical());
+    }
+  }
+
+  @Example
+  void deleteAndUndo_doNotReplayTheHistory() {
+    LocalDocument ann = create();
+    for (int i = 0; i < 100; i++) {
+      ann.edit(editor -> editor.push(Path.of("rows"), List.of(Value.of(1))));
+    }
+    long before = ann.newEditor().state().containersCreated();
+
+    deleteAndUndo(ann, 0);
+    deleteAndUndo(ann, 1);
+
+    assertThat(ann.newEditor().state().containersCreated() - before).isLessThan(10);
+  }
+
   @Example
   void repeatedUndos_keepTheAuthorAndSmallUpdates() {
     LocalDocument ann = create();

@@ -72,6 +72,9 @@ public final class DocumentDeletes {
    */
   private boolean wasOverriddenInEffectiveEvent;
 
+  /** True if a cached snapshot may depend on {@link #anyOverriddenIgnoringSkipped}. */
+  private boolean hasDependentSnapshot;
+
   DocumentDeletes copy() {
     DocumentDeletes copy = new DocumentDeletes();
     copy.heads.or(heads);
@@ -80,6 +83,7 @@ public final class DocumentDeletes {
         (chain, chainDeletes) -> copy.deletesByChain.put(chain, chainDeletes.copy()));
     copy.overriddenAt.putAll(overriddenAt); // the inner maps are never modified
     copy.overridden = overridden;
+    copy.hasDependentSnapshot = hasDependentSnapshot;
     copy.wasOverriddenInEffectiveEvent = wasOverriddenInEffectiveEvent;
     return copy;
   }
@@ -88,12 +92,14 @@ public final class DocumentDeletes {
    * Processes the events from number {@code from} on.
    *
    * @return true if the earlier events must be merged again, because a delete no longer takes
-   *     effect, takes effect again, or is the first to be overridden
+   *     effect, takes effect again, or is the first to be overridden while the merged state depends
+   *     on that fact
    */
   public boolean advance(
       Events<Payload> events, SkipTracker skips, int from, Predicate<Payload> isDelete) {
     boolean anyOverriddenBefore = anyOverridden();
-    boolean anyOverriddenIgnoringSkippedBefore = anyOverriddenIgnoringSkipped();
+    boolean anyOverriddenIgnoringSkippedBefore = hasEffectiveOverride();
+    boolean dependsOnDeletes = hasAny() || hasDependentSnapshot;
     for (int event = from; event < events.size(); event++) {
       add(events, skips.at(event), event, isDelete.test(events.op(event)));
     }
@@ -103,8 +109,9 @@ public final class DocumentDeletes {
     Map<Integer, Integer> before = overridden;
     overridden = findOverridden(events, heads.stream().boxed().toList());
     return from > 0
+        && dependsOnDeletes
         && (anyOverriddenBefore != anyOverridden()
-            || anyOverriddenIgnoringSkippedBefore != anyOverriddenIgnoringSkipped()
+            || anyOverriddenIgnoringSkippedBefore != hasEffectiveOverride()
             || firstDifference(before, overridden) < from);
   }
 
@@ -146,6 +153,11 @@ public final class DocumentDeletes {
             .forEach(heads::clear);
       }
     }
+  }
+
+  /** Returns true if a new event has all processed events in its past. */
+  public boolean followsAllHeads(Events<?> events, int event) {
+    return heads.stream().allMatch(head -> events.isAncestor(head, event));
   }
 
   /** Returns true if any event is a delete, whether or not the delete takes effect. */
@@ -235,10 +247,13 @@ public final class DocumentDeletes {
     List<Integer> effective = new ArrayList<>();
     deletesByChain.forEach(
         (chain, chainDeletes) -> {
-          int last = firstFrom(events, chainDeletes, events.known(write, chain)) - 1;
-          while (last >= 0 && isOverriddenAt(events, chainDeletes.get(last), write)) {
-            last--;
-          }
+          int firstOverridden =
+              overriddenAt.getOrDefault(write, NONE).getOrDefault(chain, Integer.MAX_VALUE);
+          int last =
+              Math.min(
+                      firstFrom(events, chainDeletes, events.known(write, chain)),
+                      chainDeletes.countBelow(firstOverridden))
+                  - 1;
           if (last >= 0) {
             effective.add(chainDeletes.get(last));
           }
@@ -300,6 +315,11 @@ public final class DocumentDeletes {
    * Unlike {@link #anyOverridden}, this result may be used to decide what is visible.
    */
   public boolean anyOverriddenIgnoringSkipped() {
+    hasDependentSnapshot = true;
+    return hasEffectiveOverride();
+  }
+
+  private boolean hasEffectiveOverride() {
     return !overridden.isEmpty() || wasOverriddenInEffectiveEvent;
   }
 
@@ -324,7 +344,15 @@ public final class DocumentDeletes {
     if (!anyOverriddenAt(event)) {
       return !anyOverriddenAt(parent);
     }
-    return !empty.get(parent) && Objects.equals(overriddenAt.get(event), overriddenAt.get(parent));
+    return !empty.get(parent) && agreeOnCommonDeletes(event, parent);
+  }
+
+  /**
+   * Returns true only if each delete in the past of both events is overridden for both or for
+   * neither.
+   */
+  public boolean agreeOnCommonDeletes(int event, int other) {
+    return Objects.equals(overriddenAt.get(event), overriddenAt.get(other));
   }
 
   /** Returns true if the event is a delete that is currently overridden. */

@@ -452,8 +452,10 @@ public final class SequenceLog {
    * Returns the entries in the causal past of the op that its author excluded. These are the
    * entries that the author had skipped, and the clears of document deletes that were overridden in
    * the author's version.
+   *
+   * @param from the result of {@link #endOfSameExclusions}; earlier entries are omitted
    */
-  IntList excludedBy(long op) {
+  IntList excludedBy(long op, int from) {
     int event = Causality.event(op);
     Events<?> events = causality.events();
     SkipTracker.SkipSet skips = causality.skips().at(event);
@@ -470,15 +472,31 @@ public final class SequenceLog {
           .forEach(one -> forEachOf(one, left::add));
     }
     if (causality.deletes().anyOverriddenAt(event)) {
-      IntList overridden =
-          clears.filter(
-              clear ->
-                  isPast(clear, op)
-                      && causality.isOverriddenAt(op(clear), op)
-                      && !left.anyMatch(one -> one == clear));
-      overridden.forEach(left::add);
+      for (int i = clears.countBelow(from); i < clears.size(); i++) {
+        int clear = clears.get(i);
+        int delete = Causality.event(op(clear));
+        boolean isListed = skips != null && delete != event && skips.contains(events, delete);
+        if (!isListed && isPast(clear, op) && causality.isOverriddenAt(op(clear), op)) {
+          left.add(clear);
+        }
+      }
     }
     return left;
+  }
+
+  /**
+   * Returns an entry below which the authors of two events excluded the same entries. If the result
+   * is positive, the exclusions of both events are in ascending order.
+   */
+  int endOfSameExclusions(int before, int event) {
+    return before >= 0
+            && causality.deletes().anyOverriddenAt(event)
+            && causality.skips().at(before) == null
+            && causality.skips().at(event) == null
+            && causality.deletes().agreeOnCommonDeletes(before, event)
+            && causality.events().isAncestor(before, event)
+        ? firstNotInPast(Causality.op(before, 0), size)
+        : 0;
   }
 
   /**

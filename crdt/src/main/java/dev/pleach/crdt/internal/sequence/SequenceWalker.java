@@ -314,15 +314,17 @@ public final class SequenceWalker {
       return;
     }
     typed = 0;
-    IntList excluded = log.excludedBy(op);
+    int sameUntil = Math.min(log.endOfSameExclusions(before, event), nextEntry());
+    int same = sameUntil == 0 ? 0 : prepared.left.countBelow(sameUntil);
+    IntList excluded = log.excludedBy(op, sameUntil);
     IntList left = excluded.size() == 0 ? excluded : excluded.filter(this::isTracked);
     // Excluding a clear takes time for the whole sequence, so unchanged exclusions stay in place.
     int kept = 0;
-    while (kept < Math.min(left.size(), prepared.left.size())
-        && left.get(kept) == prepared.left.get(kept)) {
+    while (kept < Math.min(left.size(), prepared.left.size() - same)
+        && left.get(kept) == prepared.left.get(same + kept)) {
       kept++;
     }
-    while (prepared.left.size() > kept) {
+    while (prepared.left.size() > same + kept) {
       exclude(prepared.left.removeLast(), -1);
     }
     scratch.clear();
