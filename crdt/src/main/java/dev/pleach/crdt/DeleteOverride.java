@@ -1,6 +1,8 @@
 package dev.pleach.crdt;
 
+import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.graph.Causality;
+import dev.pleach.crdt.internal.graph.DocumentDeletes;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.InternalApi;
@@ -10,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -53,6 +56,33 @@ public final class DeleteOverride {
   public boolean needsCopy(DocumentState restored) {
     return restored.lacksPurgedContent()
         && !ThreeWayMerge.isSame(restored.snapshot().root(), deleted.root());
+  }
+
+  /**
+   * Writes a copy of each field whose visible value a purge would change. The copy inherits the
+   * time of its parents and is passive, so that later edits and deletes by other devices win.
+   *
+   * @param purged the editor's map document as it would be after the purge
+   */
+  public static void copyPurgedFields(DocumentEditor editor, DocumentSnapshot purged) {
+    OpWriter out = new OpWriter(editor.passive().writtenAt(0));
+    SnapshotWriter copier = new SnapshotWriter(out, true);
+    Map<String, Node.Slot> remaining = ((Node.OfMap) purged.root()).slots();
+    ((Node.OfMap) editor.state().snapshot().root())
+        .slots()
+        .forEach(
+            (key, slot) -> {
+              Node.Slot left = remaining.get(key);
+              if (left == null || !ThreeWayMerge.isSame(left.visible(), slot.visible())) {
+                out.root().emitValue(OpKind.REMOVE, Value.of(key));
+                copier.put(type -> out.root().child(key, type), slot.visible());
+              }
+            });
+  }
+
+  /** Returns true if a payload deletes its document. */
+  public static boolean isDelete(Payload payload) {
+    return DocumentDeletes.isDelete(payload.ops());
   }
 
   /** Returns the CID of the delete. */

@@ -257,6 +257,59 @@ class UndoneDeleteTest {
     assertThat(sums(ann)).containsExactly(101L, 0L);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"ann", "bob"})
+  void undo_concurrentWithPurge_keepsTheRestoredValues(String inserter) {
+    Collection own = team.collection(bob, "till");
+    own.updateOne(
+        X,
+        json(
+            "{'$set': {'o': {'a': null}, 'pin': 'secret'}, '$push': {'log': 1}, '$editText': {'t': 'Dear'}}"));
+    own.updateOne(X, Update.unset("pin"));
+    try (UndoManager undo = team.database(bob).undoManager()) {
+      own.deleteOne(X);
+      team.network.meet(ann, bob);
+      (inserter.equals("ann") ? till : own).insertOne(Document.of("_id", "x"));
+      if (inserter.equals("bob")) {
+        team.network.meet(ann, bob);
+        undo.undo();
+      }
+      assertThat(till.purgeHistory(X)).isEqualTo(1);
+      undo.undo();
+    }
+    own.updateOne(X, Update.inc("sum", 1));
+    bob.restart();
+    team.join("eve");
+
+    for (TestDevice device : team.network.devices()) {
+      Collection synced = team.collection(device, "till");
+      assertThat(synced.findById("x"))
+          .contains(json("{'_id': 'x', 'sum': 101, 'o': {'a': null}, 'log': [1], 't': 'Dear'}"));
+      assertThat(synced.history("x", "pin")).isEmpty();
+      assertThat(device.pleach().purgeWarnings()).isEmpty();
+    }
+  }
+
+  @Test
+  void history_ofAField_listsEachDeleteAndItsUndo() {
+    deleteAndRestore(team.database(ann), "x", false);
+    deleteAndRestore(team.database(ann), "x", true);
+
+    assertThat(till.history("x", "sum"))
+        .map(revision -> revision.value().isPresent())
+        .containsExactly(true, false, true, false, true);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void revert_ofEitherCommitOfAnUndo_deletesTheDocument(int commit) {
+    WriteResult restore = team.database(ann).revert(till.deleteOne(X));
+
+    team.database(ann).revert(List.of(restore.commits().get(commit)));
+
+    assertThat(till.findById("x")).isEmpty();
+  }
+
   @Test
   void undo_afterPurge_writesACopy() {
     try (UndoManager undo = team.database(ann).undoManager()) {

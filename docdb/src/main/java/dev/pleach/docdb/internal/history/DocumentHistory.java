@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.history;
 
 import dev.pleach.crdt.ContainerRef;
 import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.DeleteOverride;
 import dev.pleach.crdt.DocumentCrdt;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.crdt.DocumentState;
@@ -31,8 +32,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -97,6 +100,25 @@ public final class DocumentHistory {
             .thenCompose(members -> MemberNames.ofAuthors(members, List.copyOf(authors)));
   }
 
+  /**
+   * Moves each block that restores the document to just before its first successor. The block is
+   * concurrent with the delete, and could otherwise be listed before the delete.
+   */
+  private static List<Block> withOverridesAfterDeletes(List<Block> blocks) {
+    Map<Cid, Block> postponed = new LinkedHashMap<>();
+    List<Block> ordered = new ArrayList<>(blocks.size());
+    for (Block block : blocks) {
+      block.links().stream().map(postponed::remove).filter(Objects::nonNull).forEach(ordered::add);
+      if (DeleteOverride.isOverride(block)) {
+        postponed.put(block.cid(), block);
+      } else {
+        ordered.add(block);
+      }
+    }
+    ordered.addAll(postponed.values());
+    return ordered;
+  }
+
   /** The history of the document at the time when it was read. */
   public final class LoadedHistory {
     private final List<Block> blocks;
@@ -112,7 +134,7 @@ public final class DocumentHistory {
         Map<AuthorId, String> names,
         Map<Cid, AuthorId> purgers) {
       this.purgers = purgers;
-      this.blocks = blocks;
+      this.blocks = withOverridesAfterDeletes(blocks);
       this.excluded = excluded;
       this.revoked = revoked;
       this.names = names;

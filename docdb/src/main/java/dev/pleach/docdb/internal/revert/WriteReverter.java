@@ -1,13 +1,10 @@
 package dev.pleach.docdb.internal.revert;
 
-import dev.pleach.crdt.ContainerRef;
 import dev.pleach.crdt.DeleteOverride;
 import dev.pleach.crdt.DocumentCrdt;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.crdt.DocumentState;
 import dev.pleach.crdt.EventGraph;
-import dev.pleach.crdt.Op;
-import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.Payload;
 import dev.pleach.crdt.Reversible;
 import dev.pleach.dag.Cid;
@@ -146,6 +143,9 @@ public final class WriteReverter {
         written.stream().filter(block -> block.opCount() > 0 || block.equals(last)).toList();
     requireConsecutive(key, named);
     List<Block> edits = withOverrides(history, named);
+    if (edits.isEmpty()) {
+      return List.of();
+    }
     Set<Block> own = new HashSet<>(edits);
     EventGraph<Payload> graph = new EventGraph<>();
     DocumentState state = DocumentCrdt.MAP.empty();
@@ -165,7 +165,8 @@ public final class WriteReverter {
         };
     DocumentSnapshot before =
         merge.apply(
-            DocumentHistory.withAncestors(history, Frontier.of(last.links())).stream()
+            DocumentHistory.withAncestors(history, Frontier.of(edits.get(edits.size() - 1).links()))
+                .stream()
                 .filter(block -> !own.contains(block))
                 .toList());
     List<Reversible> changes = new ArrayList<>();
@@ -184,14 +185,12 @@ public final class WriteReverter {
   }
 
   private static boolean isDelete(Block block) {
-    List<Op> ops = Payload.of(block).ops();
-    return !ops.isEmpty()
-        && ops.get(ops.size() - 1).equals(Op.plain(OpKind.CLEAR, ContainerRef.ROOT));
+    return DeleteOverride.isDelete(Payload.of(block));
   }
 
   /**
    * Puts each block that restores the document directly before the block that completes the undo,
-   * even if the caller has named only the second block.
+   * even if the caller has named only one of the two blocks.
    */
   private static List<Block> withOverrides(List<Block> history, List<Block> written) {
     Map<Cid, Block> unjoined = new HashMap<>();
@@ -205,7 +204,7 @@ public final class WriteReverter {
           block.links().stream().map(unjoined::remove).filter(Objects::nonNull).toList();
       if (DeleteOverride.isOverride(block)) {
         unjoined.put(block.cid(), block);
-      } else if (wanted.contains(block)) {
+      } else if (wanted.contains(block) || joined.stream().anyMatch(wanted::contains)) {
         edits.addAll(joined);
         edits.add(block);
       }

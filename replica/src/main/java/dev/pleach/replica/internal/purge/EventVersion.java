@@ -12,6 +12,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.IntFunction;
 
 /**
  * Presents the events of a document with the same numbers, but at another version: up to some
@@ -33,11 +34,13 @@ final class EventVersion implements Events<Payload> {
   /** The payloads of the current step. Reading a released payload again is expensive. */
   private final List<Payload> step = new ArrayList<>();
 
+  private IntFunction<Payload> payloads;
   private int size;
 
   private EventVersion(Events<Payload> all, boolean ignoresSkips, BitSet later) {
     this.later = later;
     this.all = all;
+    this.payloads = all::op;
     this.ignoresSkips = ignoresSkips;
   }
 
@@ -59,6 +62,13 @@ final class EventVersion implements Events<Payload> {
   /** Returns the version in which the skipped events take effect. */
   static EventVersion withoutSkips(Events<Payload> all) {
     return new EventVersion(all, true, new BitSet());
+  }
+
+  /** Returns all events with other payloads. */
+  static EventVersion withPayloads(Events<Payload> all, IntFunction<Payload> payloads) {
+    EventVersion version = new EventVersion(all, false, new BitSet());
+    version.payloads = payloads;
+    return version;
   }
 
   /**
@@ -96,7 +106,7 @@ final class EventVersion implements Events<Payload> {
   }
 
   private Payload read(int event) {
-    return later.get(event) ? Payload.EMPTY : all.op(event);
+    return later.get(event) ? Payload.EMPTY : payloads.apply(event);
   }
 
   /** Returns the events that the merged version excludes. */

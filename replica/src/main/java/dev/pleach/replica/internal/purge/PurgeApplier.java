@@ -78,6 +78,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
   private final Committer committer;
   private final TransactionGate gate;
   private final HistoryCompactor compactor;
+  private final RestoredValueCopier copier;
   private final BiConsumer<Target, Optional<Kind>> onExamined;
   private final JobRunner.Handle job;
   private final Set<Target> queue = new LinkedHashSet<>();
@@ -114,6 +115,9 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
   /** The ordinal at which the replacement continues, for a record that needs several steps. */
   private final Map<DocumentId, Long> cursors = new HashMap<>();
 
+  /** The task of the copier at which the current step has stopped. */
+  private Optional<Runnable> pendingCopy = Optional.empty();
+
   /**
    * Creates the applier and registers its background job.
    *
@@ -127,6 +131,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
       Committer committer,
       TransactionGate gate,
       HistoryCompactor compactor,
+      RestoredValueCopier copier,
       BiConsumer<Target, Optional<Kind>> onExamined) {
     this.executor = executor;
     this.local = local;
@@ -134,6 +139,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
     this.committer = committer;
     this.gate = gate;
     this.compactor = compactor;
+    this.copier = copier;
     this.onExamined = onExamined;
     this.job = jobs.register(JobRunner.Policy.RETRYING, this::step);
   }
@@ -269,6 +275,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
       return true;
     }
     Map<Target, Optional<Kind>> examined = new LinkedHashMap<>();
+    pendingCopy = Optional.empty();
     try {
       PurgeCommit commit = committer.newPurgeCommit();
       for (Iterator<Target> next = queue.iterator();
@@ -295,6 +302,7 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
           reason.ifPresent(kind -> unfinished.put(target, kind));
           onExamined.accept(target, reason);
         });
+    pendingCopy.ifPresent(Runnable::run);
     return !queue.isEmpty();
   }
 
@@ -427,6 +435,10 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
     }
 
     private boolean replaceBlocks(Entry entry, PurgeRecord record) {
+      pendingCopy = copier.taskBefore(name.orElseThrow(), record);
+      if (pendingCopy.isPresent()) {
+        return false;
+      }
       try {
         long from = Objects.requireNonNullElse(cursors.remove(entry.id()), 0L);
         OptionalLong next =
@@ -435,8 +447,12 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
                     name.orElseThrow(), entry.heights(), from, stored -> toStub(stored, record))
                 .next();
         hasReplaced = true;
-        next.ifPresentOrElse(
-            ordinal -> cursors.put(entry.id(), ordinal), () -> setState(entry, State.APPLIED));
+        if (next.isPresent()) {
+          cursors.put(entry.id(), next.getAsLong());
+        } else {
+          setState(entry, State.APPLIED);
+          copier.onApplied(record);
+        }
         return next.isEmpty();
       } catch (MissingKeyException e) {
         setState(entry, State.PENDING);

@@ -97,7 +97,15 @@ public final class PurgeService implements ReplicaEvents.Listener {
         new PurgeWriter(ports, executor, jobs, local, histories, documents, gate, author, commits);
     applier =
         new PurgeApplier(
-            executor, jobs, local, scopes, committer, gate, compactor, this::onExamined);
+            executor,
+            jobs,
+            local,
+            scopes,
+            committer,
+            gate,
+            compactor,
+            new RestoredValueCopier(histories, documents, gate, author, commits),
+            this::onExamined);
     fetcher = new OriginalFetcher(executor, local, histories, updater, applier::isQueued);
     missingValues = new MissingValueTracker(executor, jobs, local, scopes, histories, documents);
     retentions = new RetentionScheduler(ports, executor, local, scopes, gate, this::writeAndApply);

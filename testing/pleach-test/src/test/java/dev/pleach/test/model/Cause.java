@@ -19,6 +19,12 @@ enum Cause {
    */
   COPIED_CHARACTER,
 
+  /**
+   * A subscriber has deleted and written an evicted document. The fields are assigned again when
+   * the history returns, and an undo then finds them overwritten.
+   */
+  REASSIGNED_FIELDS,
+
   /** The only remaining copy of an evicted write belongs to a removed member. */
   EVICTED_TO_REMOVED_MEMBER,
   /** A valid write is hidden, because the device has the write only in a revoked purge. */

@@ -2,6 +2,7 @@ package dev.pleach.test.model;
 
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,6 +66,16 @@ final class Expectation {
     return edits.stream().filter(edit -> edit.isCopy);
   }
 
+  /** Returns the background edits that have copied restored fields before a purge was applied. */
+  Stream<Edit> lateCopies(Run run) {
+    return ofKind(Edit.Kind.BACKGROUND)
+        .filter(copy -> run.recorder.targets().contains(copy.document.id()))
+        .filter(
+            copy ->
+                ofKind(Edit.Kind.OVERRIDE)
+                    .anyMatch(undo -> undo.author.equals(copy.author) && copy.past.contains(undo)));
+  }
+
   /** Returns the undos and redos of an edit. */
   List<Edit> undosOf(Edit edit) {
     return edits.stream().filter(one -> !one.equals(edit) && one.origin().equals(edit)).toList();
@@ -75,6 +86,7 @@ final class Expectation {
     Set<Edit> seen = seenByEdit.get(edit);
     if (seen == null) {
       seen = contentOf(edit.past);
+      seen.removeAll(deletedWhileEvicted(edit));
       if (edit.isCopy) {
         seen.addAll(seenBy(edit.target.orElseThrow()));
       }
@@ -83,12 +95,37 @@ final class Expectation {
     return seen;
   }
 
+  /**
+   * A device may delete a document whose history it has evicted. When the history returns, a
+   * background edit extends the delete to the earlier writes of that device and their past. Returns
+   * those writes.
+   */
+  static Set<Edit> deletedWhileEvicted(Edit edit) {
+    if (edit.kind != Edit.Kind.BACKGROUND) {
+      return Set.of();
+    }
+    Set<Edit> written = new HashSet<>();
+    Set<Edit> evicted = new HashSet<>();
+    Set<Edit> deleted = new HashSet<>();
+    for (Edit own : Ledger.select(edit.past, one -> one.author.equals(edit.author))) {
+      if (own.past.isEmpty()) {
+        evicted.addAll(written);
+      } else if (own.kind == Edit.Kind.DELETE && Collections.disjoint(own.past, evicted)) {
+        deleted.addAll(evicted);
+      }
+      written.add(own);
+      written.addAll(own.past);
+    }
+    return deleted;
+  }
+
   private Set<Edit> contentOf(Set<Edit> version) {
     Set<Edit> remaining = Ledger.select(version, edit -> !revoked.contains(edit));
     Set<Edit> deletes = Ledger.select(remaining, edit -> edit.kind == Edit.Kind.DELETE);
     if (deletes.isEmpty()) {
       return remaining;
     }
+    List.copyOf(remaining).forEach(edit -> remaining.removeAll(deletedWhileEvicted(edit)));
     remaining.removeAll(deletes);
     deletes.forEach(delete -> remaining.removeAll(delete.past));
     Set<Edit> result = Ledger.select(remaining, edit -> !edit.isPassive());

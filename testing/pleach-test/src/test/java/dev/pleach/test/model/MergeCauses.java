@@ -15,12 +15,14 @@ final class MergeCauses {
   private final Expectation expected;
   private final Rights rights;
   private final Set<Edit> reverts;
+  private final List<Edit> lateCopies;
   private final Map<Write, String> added;
 
   MergeCauses(Expectation expected, Run run) {
     this.reverts = run.model.reverts;
     this.added = run.model.added;
     this.expected = expected;
+    this.lateCopies = expected.lateCopies(run).toList();
     this.rights = run.rights;
   }
 
@@ -54,12 +56,25 @@ final class MergeCauses {
         .filter(
             any ->
                 !expected.undosOf(edit).isEmpty()
+                    || lateCopies.stream().anyMatch(copy -> !expected.seenBy(copy).contains(edit))
                     || expected.copies().anyMatch(restore -> mayOmit(restore, edit)));
   }
 
   /** Explains content that is missing, doubled or visible although removed. */
   Optional<Cause> of(Edit edit) {
-    return Cause.RESTORED_COPY.when(expected.copies().anyMatch(restore -> affects(restore, edit)));
+    return Cause.RESTORED_COPY.when(
+        expected.copies().anyMatch(restore -> affects(restore, edit))
+            || lateCopies.stream().anyMatch(copy -> affectsLate(copy, edit)));
+  }
+
+  /**
+   * A late copy replaces the edits that were deleted at that time, and no undo matches its content.
+   */
+  private boolean affectsLate(Edit copy, Edit edit) {
+    return copy.past.contains(edit)
+        && (!expected.seenBy(copy).contains(edit)
+            || rights.isContested(edit)
+            || !copy.past.containsAll(expected.undosOf(edit)));
   }
 
   /**

@@ -125,7 +125,8 @@ final class UndoActions {
 
       run.fail(
           Invariant.REVERTED,
-          Optional.empty(),
+          Cause.REASSIGNED_FIELDS.when(
+              targets.stream().anyMatch(target -> isReassigned(run, target))),
           peer
               + " reports "
               + result
@@ -142,6 +143,13 @@ final class UndoActions {
         .flatMap(Optional::stream)
         .forEach(run.model.attachmentExpiry::onRestored);
     return edits;
+  }
+
+  private static boolean isReassigned(Run run, Edit target) {
+    return run.ledger.edits().stream()
+        .anyMatch(
+            later ->
+                later.past.contains(target) && !Expectation.deletedWhileEvicted(later).isEmpty());
   }
 
   private static Optional<Attachment> photoOf(Peer peer, Edit edit) {
@@ -162,6 +170,7 @@ final class UndoActions {
             && expected.isInEffect(target)
             && expected.undosOf(target).isEmpty()
             && expected.copies().allMatch(target.past::contains)
+            && expected.lateCopies(run).allMatch(target.past::contains)
             && target
                 .write
                 .filter(run.model.writesIn(view.shown().orElse(Document.EMPTY))::contains)

@@ -1,0 +1,141 @@
+package dev.pleach.replica.internal.purge;
+
+import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.DeleteOverride;
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.crdt.Events;
+import dev.pleach.crdt.Payload;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Frontier;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.internal.commit.DocumentCache;
+import dev.pleach.replica.internal.commit.LocalAuthor;
+import dev.pleach.replica.internal.commit.LocalCommitQueue;
+import dev.pleach.replica.internal.commit.LocalEdit;
+import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.PurgeRecord;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the values that this device has restored by undoing a delete, if a concurrent purge has
+ * found them deleted. The values are written again before the purge is applied. Must be used only
+ * on the engine thread.
+ */
+final class RestoredValueCopier {
+  private static final Logger LOG = LoggerFactory.getLogger(RestoredValueCopier.class);
+
+  private final LocalStore local;
+  private final HistoryReader histories;
+  private final DocumentCache documents;
+  private final TransactionGate gate;
+  private final LocalAuthor author;
+  private final LocalCommitQueue commits;
+
+  /** The undos whose values are safe from each record that is being applied. */
+  private final Map<DocumentId, List<Cid>> handled = new HashMap<>();
+
+  RestoredValueCopier(
+      HistoryReader histories,
+      DocumentCache documents,
+      TransactionGate gate,
+      LocalAuthor author,
+      LocalCommitQueue commits) {
+    this.local = histories.local();
+    this.histories = histories;
+    this.documents = documents;
+    this.gate = gate;
+    this.author = author;
+    this.commits = commits;
+  }
+
+  /** Returns the task that must run, outside any other commit, before a record is applied. */
+  Optional<Runnable> taskBefore(DocumentName name, PurgeRecord record) {
+    List<Cid> overrides = unseenOverrides(name, record);
+    if (handled.getOrDefault(record.id(), List.of()).containsAll(overrides)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        () -> {
+          try {
+            copy(name, record, overrides);
+          } catch (NotAllowedException e) {
+            LOG.warn("a purge removes restored values of {}: {}", record.target(), e.getMessage());
+          } catch (CorruptDataException e) {
+            local.corruption().reportSuspect(record.target(), e);
+            throw e;
+          }
+          handled.put(record.id(), overrides);
+        });
+  }
+
+  void onApplied(PurgeRecord record) {
+    handled.remove(record.id());
+  }
+
+  private List<Cid> unseenOverrides(DocumentName name, PurgeRecord record) {
+    if (name.rootType() != ContainerType.MAP.number()
+        || local.rows().tips(record.target()).stream()
+            .noneMatch(
+                tip -> author.isLocal(tip.author()) && !record.heads().contains(tip.cid()))) {
+      return List.of();
+    }
+    return gate.blocksAfter(record.target(), Frontier.of(record.heads())).stream()
+        .filter(block -> author.isLocal(block.author()))
+        .map(Block::cid)
+        .filter(cid -> DeleteOverride.isOverride(histories.read(name, cid)))
+        .toList();
+  }
+
+  private void copy(DocumentName name, PurgeRecord record, List<Cid> overrides) {
+    Events<Payload> events = documents.openLatest(name).events();
+    if (overridesSeenDelete(events, record, overrides)) {
+      DocumentSnapshot purged =
+          EventVersion.withPayloads(events, event -> blank(events, event, record))
+              .merge(ContainerType.MAP)
+              .snapshot();
+      DocumentEdit edit =
+          new DocumentEdit(name, (editor, now) -> DeleteOverride.copyPurgedFields(editor, purged));
+      commits.commitNow(List.of(LocalEdit.withCommitsOnly(edit)), List.of());
+    }
+  }
+
+  /**
+   * Returns true if an undo that takes effect is concurrent with a delete that the purge has seen.
+   */
+  private static boolean overridesSeenDelete(
+      Events<Payload> events, PurgeRecord record, List<Cid> overrides) {
+    BitSet unseen = EventVersion.at(events, record.heads()).laterEvents();
+    return overrides.stream()
+        .map(cid -> events.find(cid).orElse(-1))
+        .filter(override -> override >= 0 && events.counts(override))
+        .anyMatch(
+            override ->
+                IntStream.range(0, events.size())
+                    .filter(event -> !unseen.get(event) && !events.isAncestor(event, override))
+                    .anyMatch(event -> DeleteOverride.isDelete(events.op(event))));
+  }
+
+  private Payload blank(Events<Payload> events, int event, PurgeRecord record) {
+    Block stored = local.blocks().require(record.target(), events.id(event)).block();
+    Payload payload = events.op(event);
+    return record
+        .maskOf(PurgeRecord.StubKey.of(stored))
+        .filter(mask -> !payload.isVoid())
+        .map(mask -> payload.blank(record.target(), mask))
+        .orElse(payload);
+  }
+}
