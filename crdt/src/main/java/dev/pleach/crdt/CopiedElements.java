@@ -48,7 +48,7 @@ final class CopiedElements {
                       .putChar((char) run.copy.number())
                       .putChar((char) run.count);
                 }
-                return Notes.toOp(PREFIX, bytes);
+                return Notes.toOp(PREFIX, bytes.array());
               });
     }
   }

@@ -8,7 +8,6 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,7 +25,7 @@ import java.util.stream.IntStream;
  */
 @InternalApi
 public final class DeleteOverride {
-  private static final Op MARKER = Notes.toOp("pleachrs", ByteBuffer.allocate(0));
+  private static final Op MARKER = Notes.toOp("pleachrs", new byte[0]);
 
   private final Causality causality;
   private final EventGraph<?> events;

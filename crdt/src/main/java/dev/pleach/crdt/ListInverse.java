@@ -242,7 +242,7 @@ final class ListInverse {
       insertions.exclude(insertion); // A user has deleted the copy of this redo.
     }
     Stream.concat(
-            opsOf(inserted, others::mayChange),
+            opsOf(inserted, copy -> true),
             insertions.isOriginal(insertion) ? copies.stream() : Stream.empty())
         .distinct()
         .filter(op -> positionOfOp(op) >= 0 && !isChanged(inserted, op))

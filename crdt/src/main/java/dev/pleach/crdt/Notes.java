@@ -12,9 +12,9 @@ import java.util.Optional;
 final class Notes {
   private Notes() {}
 
-  static Op toOp(String prefix, ByteBuffer content) {
-    ByteBuffer key = ByteBuffer.allocate(prefix.length() + content.capacity());
-    key.put(prefix.getBytes(StandardCharsets.US_ASCII)).put(content.array());
+  static Op toOp(String prefix, byte[] content) {
+    ByteBuffer key = ByteBuffer.allocate(prefix.length() + content.length);
+    key.put(prefix.getBytes(StandardCharsets.US_ASCII)).put(content);
     return Op.value(OpKind.REMOVE, ContainerRef.ROOT, Value.of(key.array()));
   }
 

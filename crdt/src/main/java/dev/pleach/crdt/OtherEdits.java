@@ -19,6 +19,9 @@ import java.util.stream.IntStream;
  * the step's inverse.
  */
 final class OtherEdits {
+  /** The pair of an undone edit that had changed nothing. */
+  private static final int WITHOUT_REVERT = -Integer.MAX_VALUE;
+
   final Causality causality;
   final EditIndex index;
 
@@ -91,7 +94,7 @@ final class OtherEdits {
    */
   boolean endsWithEmptiedDocument() {
     int newest = from + pairs.length - 1;
-    return pairOf(newest) == -Integer.MAX_VALUE && !causality.deletes().isEmptyAfter(newest);
+    return pairOf(newest) == WITHOUT_REVERT && !causality.deletes().isEmptyAfter(newest);
   }
 
   private void setPair(int event, int pair) {
@@ -102,7 +105,7 @@ final class OtherEdits {
 
   /** Records a later event whose undo had nothing to write. */
   void markUndone(int event) {
-    setPair(event, -Integer.MAX_VALUE);
+    setPair(event, WITHOUT_REVERT);
   }
 
   int pairOf(int event) {
@@ -189,7 +192,7 @@ final class OtherEdits {
     return List.copyOf(all);
   }
 
-  /** Returns true if the step's inverse may change the copy of a list element. */
+  /** Returns true if the step's inverse may edit or move the copy of a list element. */
   boolean mayChange(long copy) {
     return followsCopiesOf.test(causality.events().author(Causality.event(copy)));
   }

@@ -21,7 +21,8 @@ record RevertMarker(boolean isUndo, Cid first, Cid last) {
         isUndo ? UNDO : REVERT,
         ByteBuffer.allocate(2 * DIGEST_BYTES)
             .put(first.digest().bytes())
-            .put(last.digest().bytes()));
+            .put(last.digest().bytes())
+            .array());
   }
 
   static Optional<RevertMarker> in(List<Op> block) {

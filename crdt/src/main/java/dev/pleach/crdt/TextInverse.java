@@ -101,7 +101,7 @@ final class TextInverse {
     if ((now.rope().length() > 0 && now.equals(after))
         || (others.isBackAtStep() && after.rope().length() == now.rope().length())) {
       positions = index -> index; // saves building the ids of all characters
-    } else if (container.isPresent() && isOriginal(others, value, container.get())) {
+    } else if (container.isPresent() && isOriginal(others, value)) {
       boolean isString =
           value.now().node(ContainerType.TEXT).isEmpty() && !value.now().nodes().isEmpty();
       positions =
@@ -127,8 +127,11 @@ final class TextInverse {
     writer.write();
   }
 
-  /** Returns true if the step has edited this very container. */
-  private static boolean isOriginal(OtherEdits others, EditedValue value, TextContainer text) {
+  /**
+   * Returns true if the step has edited the current text, and not an original of which the text is
+   * a copy.
+   */
+  private static boolean isOriginal(OtherEdits others, EditedValue value) {
     if (!value.now().nodes().isEmpty()
         && value.now().nodes().get(0) instanceof Node.OfRegister string) {
       return value.ops().runsOn(ContainerType.TEXT).stream()

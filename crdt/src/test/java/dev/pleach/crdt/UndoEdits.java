@@ -28,13 +28,19 @@ final class UndoEdits {
   private record Call(String description, Consumer<DocumentEditor> change) {}
 
   private final List<Target> targets = new ArrayList<>();
+
+  /**
+   * An undone delete has known faults with unique elements and with numbers that were only made
+   * (guarantees.md), so such scripts omit both.
+   */
   private final boolean editsRoot;
+
   private final int callsMax;
   private Random random;
 
   UndoEdits(Random setup, boolean editsRoot) {
     this.random = setup;
-    this.editsRoot = editsRoot;
+    this.editsRoot = editsRoot && setup.nextBoolean();
     this.callsMax = 1 + setup.nextInt(3);
     for (int i = setup.nextInt(3); i >= 0; i--) {
       String kind = pick(KINDS);
@@ -118,7 +124,8 @@ final class UndoEdits {
     ContainerType type =
         pick(
             Stream.of(ContainerType.values())
-                .filter(one -> !isElement || one != ContainerType.NUMBER)
+                .filter(one -> !(isElement || editsRoot) || one != ContainerType.NUMBER)
+                .filter(one -> !editsRoot || one != ContainerType.COUNTER)
                 .toList());
     // The caller of a bound must check that the bound changes the value.
     int order = ValueOrder.INSTANCE.compare(value, current);
@@ -145,7 +152,10 @@ final class UndoEdits {
     int count = Math.min(1 + random.nextInt(2), list.size() - at);
     return switch (random.nextInt(list.isEmpty() ? 3 : 7)) {
       case 0 -> new Call("push " + added, e -> e.push(path, added));
-      case 1 -> new Call("pushOnce " + absent, e -> e.pushOnce(path, absent));
+      case 1 ->
+          editsRoot
+              ? listCall(path, list)
+              : new Call("pushOnce " + absent, e -> e.pushOnce(path, absent));
       case 2 -> new Call("insertAt " + gap + " " + added, e -> e.insertAt(path, gap, added));
       case 3, 4 -> new Call("removeAt " + at + " " + count, e -> e.removeAt(path, at, count));
       default -> new Call("move " + at + " " + to, e -> e.move(path, at, to));

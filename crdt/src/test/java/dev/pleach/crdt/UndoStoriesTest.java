@@ -157,6 +157,18 @@ class UndoStoriesTest {
   }
 
   @Test
+  void undo_ofAPushThatAPeerHasRemovedAndRestored_removesTheElement() {
+    set(bob, list(1));
+    edit(ann, e -> e.push(FIELD, list(2).values()));
+    UndoHistory peer = bob.enableUndo(1);
+    bob.edit(e -> e.unset(FIELD));
+    peer.undo();
+    sync();
+    history.undo();
+    assertThat(merged()).contains(list(1));
+  }
+
+  @Test
   void undo_ofTheGreaterBound_showsTheBoundOfThePeer() {
     set(bob, Value.of(10));
     bob.edit(e -> e.setAtLeast(FIELD, Value.of(20)));
