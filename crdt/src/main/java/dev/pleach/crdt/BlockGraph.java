@@ -172,6 +172,13 @@ final class BlockGraph {
     return List.copyOf(heads.values());
   }
 
+  /** Returns true if an author has several chains besides those that only undo deletes. */
+  private boolean isForked(AuthorId author) {
+    List<Block> own = tips.getOrDefault(author, List.of());
+    return own.size() > 1
+        && own.stream().filter(tip -> !DeleteOverride.isOverride(tip)).count() > 1;
+  }
+
   /** Returns the end of the longest chain of an author. */
   Optional<Block> lastOf(AuthorId author) {
     return tips.getOrDefault(author, List.of()).stream().max(Comparator.comparingLong(Block::seq));
@@ -214,7 +221,10 @@ final class BlockGraph {
     List<Integer> known = new ArrayList<>();
     for (Tip tip : version.tips()) {
       Optional<Block> passed =
-          lastOf(tip.author()).filter(last -> !version.isWaiting() && last.seq() < tip.seq());
+          lastOf(tip.author())
+              .filter(
+                  last ->
+                      !version.isWaiting() && last.seq() < tip.seq() && !isForked(tip.author()));
       events.find(passed.map(Block::cid).orElse(tip.cid())).ifPresent(known::add);
     }
     // The newest known event usually has the tips of all former authors in its past.

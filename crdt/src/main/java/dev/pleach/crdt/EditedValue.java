@@ -27,6 +27,10 @@ record EditedValue(
     Replacements replacements,
     Runnable remove) {
 
+  EditedValue with(Replacements other) {
+    return new EditedValue(ops, replacedAt, before, after, now, slot, other, remove);
+  }
+
   boolean isReplaced() {
     return replacedAt >= 0;
   }

@@ -215,7 +215,7 @@ final class Inverse {
     }
   }
 
-  private static boolean isEmpty(Node node) {
+  static boolean isEmpty(Node node) {
     return (node instanceof Node.OfMap map && map.slots().isEmpty())
         || (node instanceof Node.OfList list && list.slots().isEmpty())
         || (node instanceof Node.OfText text && text.rope().length() == 0)

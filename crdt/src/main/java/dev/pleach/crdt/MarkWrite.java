@@ -8,7 +8,8 @@ import java.util.List;
  * mark may need two adjacent ops (docs/spec/data.md#marks).
  *
  * @param value the value of the mark, or {@link Value#NULL} to remove the mark
- * @param isInherited true if the mark only extends a link to text that is typed inside the link
+ * @param isInherited true if the mark only continues a mark on restored text, or on text that is
+ *     typed inside a link
  */
 record MarkWrite(int index, int count, String name, Value value, boolean isInherited) {
 

@@ -27,7 +27,11 @@ record ReplacementInverse(Inverse inverse, EditedValue value) {
       return;
     }
     Optional<Node> fragment = fragment();
-    if (fragment.isPresent()) {
+    if (hasOnlyConcurrentRemovals()) {
+      new ReplacementInverse(inverse, value.with(value.replacements().withoutPreserved())).revert();
+    } else if (isUnchanged && isEmptiedByAll()) {
+      inverse.replace(value, value.before().stream().findFirst());
+    } else if (fragment.isPresent()) {
       restoreAround(fragment.get());
     } else if (isUnchanged) {
       if (now.isEmpty() || !isSetByOthers(now.get(0))) {
@@ -39,6 +43,27 @@ record ReplacementInverse(Inverse inverse, EditedValue value) {
     } else if (!now.isEmpty() && canRevertParts(now.get(0))) {
       inverse.revertParts(value, now.get(0).type());
     }
+  }
+
+  /**
+   * Returns true if the step and others have removed the value, and only parts or increments have
+   * survived.
+   */
+  private boolean hasOnlyConcurrentRemovals() {
+    List<Node> now = value.now().nodes();
+    return value.after().isEmpty()
+        && now.size() == 1
+        && writeOf(now.get(0)) < 0
+        && now.get(0).write() == 0
+        && value.replacements().anyPreserved()
+        && !value.replacements().isCopied();
+  }
+
+  /** Emptying a value is a removal, which does not compete with the former value. */
+  private boolean isEmptiedByAll() {
+    List<Node> now = value.now().nodes();
+    return !value.before().isEmpty()
+        && Stream.concat(now.stream(), losers(now)).allMatch(Inverse::isEmpty);
   }
 
   private long writeOf(Node now) {

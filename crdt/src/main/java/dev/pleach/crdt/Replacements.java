@@ -70,6 +70,12 @@ final class Replacements {
     return new Replacements(others, all, List.of(), all.size() > 1, addresses);
   }
 
+  Replacements withoutPreserved() {
+    Replacements rest = new Replacements(others, addresses, ops, isInCopiedElement, list);
+    rest.ops.removeIf(others::isPreserved);
+    return rest;
+  }
+
   private Stream<Long> preserved() {
     return ops.stream().filter(op -> others.pairOf(Causality.event(op)) == 0);
   }

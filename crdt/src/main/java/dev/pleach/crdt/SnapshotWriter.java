@@ -137,11 +137,23 @@ final class SnapshotWriter {
       if (node.hasDecimalIncrements() && node.isDecimal() && node.type() == ContainerType.NUMBER) {
         addZero(target, node.value());
       }
+    } else if (isEmptiedString(node)) {
+      // Typing would turn an empty string without an edit into a text.
+      OpId written = target.emitValue(OpKind.SET, node.value());
+      target
+          .child(() -> written, ContainerType.TEXT)
+          .emit(ref -> Op.delete(OpKind.DELETE, ref, 0, 1));
     } else if (node.value() instanceof Value.Text string) {
       writeString(target, string.value(), node.spans());
     } else {
       target.emitValue(OpKind.SET, node.value());
     }
+  }
+
+  private boolean isEmptiedString(Node node) {
+    return elementListener != null
+        && node instanceof Node.OfRegister string
+        && string.text().filter(text -> text.rope().length() == 0).isPresent();
   }
 
   void writeFields(Target target, Node.OfMap map) {

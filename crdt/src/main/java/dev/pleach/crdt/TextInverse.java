@@ -236,7 +236,7 @@ final class TextInverse {
   }
 
   private void write() {
-    writeMarks();
+    writeMarks(false);
     int[] deleted = Arrays.stream(deletions.toArray()).sorted().toArray();
     int next = 0;
     int inserted = 0;
@@ -282,11 +282,11 @@ final class TextInverse {
       covering.keySet().forEach(name -> planMark(at, name, old));
       old.keySet().forEach(name -> planMark(at, name, old));
     }
-    writeMarks();
+    writeMarks(true);
   }
 
   /** Writes the planned marks, with one op for adjacent equal values. */
-  private void writeMarks() {
+  private void writeMarks(boolean areCharactersRestored) {
     marks.forEach(
         (name, values) ->
             values.forEach(
@@ -296,14 +296,17 @@ final class TextInverse {
                     while (mark.equals(values.get(index + count))) {
                       count++;
                     }
-                    mark(index, count, name, mark);
+                    // A concurrent removal of the mark must also apply to the restored part of a
+                    // word.
+                    boolean isInherited = areCharactersRestored && !Span.appliesToLine(name);
+                    mark(index, count, name, mark, isInherited);
                   }
                 }));
     marks.clear();
   }
 
-  private void mark(int index, int count, String name, Value mark) {
-    new MarkWrite(index, count, name, mark).writeTo(text);
+  private void mark(int index, int count, String name, Value mark, boolean isInherited) {
+    new MarkWrite(index, count, name, mark, isInherited).writeTo(text);
     draft.mark(
         index,
         count,

@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that an undo reverts only its own step, and that restored content keeps its type. */
 class UndoStoriesTest {
@@ -166,6 +167,34 @@ class UndoStoriesTest {
     sync();
     history.undo();
     assertThat(merged()).contains(list(1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void undo_ofTwoRemovalsInTurn_restoresTheListOnce(boolean unsets) {
+    set(bob, list(1));
+    LocalDocument eve = bob.fork();
+    eve.edit(e -> e.push(FIELD, unsets ? list(2).values() : List.of()));
+    UndoHistory peer = bob.enableUndo(1);
+    for (LocalDocument user : List.of(ann, bob)) {
+      user.edit(unsets ? e -> e.unset(FIELD) : e -> e.set(FIELD, list()));
+    }
+    ann.apply(eve.save());
+    sync();
+    history.undo();
+    sync();
+    peer.undo();
+    assertThat(merged()).contains(unsets ? list(1, 2) : list(1));
+  }
+
+  @Test
+  void undo_ofADeletionInAConcurrentlyUnlinkedWord_leavesNoLink() {
+    edit(bob, e -> e.insertText(FIELD, 0, "(oak)").markText(FIELD, 1, 3, "link", Value.of("u")));
+    ann.edit(e -> e.deleteText(FIELD, 1, 1));
+    history.undo();
+    edit(bob, e -> e.markText(FIELD, 0, 5, "link", Value.NULL));
+    assertThat(ann.read().spans(FIELD).orElseThrow())
+        .containsExactly(Value.of(Map.of("insert", Value.of("(oak)"))));
   }
 
   @Test
