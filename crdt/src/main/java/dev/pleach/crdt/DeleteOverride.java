@@ -58,25 +58,54 @@ public final class DeleteOverride {
   }
 
   /**
-   * Writes a copy of each field whose visible value a purge would change. The copy inherits the
+   * Writes a copy of each field whose restored value a purge would change. The copy inherits the
    * time of its parents and is passive, so that later edits and deletes by other devices win.
    *
    * @param purged the editor's map document as it would be after the purge
+   * @param restored the same document if the purge retained the restored values
    */
-  public static void copyPurgedFields(DocumentEditor editor, DocumentSnapshot purged) {
+  public static void copyPurgedFields(
+      DocumentEditor editor, DocumentSnapshot purged, DocumentSnapshot restored) {
     OpWriter out = new OpWriter(editor.passive().writtenAt(0));
-    SnapshotWriter copier = new SnapshotWriter(out, true);
-    Map<String, Node.Slot> remaining = ((Node.OfMap) purged.root()).slots();
-    ((Node.OfMap) editor.state().snapshot().root())
-        .slots()
-        .forEach(
-            (key, slot) -> {
-              Node.Slot left = remaining.get(key);
-              if (left == null || !ThreeWayMerge.isSame(left.visible(), slot.visible())) {
-                out.root().emitValue(OpKind.REMOVE, Value.of(key));
-                copier.put(type -> out.root().child(key, type), slot.visible());
-              }
-            });
+    copyFields(
+        new SnapshotWriter(out, true),
+        out.root(),
+        (Node.OfMap) editor.state().snapshot().root(),
+        (Node.OfMap) purged.root(),
+        (Node.OfMap) restored.root());
+  }
+
+  private static void copyFields(
+      SnapshotWriter copier,
+      OpWriter.Target map,
+      Node.OfMap current,
+      Node.OfMap purged,
+      Node.OfMap restored) {
+    for (Map.Entry<String, Node.Slot> field : current.slots().entrySet()) {
+      String key = field.getKey();
+      Node value = field.getValue().visible();
+      Node.Slot remaining = purged.slots().get(key);
+      Node.Slot retained = restored.slots().get(key);
+      if (retained == null
+          || (remaining != null && ThreeWayMerge.isSame(remaining.visible(), value))) {
+        continue;
+      }
+      if (value instanceof Node.OfMap object
+          && remaining != null
+          && remaining.visible() instanceof Node.OfMap purgedObject
+          && retained.visible() instanceof Node.OfMap restoredObject) {
+        copyFields(copier, map.child(key, ContainerType.MAP), object, purgedObject, restoredObject);
+      } else if (ThreeWayMerge.isSame(retained.visible(), value)
+          && (remaining == null || !hasRemainingConflict(field.getValue(), remaining))) {
+        map.emitValue(OpKind.REMOVE, Value.of(key));
+        copier.put(type -> map.child(key, type), value);
+      }
+    }
+  }
+
+  /** Returns true if a copy would remove a conflicting value that the purge leaves. */
+  private static boolean hasRemainingConflict(Node.Slot current, Node.Slot purged) {
+    return current.conflicts().stream().skip(1).anyMatch(purged.conflicts()::contains);
   }
 
   /** Returns true if a payload deletes its document. */

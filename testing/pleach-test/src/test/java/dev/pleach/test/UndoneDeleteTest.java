@@ -3,6 +3,7 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -288,6 +289,108 @@ class UndoneDeleteTest {
       assertThat(synced.history("x", "pin")).isEmpty();
       assertThat(device.pleach().purgeWarnings()).isEmpty();
     }
+  }
+
+  /** Bob deletes the document, and undoes the delete after Ann has inserted it again and purged. */
+  private void undoBesidePurge(String fields, String reinserted, Runnable purge) {
+    team.collection(bob, "till").updateOne(X, json("{'$set': " + fields + "}"));
+    team.connect();
+    team.network.disconnectAll();
+    try (UndoManager undo = team.database(bob).undoManager()) {
+      team.collection(bob, "till").deleteOne(X);
+      team.network.meet(ann, bob);
+      till.insertOne(json(reinserted).with("_id", "x"));
+      purge.run();
+      team.network.pass(Duration.ofMinutes(2));
+      undo.undo();
+    }
+  }
+
+  @Test
+  void lateCopy_keepsTheEditThatFollowsThePurge() {
+    TestDevice eve = team.join("eve");
+    undoBesidePurge(
+        "{'state': 'old'}",
+        "{}",
+        () -> {
+          team.network.meet(ann, eve);
+          till.purgeHistory(X);
+          till.updateOne(X, Update.set("state", "new"));
+        });
+    team.network.meet(bob, eve);
+    team.network.meet(ann, bob);
+    team.connect();
+
+    assertThat(till.findById("x")).contains(json("{'_id': 'x', 'sum': 100, 'state': 'new'}"));
+  }
+
+  @Test
+  void lateCopy_keepsAnUnseenEditOfAnotherNestedField() {
+    TestDevice eve = team.join("eve");
+    undoBesidePurge(
+        "{'o.a': 1}",
+        "{}",
+        () -> {
+          till.purgeHistory(X);
+          till.updateOne(X, Update.set("o.b", "old"));
+          team.network.meet(ann, eve);
+          team.collection(eve, "till").updateOne(X, Update.set("o.b", "new"));
+        });
+    team.network.meet(ann, bob);
+    team.connect();
+
+    assertThat(till.findById("x"))
+        .contains(json("{'_id': 'x', 'sum': 100, 'o': {'a': 1, 'b': 'new'}}"));
+  }
+
+  @Test
+  void lateCopy_keepsAConflictingValueOfTheNewInsert() {
+    undoBesidePurge("{'t': 'Dear'}", "{'t': 'new'}", () -> till.purgeHistory(X));
+    team.collection(bob, "till").updateOne(X, json("{'$editText': {'t': 'Dear Bob'}}"));
+    team.connect();
+
+    assertThat(till.conflicts("x", "t")).contains(Value.of("new"));
+  }
+
+  @Test
+  void lateCopy_omitsAPurgedValueThatTheUndoDidNotRestore() {
+    TestDevice eve = team.join("eve");
+    undoBesidePurge(
+        "{'state': 'old'}",
+        "{'pin': 'secret'}",
+        () -> {
+          team.network.meet(ann, eve);
+          till.updateOne(X, Update.unset("pin"));
+          till.purgeHistory(X);
+        });
+    team.collection(eve, "till").updateOne(X, json("{'$editText': {'pin': 'secret!'}}"));
+    team.network.meet(bob, eve);
+    team.connect();
+
+    assertThat(till.findById("x").orElseThrow().toString())
+        .contains("old")
+        .doesNotContain("secret");
+  }
+
+  @Test
+  void undo_ofADocumentThatLackedPurgedValues_writesNoCopy() {
+    Collection own = team.collection(bob, "till");
+    own.updateOne(X, Update.inc("n", 1));
+    till.deleteOne(X);
+    till.insertOne(Document.of("_id", "x"));
+    till.purgeHistory(X);
+    team.network.meet(ann, bob);
+    till.updateOne(X, Update.inc("n", 10));
+    till.deleteOne(X);
+    try (UndoManager undo = team.database(bob).undoManager()) {
+      own.deleteOne(X);
+      team.network.meet(ann, bob);
+      assertThat(bob.pleach().purgeWarnings()).isEmpty();
+      undo.undo();
+    }
+
+    assertThat(own.findById("x")).contains(json("{'_id': 'x', 'n': 11}"));
+    assertThat(bob.pleach().purgeWarnings()).hasSize(1);
   }
 
   @Test

@@ -149,6 +149,19 @@ public final class CachedDocument {
     return copy;
   }
 
+  /** Returns the state of a container document at the parents of a stored and merged block. */
+  DocumentState stateBefore(Cid block) {
+    Events<Payload> events = events();
+    int last = events.find(block).orElseThrow();
+    CachedDocument earlier = emptyWith(access);
+    earlier.replay(
+        cid -> {
+          int event = events.find(cid).orElse(last);
+          return event != last && events.isAncestor(event, last);
+        });
+    return earlier.state();
+  }
+
   private CachedDocument emptyWith(ScopeAccess rules) {
     return new CachedDocument(
         name, author, entropy, dataType, checkpoints, rules, histories, clock);

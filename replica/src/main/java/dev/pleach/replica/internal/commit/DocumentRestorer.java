@@ -35,7 +35,10 @@ record DocumentRestorer(CachedDocument document, HistoryReader histories, ScopeA
     }
     CachedDocument restored = document.copy();
     restored.merge(List.of(plaintext));
-    return !document.isFinal() || override.needsCopy(restored.state());
+    // The restored state also differs if concurrent edits return, which a copy would omit.
+    return !document.isFinal()
+        || (override.needsCopy(restored.state())
+            && override.needsCopy(document.stateBefore(override.delete())));
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Tip;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
@@ -173,13 +174,20 @@ final class MissingValueTracker implements ReplicaEvents.Listener {
           default -> false;
         };
     for (DocumentId document :
-        mayLackValue || !listed.isEmpty() ? change.documents() : List.<DocumentId>of()) {
+        local.mayHaveStubs() || !listed.isEmpty() ? change.documents() : List.<DocumentId>of()) {
       Target target = new Target(change.scope(), document);
-      if (listed.contains(target) || (mayLackValue && isPurged(target))) {
+      if (listed.contains(target)
+          || (isPurged(target) && (mayLackValue || hasSecondChain(document)))) {
         toCheck.add(target);
         delayedStart.startAfter(CHECK_DELAY);
       }
     }
+  }
+
+  /** The undo of a delete is a concurrent edit even if it is local, and uses a second chain. */
+  private boolean hasSecondChain(DocumentId document) {
+    List<Tip> tips = local.rows().tips(document);
+    return tips.stream().map(Tip::author).distinct().count() < tips.size();
   }
 
   private boolean isPurged(Target target) {

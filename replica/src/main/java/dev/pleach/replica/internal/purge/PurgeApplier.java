@@ -72,6 +72,8 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
    */
   private static final Duration LONG_HISTORY_DELAY = Duration.ofSeconds(2);
 
+  private static final Duration SYNC_CHECK_DELAY = Duration.ofMillis(250);
+
   private final EngineExecutor executor;
   private final LocalStore local;
   private final Scopes scopes;
@@ -435,8 +437,15 @@ public final class PurgeApplier implements ReplicaEvents.Listener {
     }
 
     private boolean replaceBlocks(Entry entry, PurgeRecord record) {
-      pendingCopy = copier.taskBefore(name.orElseThrow(), record);
-      if (pendingCopy.isPresent()) {
+      Optional<Runnable> copy = copier.taskBefore(name.orElseThrow(), record);
+      if (copy.isPresent() && copier.awaitsSync(target.scope(), record)) {
+        setState(entry, State.PENDING);
+        delayed.computeIfAbsent(
+            target, any -> executor.runAfter(SYNC_CHECK_DELAY, () -> enqueue(target)));
+        return true;
+      }
+      if (copy.isPresent()) {
+        pendingCopy = copy;
         return false;
       }
       try {

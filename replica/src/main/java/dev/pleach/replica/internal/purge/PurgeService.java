@@ -104,7 +104,8 @@ public final class PurgeService implements ReplicaEvents.Listener {
             committer,
             gate,
             compactor,
-            new RestoredValueCopier(histories, documents, gate, author, commits),
+            new RestoredValueCopier(
+                histories, documents, gate, author, commits, links, ports.ticker()),
             this::onExamined);
     fetcher = new OriginalFetcher(executor, local, histories, updater, applier::isQueued);
     missingValues = new MissingValueTracker(executor, jobs, local, scopes, histories, documents);

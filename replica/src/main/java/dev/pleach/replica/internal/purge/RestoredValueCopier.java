@@ -1,16 +1,20 @@
 package dev.pleach.replica.internal.purge;
 
 import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.DeadContent;
 import dev.pleach.crdt.DeleteOverride;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.crdt.Events;
 import dev.pleach.crdt.Payload;
+import dev.pleach.crdt.PurgeMask;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.Ticker;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.internal.commit.DocumentCache;
@@ -18,15 +22,20 @@ import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.commit.TransactionGate;
+import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeRecord;
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,12 +47,20 @@ import org.slf4j.LoggerFactory;
 final class RestoredValueCopier {
   private static final Logger LOG = LoggerFactory.getLogger(RestoredValueCopier.class);
 
+  /** Continuous edits must not postpone a purge indefinitely. */
+  private static final long WAIT_NANOS_MAX = Duration.ofMinutes(1).toNanos();
+
   private final LocalStore local;
   private final HistoryReader histories;
   private final DocumentCache documents;
   private final TransactionGate gate;
   private final LocalAuthor author;
   private final LocalCommitQueue commits;
+  private final PeerLinks links;
+  private final Ticker ticker;
+
+  /** The time at which each record began to wait for a sync, in nanoseconds. */
+  private final Map<DocumentId, Long> waitStarts = new HashMap<>();
 
   /** The undos whose values are safe from each record that is being applied. */
   private final Map<DocumentId, List<Cid>> handled = new HashMap<>();
@@ -53,13 +70,17 @@ final class RestoredValueCopier {
       DocumentCache documents,
       TransactionGate gate,
       LocalAuthor author,
-      LocalCommitQueue commits) {
+      LocalCommitQueue commits,
+      PeerLinks links,
+      Ticker ticker) {
     this.local = histories.local();
     this.histories = histories;
     this.documents = documents;
     this.gate = gate;
     this.author = author;
     this.commits = commits;
+    this.links = links;
+    this.ticker = ticker;
   }
 
   /** Returns the task that must run, outside any other commit, before a record is applied. */
@@ -82,7 +103,18 @@ final class RestoredValueCopier {
         });
   }
 
+  /**
+   * Returns true if the task should wait for a running sync. A record arrives before the new edits
+   * of its document, and an earlier copy would hide those edits.
+   */
+  boolean awaitsSync(ScopeId scope, PurgeRecord record) {
+    long now = ticker.nanos();
+    return now - waitStarts.computeIfAbsent(record.id(), any -> now) < WAIT_NANOS_MAX
+        && links.isAnySending(scope, now - WAIT_NANOS_MAX);
+  }
+
   void onApplied(PurgeRecord record) {
+    waitStarts.remove(record.id());
     handled.remove(record.id());
   }
 
@@ -102,40 +134,63 @@ final class RestoredValueCopier {
 
   private void copy(DocumentName name, PurgeRecord record, List<Cid> overrides) {
     Events<Payload> events = documents.openLatest(name).events();
-    if (overridesSeenDelete(events, record, overrides)) {
-      DocumentSnapshot purged =
-          EventVersion.withPayloads(events, event -> blank(events, event, record))
-              .merge(ContainerType.MAP)
-              .snapshot();
-      DocumentEdit edit =
-          new DocumentEdit(name, (editor, now) -> DeleteOverride.copyPurgedFields(editor, purged));
-      commits.commitNow(List.of(LocalEdit.withCommitsOnly(edit)), List.of());
+    List<Cid> undos = overridesOfSeenDeletes(events, record, overrides);
+    if (undos.isEmpty()) {
+      return;
     }
+    // An item is restored if it precedes an undo, and a purge after the undos would retain the
+    // item.
+    BitSet unseenByUndos = EventVersion.at(events, undos).laterEvents();
+    List<Cid> heads = Stream.concat(record.heads().stream(), undos.stream()).toList();
+    DeadContent dead = new DeadContent(ContainerType.MAP, events);
+    dead.retain(EventVersion.at(events, heads).merge(ContainerType.MAP));
+    DocumentSnapshot purged = mergeBlanked(events, record, (event, mask) -> mask);
+    DocumentSnapshot restored =
+        mergeBlanked(
+            events,
+            record,
+            (event, mask) -> unseenByUndos.get(event) ? mask : dead.of(event, events.op(event)));
+    DocumentEdit edit =
+        new DocumentEdit(
+            name, (editor, now) -> DeleteOverride.copyPurgedFields(editor, purged, restored));
+    commits.commitNow(List.of(LocalEdit.withCommitsOnly(edit)), List.of());
   }
 
   /**
-   * Returns true if an undo that takes effect is concurrent with a delete that the purge has seen.
+   * Returns the undos that take effect and are concurrent with a delete that the purge has seen.
    */
-  private static boolean overridesSeenDelete(
+  private static List<Cid> overridesOfSeenDeletes(
       Events<Payload> events, PurgeRecord record, List<Cid> overrides) {
     BitSet unseen = EventVersion.at(events, record.heads()).laterEvents();
     return overrides.stream()
         .map(cid -> events.find(cid).orElse(-1))
         .filter(override -> override >= 0 && events.counts(override))
-        .anyMatch(
+        .filter(
             override ->
                 IntStream.range(0, events.size())
                     .filter(event -> !unseen.get(event) && !events.isAncestor(event, override))
-                    .anyMatch(event -> DeleteOverride.isDelete(events.op(event))));
+                    .anyMatch(event -> DeleteOverride.isDelete(events.op(event))))
+        .map(events::id)
+        .toList();
   }
 
-  private Payload blank(Events<Payload> events, int event, PurgeRecord record) {
-    Block stored = local.blocks().require(record.target(), events.id(event)).block();
-    Payload payload = events.op(event);
-    return record
-        .maskOf(PurgeRecord.StubKey.of(stored))
-        .filter(mask -> !payload.isVoid())
-        .map(mask -> payload.blank(record.target(), mask))
-        .orElse(payload);
+  /**
+   * Merges the document after blanking the events that a record lists.
+   *
+   * @param masks returns the items to blank, given an event and its mask in the record
+   */
+  private DocumentSnapshot mergeBlanked(
+      Events<Payload> events, PurgeRecord record, BiFunction<Integer, PurgeMask, PurgeMask> masks) {
+    IntFunction<Payload> payloads =
+        event -> {
+          Block stored = local.blocks().require(record.target(), events.id(event)).block();
+          Payload payload = events.op(event);
+          return record
+              .maskOf(PurgeRecord.StubKey.of(stored))
+              .filter(mask -> !payload.isVoid())
+              .map(mask -> payload.blank(record.target(), masks.apply(event, mask)))
+              .orElse(payload);
+        };
+    return EventVersion.withPayloads(events, payloads).merge(ContainerType.MAP).snapshot();
   }
 }

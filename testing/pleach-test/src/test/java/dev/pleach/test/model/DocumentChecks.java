@@ -1,5 +1,7 @@
 package dev.pleach.test.model;
 
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.crdt.Path;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import java.math.BigDecimal;
@@ -18,6 +20,7 @@ final class DocumentChecks {
   private final MergeCauses causes;
   private final Document document;
   private final List<Write> shown;
+  private final Optional<DocumentSnapshot> twin;
   private final boolean lacksPurgedValue;
 
   DocumentChecks(Run run, DocumentView view) {
@@ -26,9 +29,12 @@ final class DocumentChecks {
     this.view = view;
     this.expected = run.visibility.expectationOf(view);
     this.causes = new MergeCauses(expected, run);
-    Optional<Document> twin = run.twin.readIfIncomplete(view, expected);
+    this.twin = run.twin.readIfIncomplete(view, expected);
     this.lacksPurgedValue = Exemption.PURGED.covers(twin.isPresent());
-    this.document = twin.or(view::shown).orElse(Document.EMPTY);
+    this.document =
+        twin.map(one -> Document.of(((Value.MapValue) one.toValue()).entries()))
+            .or(view::shown)
+            .orElse(Document.EMPTY);
     this.shown = model.writesIn(document);
   }
 
@@ -141,6 +147,7 @@ final class DocumentChecks {
           added + " of " + write + " is there " + count + " times");
     } else if (count == 0) {
       if (!(isCharacter ? isDeleted : Exemption.TREE_NODE.covers(isDeleted))
+          && !Exemption.PURGED.covers(isCharacter && mayBeDeletedAsPlaceholder(edit))
           && !hasConflictWith(field, added)) {
         fail(
             Invariant.DURABILITY,
@@ -160,9 +167,24 @@ final class DocumentChecks {
     }
   }
 
+  /**
+   * Returns true if an insertion was deleted with its document, and a later write has deleted the
+   * placeholder of a purged character.
+   */
+  private boolean mayBeDeletedAsPlaceholder(Edit insertion) {
+    return expected.edits.stream()
+            .filter(later -> later.past.contains(insertion))
+            .flatMap(later -> later.write.map(model.deleted::get).stream())
+            .anyMatch(deleted -> deleted.contains("\uFFFD"))
+        && expected.ofKind(Edit.Kind.DELETE).anyMatch(delete -> delete.past.contains(insertion));
+  }
+
   /** Searches the values that have lost a conflict, which follow the visible value. */
   private boolean hasConflictWith(String field, String added) {
-    return view.collection().conflicts(view.location().id(), field).stream()
+    return twin
+        .map(one -> one.conflicts(Path.of(field)))
+        .orElseGet(() -> view.collection().conflicts(view.location().id(), field))
+        .stream()
         .skip(1)
         .anyMatch(value -> value.toString().contains(added));
   }

@@ -56,7 +56,7 @@ final class MergeCauses {
         .filter(
             any ->
                 !expected.undosOf(edit).isEmpty()
-                    || lateCopies.stream().anyMatch(copy -> !expected.seenBy(copy).contains(edit))
+                    || lateCopies.stream().anyMatch(copy -> returnsBeside(copy, edit))
                     || expected.copies().anyMatch(restore -> mayOmit(restore, edit)));
   }
 
@@ -72,9 +72,18 @@ final class MergeCauses {
    */
   private boolean affectsLate(Edit copy, Edit edit) {
     return copy.past.contains(edit)
-        && (!expected.seenBy(copy).contains(edit)
+        && (returnsBeside(copy, edit)
             || rights.isContested(edit)
             || !copy.past.containsAll(expected.undosOf(edit)));
+  }
+
+  /**
+   * Returns true if an edit was deleted for a copy, and a concurrent edit has kept the document.
+   */
+  private boolean returnsBeside(Edit copy, Edit edit) {
+    return copy.past.contains(edit)
+        && !expected.seenBy(copy).contains(edit)
+        && expected.edits.stream().anyMatch(copy::isConcurrentWith);
   }
 
   /**

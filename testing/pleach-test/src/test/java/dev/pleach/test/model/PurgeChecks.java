@@ -16,11 +16,13 @@ import dev.pleach.simulator.SimulatedDisk;
 import dev.pleach.test.NetworkInspector;
 import dev.pleach.test.TestDevice;
 import dev.pleach.test.model.TwinChecks.Copy;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,10 @@ import java.util.stream.Stream;
 
 /** Checks the purges of a run after all devices have synced. */
 final class PurgeChecks {
+  /** The mask of item 2^37, as specified in docs/spec/purges.md. */
+  private static final PurgeMask NONCE =
+      PurgeMask.read(ByteBuffer.wrap(HexFormat.of().parseHex("0280808080800401")));
+
   private final Run run;
   private final BlockRecorder recorder;
   private final List<Peer> compared;
@@ -135,6 +141,8 @@ final class PurgeChecks {
       MergedHistory.ofBlanked(version, blanked)
           .deadItems()
           .forEach((cid, items) -> dead.merge(cid, items.names(), PurgeMask::union));
+      // A purge blanks the nonce together with any other item.
+      dead.replaceAll((cid, items) -> items.isEmpty() ? items : items.union(NONCE));
       for (Block block : version) {
         PurgeMask before = blanked.getOrDefault(block.cid(), PurgeMask.NONE);
         PurgeMask mask = record.maskOf(StubKey.of(block)).orElse(PurgeMask.NONE);

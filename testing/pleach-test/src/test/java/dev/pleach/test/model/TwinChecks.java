@@ -7,9 +7,7 @@ import dev.pleach.crdt.PurgeMask;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
-import dev.pleach.docdb.Document;
 import dev.pleach.replica.PurgeProblem;
 import dev.pleach.replica.Replica;
 import java.util.HashMap;
@@ -99,15 +97,14 @@ final class TwinChecks {
   /**
    * Returns the twin of the visible version of a document, if that version lacks a purged value.
    */
-  Optional<Document> readIfIncomplete(DocumentView view, Expectation visible) {
+  Optional<DocumentSnapshot> readIfIncomplete(DocumentView view, Expectation visible) {
     return Optional.of(view)
         .filter(any -> run.recorder.targets().contains(view.document().id()))
         .map(any -> visibleCopy(view, visible))
         .filter(
             copy -> MergedHistory.of(copy.history(), copy.hidden()).state().lacksPurgedContent())
         .map(copy -> twinOf(copy).state().snapshot())
-        .filter(DocumentSnapshot::exists)
-        .map(twin -> Document.of(((Value.MapValue) twin.toValue()).entries()));
+        .filter(DocumentSnapshot::exists);
   }
 
   private Copy visibleCopy(DocumentView view, Expectation visible) {
