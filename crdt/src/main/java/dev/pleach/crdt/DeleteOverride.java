@@ -8,6 +8,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -69,6 +70,8 @@ public final class DeleteOverride {
     OpWriter out = new OpWriter(editor.passive().writtenAt(0));
     copyFields(
         new SnapshotWriter(out, true),
+        editor,
+        Path.ROOT,
         out.root(),
         (Node.OfMap) editor.state().snapshot().root(),
         (Node.OfMap) purged.root(),
@@ -77,6 +80,8 @@ public final class DeleteOverride {
 
   private static void copyFields(
       SnapshotWriter copier,
+      DocumentEditor editor,
+      Path path,
       OpWriter.Target map,
       Node.OfMap current,
       Node.OfMap purged,
@@ -87,6 +92,7 @@ public final class DeleteOverride {
       Node.Slot remaining = purged.slots().get(key);
       Node.Slot retained = restored.slots().get(key);
       if (retained == null
+          || key.getBytes(StandardCharsets.UTF_8).length > Path.STEP_BYTES_MAX
           || (remaining != null && ThreeWayMerge.isSame(remaining.visible(), value))) {
         continue;
       }
@@ -94,8 +100,16 @@ public final class DeleteOverride {
           && remaining != null
           && remaining.visible() instanceof Node.OfMap purgedObject
           && retained.visible() instanceof Node.OfMap restoredObject) {
-        copyFields(copier, map.child(key, ContainerType.MAP), object, purgedObject, restoredObject);
+        copyFields(
+            copier,
+            editor,
+            path.key(key),
+            map.child(key, ContainerType.MAP),
+            object,
+            purgedObject,
+            restoredObject);
       } else if (ThreeWayMerge.isSame(retained.visible(), value)
+          && !editor.state().lacksPurgedContent(path.key(key))
           && (remaining == null || !hasRemainingConflict(field.getValue(), remaining))) {
         map.emitValue(OpKind.REMOVE, Value.of(key));
         copier.put(type -> map.child(key, type), value);
