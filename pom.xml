@@ -165,6 +165,7 @@
     <pleach.test.groups/>
     <pleach.test.excludedGroups>integration &amp; !smoke,interop,long,soak,fuzz</pleach.test.excludedGroups>
     <!-- The share of its declared tries that a jqwik property runs. -->
+    <maven.compiler.parameters>true</maven.compiler.parameters>
     <pleach.test.triesPercent>10</pleach.test.triesPercent>
     <!-- The size of the cache of verified signatures. Production has no such cache, which is size 0. -->
     <pleach.signatures.remembered>20000</pleach.signatures.remembered>
@@ -608,7 +609,6 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <parameters>true</parameters>
             <!-- The names of local variables would add a tenth to the size of the jars. -->
             <debuglevel>source,lines</debuglevel>
             <showWarnings>true</showWarnings>

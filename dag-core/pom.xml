@@ -15,6 +15,8 @@
   <description>Value types and pure functions of the block graph: ids, blocks, frontiers, strict DAG-CBOR, graph traversal, signatures, and the head exchange protocol without I/O.</description>
 
   <properties>
+    <!-- Most classes are internal, and parameter names enlarge the jar. The sources jar has the names. -->
+    <maven.compiler.parameters>false</maven.compiler.parameters>
     <pleach.android.skip>false</pleach.android.skip>
     <!-- All other modules wait for this one, so its test classes use both processors. -->
     <pleach.test.forks>2</pleach.test.forks>

@@ -15,6 +15,8 @@
   <description>The replication engine: commits, validation, merging, sync, replicators and subscriptions.</description>
 
   <properties>
+    <!-- Most classes are internal, and parameter names enlarge the jar. The sources jar has the names. -->
+    <maven.compiler.parameters>false</maven.compiler.parameters>
     <pleach.android.skip>false</pleach.android.skip>
     <pleach.coverage.includes>dev.pleach.replica.*</pleach.coverage.includes>
     <!-- The rest of the build waits for this module, so its tests use both cores. -->
