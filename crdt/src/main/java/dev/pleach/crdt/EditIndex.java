@@ -41,6 +41,10 @@ final class EditIndex {
   private final Map<Address, TreeSet<Long>> elementSets = new HashMap<>();
   private final Map<Long, List<Long>> copiesByOriginal = new HashMap<>();
   private final Map<Long, Long> originalsByCopy = new HashMap<>();
+
+  /** For each event that writes the values of an earlier event again, that earlier event. */
+  final Map<Integer, Integer> rewrites = new HashMap<>();
+
   private final BitSet indexed = new BitSet();
 
   /** Indexes all events from a number on. The last event must have its final ops. */
@@ -65,6 +69,12 @@ final class EditIndex {
   private void readNotes(Events<?> events, int event, List<Op> ops) {
     RevertMarker marker = RevertMarker.in(ops).orElse(null);
     if (marker == null) {
+      ops.forEach(
+          op ->
+              RevertMarker.rewrittenBy(op)
+                  .ifPresent(
+                      version ->
+                          events.find(version).ifPresent(found -> rewrites.put(event, found))));
       return;
     }
     Revert revert =

@@ -80,6 +80,11 @@ final class ListInverse {
   }
 
   void revert() {
+    if (container != null && others.isRewrite(container.greatestMake())) {
+      others.matchRewritten(
+          (Node.OfList) value.contentAfter(ContainerType.LIST),
+          (Node.OfList) value.contentNow(ContainerType.LIST));
+    }
     revertTo(after());
   }
 

@@ -1,14 +1,18 @@
 package dev.pleach.crdt;
 
 import dev.pleach.crdt.internal.container.ListEntry;
+import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.block.Block;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -21,6 +25,9 @@ import java.util.stream.IntStream;
 final class OtherEdits {
   /** The pair of an undone edit that had changed nothing. */
   private static final int WITHOUT_REVERT = -Integer.MAX_VALUE;
+
+  /** The pair of an edit that has only written the values of the step or its successors again. */
+  private static final int REWRITE = Integer.MAX_VALUE - 1;
 
   final Causality causality;
   final EditIndex index;
@@ -45,6 +52,9 @@ final class OtherEdits {
 
   private final Predicate<AuthorId> followsCopiesOf;
 
+  /** The elements that a rewrite has inserted, by the fingerprints of their originals. */
+  private final Map<Long, Long> rewritten = new HashMap<>();
+
   OtherEdits(
       DocumentState state,
       EditIndex index,
@@ -68,6 +78,12 @@ final class OtherEdits {
         revert.target().forEach(event -> setPair(event, -pair));
       }
     }
+    index.rewrites.forEach(
+        (event, version) -> {
+          if (isInStep(version) || causality.events().isAncestor(Causality.event(end), version)) {
+            setPair(event, REWRITE);
+          }
+        });
     hasPreservedRevert =
         reverts.stream().anyMatch(revert -> isPreserved(Causality.op(revert.events().get(0), 0)));
   }
@@ -167,7 +183,21 @@ final class OtherEdits {
   }
 
   boolean isRevert(long op) {
-    return index.isRevert(Causality.event(op));
+    return index.isRevert(Causality.event(op)) || isRewrite(op);
+  }
+
+  boolean isRewrite(long op) {
+    return pairOf(Causality.event(op)) == REWRITE;
+  }
+
+  /** A rewrite does not name the elements that it copies, so they are matched by content. */
+  void matchRewritten(Node.OfList after, Node.OfList now) {
+    int[] matches = ListMerge.matchByContent(ListMerge.visible(after), ListMerge.visible(now));
+    for (int i = 0; i < matches.length; i++) {
+      if (matches[i] >= 0 && isRewrite(now.id(matches[i]))) {
+        rewritten.put(after.fingerprint(i), now.id(matches[i]));
+      }
+    }
   }
 
   /** Returns true if only the step's author has written since, and has reverted all those edits. */
@@ -183,6 +213,7 @@ final class OtherEdits {
   List<Long> copiesOf(ListEntry element) {
     Set<Long> all = new LinkedHashSet<>();
     Deque<Long> pending = new ArrayDeque<>(index.copiesOf(finalFingerprint(element)));
+    Optional.ofNullable(rewritten.get(element.fingerprint())).ifPresent(pending::add);
     while (!pending.isEmpty()) {
       long copy = pending.remove();
       if (all.add(copy)) {

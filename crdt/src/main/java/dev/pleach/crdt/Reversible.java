@@ -1,5 +1,6 @@
 package dev.pleach.crdt;
 
+import dev.pleach.crdt.internal.graph.DocumentDeletes;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.InternalApi;
@@ -112,6 +113,19 @@ public final class Reversible {
 
     /** Creates the state before the first undo. */
     public Copies() {}
+  }
+
+  /**
+   * Declares that an edit has only written values of an earlier version again, so that the edits up
+   * to that version can still be undone.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public static void markRewrite(DocumentEditor editor, Cid version) {
+    if (!editor.isEmpty() && !DocumentDeletes.isDelete(editor.block().ops())) {
+      editor.block().emit(Path.ROOT, RevertMarker.rewriteOf(version));
+    }
   }
 
   /** Starts recording the edit that the editor is about to write. */

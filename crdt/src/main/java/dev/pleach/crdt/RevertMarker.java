@@ -14,6 +14,7 @@ import java.util.Optional;
 record RevertMarker(boolean isUndo, Cid first, Cid last) {
   private static final String REVERT = "pleachrv";
   private static final String UNDO = "pleachun";
+  private static final String REWRITE = "pleachrw";
   private static final int DIGEST_BYTES = 32;
 
   Op toOp() {
@@ -34,6 +35,18 @@ record RevertMarker(boolean isUndo, Cid first, Cid last) {
     return undo.or(() -> Notes.read(op, REVERT))
         .filter(bytes -> bytes.remaining() == 2 * DIGEST_BYTES)
         .map(bytes -> new RevertMarker(undo.isPresent(), readCid(bytes), readCid(bytes)));
+  }
+
+  /** Returns the note of a block that only writes values of an earlier version again. */
+  static Op rewriteOf(Cid version) {
+    return Notes.toOp(REWRITE, version.digest().bytes());
+  }
+
+  /** Reverses {@link #rewriteOf}. */
+  static Optional<Cid> rewrittenBy(Op op) {
+    return Notes.read(op, REWRITE)
+        .filter(bytes -> bytes.remaining() == DIGEST_BYTES)
+        .map(RevertMarker::readCid);
   }
 
   private static Cid readCid(ByteBuffer bytes) {

@@ -158,6 +158,21 @@ class SubscriberWritesTest {
   }
 
   @Test
+  void unreachableHistory_afterItsReturn_keepsTheWritesUndoable() {
+    upsert("{'$set':{'s':1,'n':100,'l':[0]}}");
+    evict(History.UNREACHABLE);
+    upsert("{'$set':{'s':2,'n':1,'l':[1],'mine':true}}");
+    try (UndoManager undo = team.database(phone).undoManager()) {
+      upsert("{'$set':{'s':3},'$inc':{'n':2},'$push':{'l':2}}");
+      upsert("{'$set':{'s':4},'$inc':{'n':4},'$push':{'l':4}}");
+      assertThat(onServer()).isEqualTo(json("{'s':4,'n':7,'l':[1,2,4],'mine':true}"));
+      undo.undo();
+      undo.undo();
+    }
+    assertThat(onServer()).isEqualTo(json("{'s':2,'n':1,'l':[1],'mine':true}"));
+  }
+
+  @Test
   void unreachableHistory_keepsTheEditsOfOthers_andIgnoresFailedTransactions() {
     upsert("{'$set':{'a':1,'b':1,'c':1}}");
     evict(History.UNREACHABLE);

@@ -4,6 +4,7 @@ import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.DocumentEditor;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.crdt.Path;
+import dev.pleach.crdt.Reversible;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
@@ -232,8 +233,10 @@ public final class DetachedWrites implements ReplicaEvents.Listener {
               // stay visible.
               return new DocumentEdit(
                   name,
-                  (editor, current) ->
-                      assign(editor.passive().writtenAt(0), paths, written, merged, current));
+                  (editor, current) -> {
+                    assign(editor.passive().writtenAt(0), paths, written, merged, current);
+                    Reversible.markRewrite(editor, last);
+                  });
             });
   }
 

@@ -20,10 +20,10 @@ enum Cause {
   COPIED_CHARACTER,
 
   /**
-   * A subscriber has deleted and written an evicted document. The fields are assigned again when
-   * the history returns, and an undo then finds them overwritten.
+   * A subscriber has deleted and inserted an evicted document, and a concurrent edit does not bring
+   * back the earlier content.
    */
-  REASSIGNED_FIELDS,
+  EVICTED_DELETE,
 
   /** The only remaining copy of an evicted write belongs to a removed member. */
   EVICTED_TO_REMOVED_MEMBER,

@@ -62,9 +62,15 @@ final class MergeCauses {
 
   /** Explains content that is missing, doubled or visible although removed. */
   Optional<Cause> of(Edit edit) {
-    return Cause.RESTORED_COPY.when(
-        expected.copies().anyMatch(restore -> affects(restore, edit))
-            || lateCopies.stream().anyMatch(copy -> affectsLate(copy, edit)));
+    return Cause.RESTORED_COPY
+        .when(
+            expected.copies().anyMatch(restore -> affects(restore, edit))
+                || lateCopies.stream().anyMatch(copy -> affectsLate(copy, edit)))
+        .or(
+            () ->
+                Cause.EVICTED_DELETE.when(
+                    expected.edits.stream()
+                        .anyMatch(later -> Expectation.deletedWhileEvicted(later).contains(edit))));
   }
 
   /**

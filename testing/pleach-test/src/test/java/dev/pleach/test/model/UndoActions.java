@@ -125,8 +125,7 @@ final class UndoActions {
 
       run.fail(
           Invariant.REVERTED,
-          Cause.REASSIGNED_FIELDS.when(
-              targets.stream().anyMatch(target -> isReassigned(run, target))),
+          Optional.empty(),
           peer
               + " reports "
               + result
@@ -143,13 +142,6 @@ final class UndoActions {
         .flatMap(Optional::stream)
         .forEach(run.model.attachmentExpiry::onRestored);
     return edits;
-  }
-
-  private static boolean isReassigned(Run run, Edit target) {
-    return run.ledger.edits().stream()
-        .anyMatch(
-            later ->
-                later.past.contains(target) && !Expectation.deletedWhileEvicted(later).isEmpty());
   }
 
   private static Optional<Attachment> photoOf(Peer peer, Edit edit) {
