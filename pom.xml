@@ -164,8 +164,8 @@
     <!-- The tags of the tests that run; docs/contributing/tests.md explains the tags. -->
     <pleach.test.groups/>
     <pleach.test.excludedGroups>integration &amp; !smoke,interop,long,soak,fuzz</pleach.test.excludedGroups>
-    <!-- The share of its declared tries that a jqwik property runs. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
+    <!-- The share of its declared tries that a jqwik property runs. -->
     <pleach.test.triesPercent>10</pleach.test.triesPercent>
     <!-- The size of the cache of verified signatures. Production has no such cache, which is size 0. -->
     <pleach.signatures.remembered>20000</pleach.signatures.remembered>

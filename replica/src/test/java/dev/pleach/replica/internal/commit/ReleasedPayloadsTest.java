@@ -73,6 +73,8 @@ class ReleasedPayloadsTest {
   @Test
   void concurrentEdit_releasedPayloadIsUnreadableOnce_mergesAtNextRead() {
     Devices large = new Devices(LONG_FILLER_BYTES, true);
+    // A delete is merged with the next block, and only overriding a merged delete needs a replay.
+    large.first.await(large.first.replica.edit(NAME, (editor, now) -> editor.clear()));
     Cid old = large.first.storedBlocks(ID).get(1).block().cid();
     large.first.store.corrupt(old);
     List<SignedBlock> concurrent = large.second.storedBlocks(ID);
