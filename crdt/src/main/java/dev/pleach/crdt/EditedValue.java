@@ -54,7 +54,12 @@ record EditedValue(
   }
 
   static Optional<Node> find(List<Node> nodes, ContainerType type) {
-    return nodes.stream().filter(node -> node.type() == type).findFirst();
+    for (Node node : nodes) {
+      if (node.type() == type) {
+        return Optional.of(node);
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the node of a type before the step, or an empty node. */
@@ -67,7 +72,7 @@ record EditedValue(
   }
 
   Node contentNow(ContainerType type) {
-    return now.node(type).orElseGet(() -> Node.empty(type));
+    return find(now.nodes(), type).orElseGet(() -> Node.empty(type));
   }
 
   Optional<Container> container(ContainerType type) {

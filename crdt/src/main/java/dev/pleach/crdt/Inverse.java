@@ -72,14 +72,19 @@ final class Inverse {
       new ReplacementInverse(this, value).revert();
       return;
     }
-    new NumberInverse(this, value).revertIncrements();
+    if (!value.ops().runs.isEmpty()) {
+      new NumberInverse(this, value).revertIncrements();
+    }
     if (isOverwritten(value)) {
       return;
     }
     for (ContainerType type : ContainerType.values()) {
+      if (!value.ops().touches(type)) {
+        continue;
+      }
       if (!TYPES_WITH_PARTS.contains(type)) {
         revertMakeOfScalar(value, type);
-      } else if (value.ops().touches(type) && (!value.isReplaced() || type == ContainerType.TEXT)) {
+      } else if (!value.isReplaced() || type == ContainerType.TEXT) {
         revertParts(value, type);
       }
     }

@@ -81,7 +81,7 @@ final class Replacements {
   }
 
   boolean anyPreserved() {
-    return preserved().findAny().isPresent();
+    return !ops.isEmpty() && preserved().findAny().isPresent();
   }
 
   /**
@@ -89,13 +89,15 @@ final class Replacements {
    * step without content ops.
    */
   boolean overwrite(long op) {
-    return preserved().anyMatch(later -> others.causality.isPast(op < 0 ? others.end : op, later));
+    return !ops.isEmpty()
+        && preserved().anyMatch(later -> others.causality.isPast(op < 0 ? others.end : op, later));
   }
 
   /** Works like {@link #overwrite}, but ignores the ops of reverts. */
   boolean overwriteByEdit(long op) {
-    return preserved()
-        .anyMatch(later -> !others.isRevert(later) && others.causality.isPast(op, later));
+    return !ops.isEmpty()
+        && preserved()
+            .anyMatch(later -> !others.isRevert(later) && others.causality.isPast(op, later));
   }
 
   boolean isInCopiedElement() {

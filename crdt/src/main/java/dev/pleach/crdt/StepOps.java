@@ -3,6 +3,7 @@ package dev.pleach.crdt;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +39,8 @@ final class StepOps {
   /** The container type and the kind of each run, one byte each. */
   private final Set<Integer> kinds = new HashSet<>();
 
+  private final BitSet types = new BitSet();
+
   /** Adds a block to the ops of the root. */
   void add(DocumentState state, int event, List<Op> ops) {
     long op = Causality.op(event, 0);
@@ -52,6 +55,7 @@ final class StepOps {
 
   private void add(Run run) {
     runs.add(run);
+    types.set(run.type);
     kinds.add((run.type << Byte.SIZE) | run.op.kind());
     int kind = run.op.kind();
     boolean restoresTotal = kind == OpKind.KEEP && run.type == ContainerType.COUNTER.number();
@@ -132,7 +136,9 @@ final class StepOps {
   }
 
   List<Run> runsOn(ContainerType type) {
-    return runs.stream().filter(run -> run.type == type.number()).toList();
+    return !types.get(type.number())
+        ? List.of()
+        : runs.stream().filter(run -> run.type == type.number()).toList();
   }
 
   boolean has(ContainerType type, int kind) {
@@ -147,7 +153,7 @@ final class StepOps {
           case TREE -> !treeNodes.isEmpty();
           default -> false;
         }
-        || runs.stream().anyMatch(run -> run.type == type.number());
+        || types.get(type.number());
   }
 
   /** Returns true if the last op on a container is a cancel, which then concerns no increment. */

@@ -101,6 +101,8 @@ final class TextInverse {
     if ((now.rope().length() > 0 && now.equals(after))
         || (others.isBackAtStep() && after.rope().length() == now.rope().length())) {
       positions = index -> index; // saves building the ids of all characters
+    } else if (replacements.isCopied() && after.text().equals(now.text())) {
+      positions = index -> index;
     } else if (container.isPresent() && isOriginal(others, value)) {
       boolean isString =
           value.now().node(ContainerType.TEXT).isEmpty() && !value.now().nodes().isEmpty();
@@ -110,8 +112,7 @@ final class TextInverse {
               container.get().ids(),
               op -> !isString && replacements.overwrite(op),
               inverse.isUndo());
-    } else if (replacements.isCopied() && after.text().equals(now.text())) {
-      positions = index -> index;
+
     } else if (container.isPresent()
         && replacements.isCopied()
         && !replacements.anyPreserved()

@@ -127,8 +127,12 @@ final class UndoEdits {
                 .filter(one -> !(isElement || editsRoot) || one != ContainerType.NUMBER)
                 .filter(one -> !editsRoot || one != ContainerType.COUNTER)
                 .toList());
-    // The caller of a bound must check that the bound changes the value.
-    int order = ValueOrder.INSTANCE.compare(value, current);
+    // The caller of a bound must check that the bound changes the value. A bound over a container
+    // in an element can create a conflict without any undo.
+    int order =
+        current instanceof Value.ListValue || current instanceof Value.MapValue
+            ? 0
+            : ValueOrder.INSTANCE.compare(value, current);
     int choice = random.nextInt(12);
     return switch (choice > 1 ? choice : order > 0 ? 0 : order < 0 ? 1 : -1) {
       case 0 -> new Call("setAtLeast " + value, e -> e.setAtLeast(path, value));

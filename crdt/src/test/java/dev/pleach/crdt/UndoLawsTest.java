@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import net.jqwik.api.EdgeCasesMode;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
@@ -65,6 +66,25 @@ class UndoLawsTest {
   @Property
   void undoAndRedo_inASequence_keepTheRelativeOrder(@ForAll long seed) {
     UndoScript.check(seed, script -> editSequence(script, true));
+  }
+
+  @Example
+  void undo_ofTypingInATreeNodeThatWasAddedAgain_findsTheCopiedText() {
+    LocalDocument document = LocalDocument.create("d", new Random(1)::nextBytes);
+    LocalDocument peer = document.fork();
+    Path tree = Path.of("r");
+    Path text = Path.parse("r.a.t");
+    Consumer<DocumentEditor> add =
+        e -> e.addNode(tree, "a", (Value.MapValue) Value.of(Map.of()), TreePlace.top());
+    document.edit(add.andThen(e -> e.insertText(text, 0, "x")));
+    UndoHistory history = document.enableUndo(3);
+    document.edit(e -> e.insertText(text, 1, "y"));
+    document.edit(e -> e.unset(tree));
+    document.edit(add);
+    peer.edit(e -> e.set(Path.of("v"), Value.of(1)));
+    document.apply(peer.save());
+    assertThat(List.of(history.undo(), history.undo(), history.undo())).containsOnly(true);
+    assertThat(document.read().text(text)).contains("x");
   }
 
   private static void walkStack(UndoScript script, boolean hasPeer) {
