@@ -134,7 +134,8 @@ final class TextInverse {
    */
   private static boolean isOriginal(OtherEdits others, EditedValue value) {
     if (!value.now().nodes().isEmpty()
-        && value.now().nodes().get(0) instanceof Node.OfRegister string) {
+        && value.now().nodes().get(0) instanceof Node.OfRegister string
+        && string.asText().isPresent()) {
       return value.ops().runsOn(ContainerType.TEXT).stream()
           .anyMatch(
               run ->

@@ -63,6 +63,11 @@ final class UndoEdits {
               calls.add("<" + target.path() + "> " + call.description());
               call.change().accept(editor);
             }
+            // A map that vanishes without a delete has a known fault (guarantees.md).
+            if (!calls.get(calls.size() - 1).endsWith("clear")
+                && editor.get(Path.of("_id")).isEmpty()) {
+              editor.set(Path.of("_id"), Value.of("d"));
+            }
           });
     } catch (EditException e) {
       calls.add("REFUSED");

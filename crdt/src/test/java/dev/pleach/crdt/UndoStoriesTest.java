@@ -198,6 +198,16 @@ class UndoStoriesTest {
   }
 
   @Test
+  void redo_ofTypingInANullElement_restoresTheTextAfterAnEditOfAPeer() {
+    set(bob, Value.of(List.of(Value.NULL)));
+    ann.edit(e -> e.insertText(FIELD.index(0), 0, "oak"));
+    history.undo();
+    edit(bob, e -> e.set(Path.of("other"), Value.of(1)));
+    history.redo();
+    assertThat(ann.read().text(FIELD.index(0))).contains("oak");
+  }
+
+  @Test
   void undo_ofTheGreaterBound_showsTheBoundOfThePeer() {
     set(bob, Value.of(10));
     bob.edit(e -> e.setAtLeast(FIELD, Value.of(20)));
