@@ -72,14 +72,19 @@ class RevertLawsTest {
         assertThat(script.fields(device)).containsAll(others);
       } else {
         String path = random.nextInt(4) == 0 ? pick(random, WHOLE_FIELDS) : frequent;
+        Optional<Value> value =
+            random.nextInt(6) == 0
+                ? Optional.empty()
+                : Document.of("v", wholeValue(random)).get("v");
         List<Cid> commits =
             script.update(
                 device,
-                random.nextInt(6) == 0
-                    ? write("$unset", path, "")
-                    : write("$set", path, wholeValue(random)));
+                value
+                    .map(one -> write("$set", path, one))
+                    .orElseGet(() -> write("$unset", path, "")));
         writes.add(Map.entry(path, commits));
-        written.add(script.fields(device).get(WHOLE_FIELDS.indexOf(path)));
+        written.add(
+            path + " " + (value.isEmpty() && path.equals("l.0") ? Optional.of(Value.NULL) : value));
       }
       assertThat(script.fields(device)).isSubsetOf(written);
       if (random.nextBoolean()) {

@@ -57,20 +57,19 @@ final class MergeCauses {
             any ->
                 !expected.undosOf(edit).isEmpty()
                     || lateCopies.stream().anyMatch(copy -> returnsBeside(copy, edit))
-                    || expected.copies().anyMatch(restore -> mayOmit(restore, edit)));
-  }
-
-  /** Explains content that is missing, doubled or visible although removed. */
-  Optional<Cause> of(Edit edit) {
-    return Cause.RESTORED_COPY
-        .when(
-            expected.copies().anyMatch(restore -> affects(restore, edit))
-                || lateCopies.stream().anyMatch(copy -> affectsLate(copy, edit)))
+                    || expected.copies().anyMatch(restore -> mayOmit(restore, edit)))
         .or(
             () ->
                 Cause.EVICTED_DELETE.when(
                     expected.edits.stream()
                         .anyMatch(later -> Expectation.deletedWhileEvicted(later).contains(edit))));
+  }
+
+  /** Explains content that is missing, doubled or visible although removed. */
+  Optional<Cause> of(Edit edit) {
+    return Cause.RESTORED_COPY.when(
+        expected.copies().anyMatch(restore -> affects(restore, edit))
+            || lateCopies.stream().anyMatch(copy -> affectsLate(copy, edit)));
   }
 
   /**
