@@ -39,6 +39,11 @@ class EarlierBuildSyncTest {
       joinAndReceiveExistingDocuments(owner, guest);
       editWhileConnected(owner, guest);
       current.deleteAndUndo("text");
+      // Only a later edit proves that the peer has received the undo, and not just the delete.
+      for (String body : List.of("milks", "milk")) {
+        current.update("text", json("{'$editText': {'body': '" + body + "'}}"));
+        earlier.awaitDocuments(documentsBeforeGoingOffline(3, body));
+      }
       editWhileOffline(owner, guest);
       for (String id : List.of("counter", "fields", "list", "text")) {
         current.deleteAndUndo(id);
