@@ -6,6 +6,9 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.Decoded;
 import java.nio.charset.StandardCharsets;
@@ -220,6 +223,35 @@ public final class MemberLog {
   /** Returns the state after all entries that were added. */
   public MemberState now() {
     return at(List.copyOf(heads.keySet()));
+  }
+
+  /**
+   * Returns true if a device has a role after some entries and the entry of an invite, or if an
+   * entry that is not among their ancestors gives the device a role. Entries that are not in the
+   * log are ignored.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean hadRoleSince(PublicKey device, List<Cid> entries, byte[] inviteSeed) {
+    List<Cid> known = new ArrayList<>(entries);
+    known.addAll(now().invitesWith(SigningKey.ofSeed(inviteSeed).publicKey()));
+    known.removeIf(entry -> !contains(entry));
+    // The value is true for the known entries and their ancestors.
+    TreeMap<EntryNode, Boolean> pending = new TreeMap<>();
+    heads.values().forEach(head -> pending.put(head, false));
+    known.forEach(entry -> pending.put(requireNode(entry), true));
+    while (pending.containsValue(false)) {
+      Map.Entry<EntryNode, Boolean> next = pending.pollLastEntry();
+      EntryNode node = next.getKey();
+      if (!next.getValue()
+          && at(List.of(node.cid())).role(device).isPresent()
+          && at(node.links().stream().map(EntryNode::cid).toList()).role(device).isEmpty()) {
+        return true;
+      }
+      node.links().forEach(link -> pending.merge(link, next.getValue(), Boolean::logicalOr));
+    }
+    return at(known).role(device).isPresent();
   }
 
   /** Returns the entries from this index on, in the order in which they were added. */

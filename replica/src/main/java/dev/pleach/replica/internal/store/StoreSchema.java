@@ -187,6 +187,9 @@ public final class StoreSchema {
     /** The invites that this device has accepted. */
     public static final String INVITES = "invite/";
 
+    /** The heads of the member log at the latest presentation of each accepted invite. */
+    public static final String INVITE_HEADS = "presented/";
+
     /** Member logs in which another member has received this device's join. */
     public static final String CONFIRMED_JOINS = "taken/";
 

@@ -1,0 +1,147 @@
+package dev.pleach.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Invite;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that an invite takes effect when it is presented, or never. */
+class UnusedInviteTest extends MemberFixture {
+  private final TestDevice phone = network.device("phone");
+
+  @BeforeEach
+  void createDatabase() {
+    fill(owner.pleach().createPrivateDatabase("owner"));
+  }
+
+  private Invite inviteBob() {
+    return members(owner).inviteDevice("bob", Optional.empty());
+  }
+
+  private void assertPhoneStaysRemoved() {
+    heal();
+    phone.crash();
+    phone.start();
+    network.settle();
+    insert(owner, "secret");
+    network.settle();
+    assertThat(activeDevices(owner)).containsExactly("owner");
+    assertThat(members(phone).joinFailure().orElseThrow()).contains("was removed");
+    assertNotes(phone, "first");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"online", "offline", "own removal", "member removed"})
+  void removal_afterSecondInvite_lastsUntilInviteIsPresentedAgain(String variant) {
+    join(phone, invite("bob", Role.WRITE));
+    if (!variant.equals("online")) {
+      network.partition(phone);
+    }
+    Invite second = variant.equals("online") ? inviteBob() : invite("carol", Role.ADMIN);
+    join(phone, second);
+
+    switch (variant) {
+      case "own removal" -> members(phone).removeDevice(phone.peerId());
+      case "member removed" -> members(owner).revoke("bob");
+      default -> members(owner).removeDevice(phone.peerId());
+    }
+
+    assertPhoneStaysRemoved();
+    assertNotes(join(phone, second), "first", "secret");
+  }
+
+  @Test
+  void removal_twoInvitesBeforeFirstJoin_isFinal() {
+    network.partition(phone);
+    join(phone, invite("bob", Role.WRITE));
+    join(phone, invite("carol", Role.ADMIN));
+    heal();
+
+    members(owner).removeDevice(phone.peerId());
+
+    assertPhoneStaysRemoved();
+  }
+
+  @Test
+  void removal_afterRestoringArchive_isFinal() throws IOException {
+    join(phone, invite("bob", Role.WRITE));
+    ByteArrayOutputStream archive = new ByteArrayOutputStream();
+    database(owner).backup(archive);
+    phone.pleach().restore(new ByteArrayInputStream(archive.toByteArray()));
+
+    members(owner).removeDevice(phone.peerId());
+
+    assertPhoneStaysRemoved();
+  }
+
+  @Test
+  void removal_snapshotWithPendingInviteRestored_isFinal() {
+    Invite first = invite("bob", Role.WRITE);
+    network.partition(phone);
+    DeviceSnapshot empty = phone.snapshot();
+    DeviceSnapshot pending = join(phone, invite("carol", Role.ADMIN)).snapshot();
+    phone.restore(empty);
+    heal();
+    join(phone, first);
+    members(owner).removeDevice(phone.peerId());
+
+    phone.restore(pending);
+    network.settle();
+
+    assertThat(activeDevices(owner)).containsExactly("owner");
+  }
+
+  @Test
+  void revoke_inviteCreatedBeforeMemberWasEnabledAgain_isFinal() {
+    join(phone, invite("bob", Role.WRITE));
+    network.partition(phone);
+    members(owner).revoke("bob");
+    join(phone, invite("carol", Role.ADMIN));
+    members(owner).grant("bob", Role.WRITE, List.of());
+
+    members(owner).revoke("bob");
+
+    assertPhoneStaysRemoved();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void join_newInviteBeforeRemovalIsKnown_joins(boolean removesMember) {
+    join(phone, invite("bob", Role.WRITE));
+    network.partition(phone);
+    if (removesMember) {
+      members(owner).revoke("bob");
+    } else {
+      members(owner).removeDevice(phone.peerId());
+    }
+    insert(owner, "second");
+
+    join(phone, invite("carol", Role.WRITE)).restart();
+    heal();
+
+    assertThat(self(phone).name()).isEqualTo("carol");
+    assertNotes(phone, "first", "second");
+  }
+
+  @Test
+  void join_earlierInviteAfterSignOut_joinsAfterRestart() {
+    join(phone, invite("bob", Role.WRITE));
+    network.partition(phone);
+    Invite earlier = inviteBob();
+    members(phone).signOut();
+
+    join(phone, earlier).restart();
+    heal();
+
+    assertThat(activeDevices(owner)).containsExactly("owner", "phone");
+  }
+}
