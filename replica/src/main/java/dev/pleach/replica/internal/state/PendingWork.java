@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Tracks the joins and downloads that the application's layer has begun, so that a sync can wait
- * for them. Thread-safe.
+ * Tracks the joins, downloads and reevaluations that other components have begun, so that a sync
+ * can wait for them. Thread-safe.
  */
 public final class PendingWork {
   /**
@@ -27,6 +27,7 @@ public final class PendingWork {
   private final Scheduler scheduler;
   private final Set<CompletableFuture<?>> joins = ConcurrentHashMap.newKeySet();
   private final Map<CompletableFuture<?>, ScopeId> downloads = new ConcurrentHashMap<>();
+  private final Map<ScopeId, Integer> reevaluations = new ConcurrentHashMap<>();
 
   PendingWork(Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -42,6 +43,20 @@ public final class PendingWork {
     CompletableFuture<?> ended = work.handle((result, failure) -> true).toCompletableFuture();
     downloads.put(ended, scope);
     var unused = ended.thenRun(() -> downloads.remove(ended));
+  }
+
+  /** Adds work during which a scope counts as incomplete. */
+  public void addReevaluation(ScopeId scope, CompletionStage<?> work) {
+    reevaluations.merge(scope, 1, Integer::sum);
+    addJoin(
+        work.whenComplete(
+            (result, failure) ->
+                reevaluations.computeIfPresent(
+                    scope, (any, count) -> count == 1 ? null : count - 1)));
+  }
+
+  boolean isReevaluating(ScopeId scope) {
+    return reevaluations.containsKey(scope);
   }
 
   public boolean hasJoins() {
