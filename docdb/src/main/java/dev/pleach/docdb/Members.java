@@ -103,16 +103,29 @@ public final class Members {
     Optional<Cid> own =
         state
             .member(replica.peerId().key())
+            .filter(member -> hasActiveDevice(member, replica.peerId().key()))
             .map(dev.pleach.dag.member.Member::id)
             .map(id -> all.stream().anyMatch(one -> one.id().equals(id)) ? id : accounts.idOf(id));
     for (dev.pleach.dag.member.Member member : all) {
-      found.add(toApiMember(member, own.equals(Optional.of(member.id())), collections));
+      found.add(
+          toApiMember(
+              member,
+              accounts.idOf(member.id()),
+              own.equals(Optional.of(member.id())),
+              collections));
     }
     return found;
   }
 
+  private static boolean hasActiveDevice(dev.pleach.dag.member.Member member, PublicKey key) {
+    return member.devices().stream().anyMatch(one -> one.key().equals(key) && !one.isOut());
+  }
+
   private Member toApiMember(
-      dev.pleach.dag.member.Member member, boolean isSelf, Map<ScopeId, String> collections) {
+      dev.pleach.dag.member.Member member,
+      Cid account,
+      boolean isSelf,
+      Map<ScopeId, String> collections) {
     PeerId self = replica.peerId();
     List<Member.Device> devices = new ArrayList<>();
     for (Device device : member.devices()) {
@@ -121,7 +134,7 @@ public final class Members {
       devices.add(new Member.Device(peer, device.isOut(), peer.equals(self), name));
     }
     return new Member(
-        id(member.id()),
+        id(account),
         name(member),
         member.role(),
         member.only().stream().map(scope -> collections.getOrDefault(scope, "?")).sorted().toList(),
@@ -131,7 +144,7 @@ public final class Members {
             : Optional.empty(),
         isSelf,
         member.invites().stream()
-            .filter(invite -> !invite.equals(member.id()))
+            .filter(invite -> !invite.equals(account))
             .map(Members::id)
             .toList());
   }
@@ -167,7 +180,10 @@ public final class Members {
     return await(members::state).hasKeyPerCollection();
   }
 
-  /** Returns the member that this device belongs to, or empty if this device is not a member. */
+  /**
+   * Returns the member that this device belongs to, or empty if this device has not joined, has
+   * signed out or was removed. If the whole member was removed, the result has no role.
+   */
   public Optional<Member> self() {
     return list().stream().filter(Member::isSelf).findFirst();
   }
@@ -344,8 +360,8 @@ public final class Members {
 
   /**
    * Removes this device from its member, so that the device can join with the invite of any member.
-   * The documents stay on the device. Sync first, because writes that no other device has received
-   * are revoked.
+   * The documents stay on the device, and all its writes stay in effect. Sync first, so that other
+   * devices have received the writes.
    *
    * @throws NotAllowedException if this device is the only owner device
    */
@@ -454,7 +470,8 @@ public final class Members {
   /**
    * Removes a member with all of its devices, or revokes an invite. The member's writes that this
    * device has already received remain in effect. The member's concurrent and later writes have no
-   * effect, except in the {@link #unprotectedCollections}.
+   * effect, except in the {@link #unprotectedCollections}. A member who removes itself leaves the
+   * database, and all its writes stay in effect.
    *
    * @param member the member, identified as for {@link #grant}, or the id of an invite for more
    *     devices of a member
@@ -473,10 +490,13 @@ public final class Members {
         () -> {
           await(() -> members.decide(id, Optional.empty(), Set.of(), arriving));
           // Otherwise the old links would work again after a later grant.
-          new Accounts(await(members::state))
-              .membersOf(id).stream()
-                  .filter(one -> one.invites().contains(one.id()))
-                  .forEach(one -> revokeInvite(one.id()));
+          MemberState state = await(members::state);
+          if (state.role(replica.peerId().key()).isPresent()) {
+            new Accounts(state)
+                .membersOf(id).stream()
+                    .filter(one -> one.invites().contains(one.id()))
+                    .forEach(one -> revokeInvite(one.id()));
+          }
           return id;
         });
     warnIfUnprotected();
@@ -484,8 +504,8 @@ public final class Members {
 
   /**
    * Removes a single device, for example one that was lost. The member that owns the device is not
-   * removed. The writes of an own device stay in effect until an admin device that has synced lists
-   * them. Repeating the call on an admin device lists them at once.
+   * removed. On an admin device, the call revokes the writes that this device has not received, so
+   * sync first. On other devices, the call revokes no write; an admin can repeat the call to do so.
    */
   public void removeDevice(PeerId device) {
     PublicKey key = device.key();
@@ -493,7 +513,7 @@ public final class Members {
         await(members::state)
             .member(key)
             .orElseThrow(() -> new IllegalArgumentException("no member has a device " + device));
-    if (member.devices().stream().anyMatch(one -> one.key().equals(key) && one.isOut())) {
+    if (!hasActiveDevice(member, key)) {
       executor.awaitWrite(() -> members.decideCollections(key));
       return;
     }

@@ -2,6 +2,7 @@ package dev.pleach.dag.member;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.SigningKey;
@@ -12,6 +13,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -60,6 +64,14 @@ public final class Accounts {
         .toList();
   }
 
+  /** Returns the current and former devices of a member, including those of its linked members. */
+  public List<Device> devicesOf(Cid member) {
+    return state.members().stream()
+        .filter(one -> one.id().equals(member) || idOf(one.id()).equals(member))
+        .flatMap(one -> one.devices().stream())
+        .toList();
+  }
+
   private static boolean isInUse(Member member) {
     return !member.invites().isEmpty() || member.devices().stream().anyMatch(one -> !one.isOut());
   }
@@ -71,7 +83,8 @@ public final class Accounts {
    */
   public List<Member> list() {
     Map<Cid, Member> found = new LinkedHashMap<>();
-    for (Member member : state.members()) {
+    for (Member stored : state.members()) {
+      Member member = withRequests(stored);
       Member primary = found.get(idOf(member.id()));
       if (primary != null
           && (!isInUse(member)
@@ -82,6 +95,30 @@ public final class Accounts {
       }
     }
     return List.copyOf(found.values());
+  }
+
+  /** Returns a member as it will be when the open requests of its account have been executed. */
+  private Member withRequests(Member member) {
+    AccountRequests requests = state.adminRecords().requests();
+    if (requests.bySubject().isEmpty()) {
+      return member;
+    }
+    Optional<RoleAssignment> request = requests.aboutMember(state, member.id());
+    return new Member(
+        member.id(),
+        member.name(),
+        request.map(RoleAssignment::role).orElse(member.role()),
+        request.isPresent() ? Set.of() : member.only(),
+        member.devices().stream()
+            .map(
+                one ->
+                    requests.removesDevice(state, one.key())
+                        ? new Device(one.key(), one.authors(), one.name(), true)
+                        : one)
+            .toList(),
+        member.expiresMillis(),
+        member.invitedBy(),
+        member.invites());
   }
 
   private static Member merge(Member primary, Member linked) {
@@ -102,11 +139,15 @@ public final class Accounts {
   }
 
   /**
-   * Returns the linked members that have more rights than their primary member, and that a device
-   * may demote.
+   * Returns the linked members that have missed a role assignment of their primary member, and to
+   * which a device may assign the rights of the primary member.
    */
   public List<Cid> findExcessRights(PublicKey admin) {
     List<Cid> found = new ArrayList<>();
+    Optional<Role> role = state.role(admin).filter(Role::mayInvite);
+    if (role.isEmpty()) {
+      return found;
+    }
     state
         .memberRecords()
         .forEach(
@@ -115,20 +156,117 @@ public final class Accounts {
                     .origin()
                     .account()
                     .map(state.memberRecords()::get)
-                    .filter(primary -> exceeds(linked, primary))
+                    .filter(
+                        primary ->
+                            exceeds(linked, primary)
+                                ? !hasAllOwnerDevices(primary.origin().cid())
+                                : missedPromotion(linked, primary, role.get()))
                     .ifPresent(primary -> found.add(linked.origin().cid())));
     if (found.isEmpty()) {
-      return List.of();
+      return found;
     }
-    Optional<Role> role = state.role(admin).filter(Role::mayInvite);
+    Set<Cid> candidates = Set.copyOf(found);
     return state.members().stream()
         .filter(
             one ->
-                found.contains(one.id()) && isInUse(one) && Recovery.rankOf(state, one.id()) == 0)
-        .filter(one -> role.isPresent() && role.get().compareTo(one.role().orElseThrow()) >= 0)
+                candidates.contains(one.id())
+                    && isInUse(one)
+                    && Recovery.rankOf(state, one.id()) == 0)
+        .filter(one -> role.get().compareTo(one.role().orElseThrow()) >= 0)
         .map(Member::id)
-        .filter(id -> !hasAllOwnerDevices(idOf(id)))
         .toList();
+  }
+
+  /**
+   * The inviter must have been able to grant the role. Otherwise an admin could gain the role of an
+   * owner by adding a device to an older copy of the log.
+   */
+  private static boolean missedPromotion(MemberRecord linked, MemberRecord primary, Role own) {
+    Role inviter = linked.origin().authorization().orElseThrow().role();
+    return exceeds(primary, linked)
+        && linked.assignments().size() == 1
+        && linked.assignments().get(0).node().equals(linked.origin())
+        && primary
+            .role()
+            .filter(role -> role.compareTo(own) <= 0 && role.compareTo(inviter) <= 0)
+            .isPresent();
+  }
+
+  /** Returns true if a member has chosen its current role itself. */
+  public boolean hasVoluntaryRole(Cid member) {
+    return Objects.requireNonNull(state.memberRecords().get(member)).assignments().stream()
+        .map(RoleAssignment::node)
+        .allMatch(
+            node ->
+                CutoffMarker.isVoluntary(node.entry())
+                    || node.authorization()
+                        .filter(author -> author.isSelfRevocation(node.entry()))
+                        .isPresent());
+  }
+
+  /**
+   * Returns the payload with which a device requests a lower role for another member of its
+   * account, or empty if the device needs no request or may not make the request.
+   */
+  public Optional<byte[]> requestRole(PublicKey self, Cid member, Optional<Role> role) {
+    return request(self, member, member.digest(), role);
+  }
+
+  /** Does what {@link #requestRole} does, for the removal of a device. */
+  public Optional<byte[]> requestRemoval(PublicKey self, PublicKey device) {
+    return Optional.ofNullable(state.devices().get(device))
+        .filter(DeviceRecord::isActive)
+        .flatMap(
+            row -> request(self, row.member(), Revocations.subjectOf(device), Optional.empty()));
+  }
+
+  private Optional<byte[]> request(
+      PublicKey self, Cid member, Digest subject, Optional<Role> role) {
+    return state
+        .role(self)
+        .filter(own -> !own.mayInvite())
+        .filter(own -> AccountRequests.mayRequest(state, memberOf(self), own, member))
+        .map(own -> AccountRequests.encode(subject, role));
+  }
+
+  private Cid memberOf(PublicKey device) {
+    return Objects.requireNonNull(state.devices().get(device)).member();
+  }
+
+  /** Returns true if an open request removes a device or its member. */
+  public boolean isRemovalRequested(PublicKey device) {
+    AccountRequests requests = state.adminRecords().requests();
+    return !requests.bySubject().isEmpty()
+        && state.devices().containsKey(device)
+        && (requests.removesDevice(state, device)
+            || requests
+                .aboutMember(state, memberOf(device))
+                .filter(request -> request.role().isEmpty())
+                .isPresent());
+  }
+
+  /**
+   * Returns the function that creates the entries for the first open request that a device may
+   * execute. An admin may execute every request, and another device those about its own member.
+   */
+  public Optional<Function<RevocationEntries, List<byte[]>>> nextRequest(PublicKey self) {
+    AccountRequests requests = state.adminRecords().requests();
+    Optional<Role> role = state.role(self);
+    Predicate<Cid> mayChange =
+        member -> role.isPresent() && (role.get().mayInvite() || member.equals(memberOf(self)));
+    for (Digest subject : requests.bySubject().keySet()) {
+      PublicKey device = PublicKey.of(subject.bytes());
+      if (requests.removesDevice(state, device) && mayChange.test(memberOf(device))) {
+        return Optional.of(entries -> entries.removeDeviceVoluntarily(device));
+      }
+      Cid member = Cid.ofBlock(subject);
+      Optional<RoleAssignment> request = requests.aboutMember(state, member);
+      if (request.isPresent() && mayChange.test(member)) {
+        return Optional.of(
+            entries -> entries.assignVoluntarily(member, request.get().role(), Set.of()));
+      }
+    }
+    return Optional.empty();
   }
 
   private static boolean exceeds(MemberRecord linked, MemberRecord primary) {

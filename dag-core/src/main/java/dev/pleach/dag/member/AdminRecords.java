@@ -20,9 +20,14 @@ import java.util.TreeSet;
 record AdminRecords(
     PersistentHashMap<Digest, Revocations> revocations,
     PersistentHashMap<Cid, Boolean> expiredInvites,
-    SortedMap<EntryNode, Extension> extensions) {
+    SortedMap<EntryNode, Extension> extensions,
+    AccountRequests requests) {
   static final AdminRecords EMPTY =
-      new AdminRecords(PersistentHashMap.empty(), PersistentHashMap.empty(), new TreeMap<>());
+      new AdminRecords(
+          PersistentHashMap.empty(),
+          PersistentHashMap.empty(),
+          new TreeMap<>(),
+          AccountRequests.NONE);
 
   private static final int ID_BYTES = 32;
 
@@ -34,7 +39,16 @@ record AdminRecords(
   private AdminRecords with(Digest subject, Revocations next) {
     return next.equals(Revocations.NONE) && !revocations.containsKey(subject)
         ? this
-        : new AdminRecords(revocations.put(subject, next), expiredInvites, extensions);
+        : new AdminRecords(revocations.put(subject, next), expiredInvites, extensions, requests);
+  }
+
+  AdminRecords with(AccountRequests next) {
+    return new AdminRecords(revocations, expiredInvites, extensions, next);
+  }
+
+  /** Ends the request about a member or a device that precedes an entry. */
+  AdminRecords withoutRequest(Digest subject, EntryNode node, CausalContext context) {
+    return with(requests.without(subject, node, context));
   }
 
   private static Listing listing(EntryNode node, RevocationCutoff cutoff, CausalContext context) {
@@ -125,7 +139,7 @@ record AdminRecords(
       default -> {
         SortedMap<EntryNode, Extension> all = new TreeMap<>(extensions);
         all.put(node, extension);
-        yield new AdminRecords(revocations, expiredInvites, all);
+        yield new AdminRecords(revocations, expiredInvites, all, requests);
       }
     };
   }
@@ -135,6 +149,6 @@ record AdminRecords(
     for (int at = 0; at + ID_BYTES <= ids.length; at += ID_BYTES) {
       all = all.put(Cid.ofBlock(Digest.of(Arrays.copyOfRange(ids, at, at + ID_BYTES))), true);
     }
-    return new AdminRecords(revocations, all, extensions);
+    return new AdminRecords(revocations, all, extensions, requests);
   }
 }

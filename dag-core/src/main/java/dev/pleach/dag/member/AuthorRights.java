@@ -43,6 +43,14 @@ public final class AuthorRights {
             .forEach(decisions::add);
         accepted.addAll(all.accepted());
       }
+      Cid account = state.memberId(author).orElseThrow();
+      // A linked member without a device gets no entries of its own.
+      if (!state.memberOf(author).equals(Optional.of(account))
+          && (!found.isActive() || state.device(author).isEmpty())) {
+        state.adminRecords().about(account.digest()).decisions().stream()
+            .filter(Decision::coversAccount)
+            .forEach(decisions::add);
+      }
     }
     writes =
         found == null
@@ -69,9 +77,9 @@ public final class AuthorRights {
         decisions.stream()
             .filter(
                 one ->
-                    one.subject().equals(member.origin().cid().digest())
-                        ? !member.mayWrite(scope)
-                        : one.isCurrent() || !row.isActive())
+                    Optional.ofNullable(state.memberRecords().get(Cid.ofBlock(one.subject())))
+                        .map(subject -> !subject.mayWrite(scope))
+                        .orElse(one.isCurrent() || !row.isActive()))
             .filter(one -> one.deniesWriting(scope) && one.isDecided(scope))
             .toList();
     if (denying.isEmpty()) {

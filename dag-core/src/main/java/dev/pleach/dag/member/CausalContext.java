@@ -31,6 +31,11 @@ interface CausalContext {
    */
   boolean takesEffect(EntryNode entry);
 
+  /** Returns true if an entry has no effect only because members have given up their own rights. */
+  default boolean isVoidedVoluntarily(EntryNode entry) {
+    return false;
+  }
+
   /**
    * Returns true if a concurrent entry has taken the role of an admin from the author of an entry.
    */

@@ -29,6 +29,10 @@ final class ConcurrentEntryResolver implements CausalContext {
   private final List<EntryNode> nodes = new ArrayList<>();
   private final Set<EntryNode> regionNodes;
   private final Set<EntryNode> invalidated = new HashSet<>();
+
+  /** The invalidated entries that would have no effect even without voluntary entries. */
+  private final Set<EntryNode> invalidatedByDecision = new HashSet<>();
+
   private final EntryNode commonBase;
 
   private ConcurrentEntryResolver(List<EntryNode> heads, Function<EntryNode, MemberState> after) {
@@ -132,7 +136,9 @@ final class ConcurrentEntryResolver implements CausalContext {
     Set<EntryNode> concurrent = new HashSet<>(juniors);
     concurrent.removeAll(descendantsAndSelf(revocation));
     concurrent.removeAll(ancestors(revocation, 0));
-    return invalidated.addAll(concurrent);
+    boolean hasNewCause =
+        !CutoffMarker.isVoluntary(revocation.entry()) && invalidatedByDecision.addAll(concurrent);
+    return invalidated.addAll(concurrent) || hasNewCause;
   }
 
   /** Returns the given entry and its descendants. */
@@ -152,9 +158,11 @@ final class ConcurrentEntryResolver implements CausalContext {
    */
   private void invalidateDependents(List<EntryNode> authorizedNodes) {
     for (EntryNode node : authorizedNodes) {
-      if (node.authorization().orElseThrow().prerequisites().stream()
-          .anyMatch(invalidated::contains)) {
-        invalidated.add(node);
+      for (Set<EntryNode> voided : List.of(invalidated, invalidatedByDecision)) {
+        if (node.authorization().orElseThrow().prerequisites().stream()
+            .anyMatch(voided::contains)) {
+          voided.add(node);
+        }
       }
     }
   }
@@ -162,6 +170,11 @@ final class ConcurrentEntryResolver implements CausalContext {
   @Override
   public boolean takesEffect(EntryNode entry) {
     return !invalidated.contains(entry);
+  }
+
+  @Override
+  public boolean isVoidedVoluntarily(EntryNode entry) {
+    return invalidated.contains(entry) && !invalidatedByDecision.contains(entry);
   }
 
   @Override

@@ -18,7 +18,20 @@ enum CutoffMarker {
   /** The member was an owner. */
   FROM_OWNER,
   /** Contains the payload of an {@link Extension}. */
-  EXTENSION;
+  EXTENSION,
+
+  /** A member has given up its own rights, so no admin device decides the entry without a call. */
+  VOLUNTARY,
+
+  /** The decision about a primary member also applies to the former devices of its account. */
+  ACCOUNT;
+
+  /** Returns true if the cutoff of an entry has the marker {@link #VOLUNTARY}. */
+  static boolean isVoluntary(Entry entry) {
+    return (entry instanceof Entry.AssignRole assignment && assignment.cutoff().has(VOLUNTARY))
+        || (entry instanceof Entry.RemoveDevice removal && removal.cutoff().has(VOLUNTARY))
+        || (entry instanceof Entry.RevokeInvite revocation && revocation.cutoff().has(VOLUNTARY));
+  }
 
   long key() {
     return ordinal() + 1L;

@@ -37,6 +37,18 @@ record Decision(
     return has(CutoffMarker.CURRENT);
   }
 
+  /** Returns true if no admin has chosen to limit the subject, so that nothing is revoked. */
+  boolean isVoluntary() {
+    return has(CutoffMarker.VOLUNTARY)
+        || !listings.get(0).isByAdmin()
+        || node().authorization().orElseThrow().isSelfRevocation(node().entry());
+  }
+
+  /** Returns true if the decision also applies to the former devices of linked members. */
+  boolean coversAccount() {
+    return has(CutoffMarker.ACCOUNT);
+  }
+
   /** Returns true if this decision or a later grant follows the current rule. */
   boolean limitsAdmins() {
     return isCurrent()

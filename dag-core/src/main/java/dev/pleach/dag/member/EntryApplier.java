@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class EntryApplier {
   private static final SortedSet<ScopeId> ALL_SCOPES = new TreeSet<>();
 
+  private final MemberState before;
   private final EntryNode node;
   private final CausalContext context;
 
@@ -33,6 +34,7 @@ final class EntryApplier {
   private MemberState.@Nullable PublishedScopes publishedScopes;
 
   private EntryApplier(MemberState before, EntryNode node, CausalContext context) {
+    this.before = before;
     this.node = node;
     this.context = context;
     this.authors = before.authors();
@@ -101,14 +103,14 @@ final class EntryApplier {
       RoleAssignment assignment = new RoleAssignment(node, decide.role(), decide.scopes());
       members = members.put(decide.member(), row.with(assignment, decide.cutoff(), context));
       adminRecords =
-          adminRecords.withAssignment(decide.member(), assignment, decide.cutoff(), context);
+          adminRecords
+              .withAssignment(decide.member(), assignment, decide.cutoff(), context)
+              .withoutRequest(decide.member().digest(), node, context);
     } else if (entry instanceof Entry.RemoveDevice removal) {
       removeDevice(requirePresent(devices.get(removal.device())), removal.cutoff());
     } else if (entry instanceof Entry.RevokeInvite revocation) {
       revokeInvite(revocation.invite(), revocation.cutoff());
-      Extension.decode(node.cid(), revocation.cutoff())
-          .ifPresent(
-              extension -> adminRecords = adminRecords.withExtension(node, extension, context));
+      Extension.decode(node.cid(), revocation.cutoff()).ifPresent(this::extend);
     } else if (entry instanceof Entry.Key key) {
       Set<Integer> formerKeyIds = new HashSet<>();
       key.formerKeys().forEach(old -> formerKeyIds.add(old.id()));
@@ -118,6 +120,14 @@ final class EntryApplier {
     } else if (entry instanceof Entry.Share share) {
       collectionKeys = collectionKeys.with(share);
     }
+  }
+
+  private void extend(Extension extension) {
+    adminRecords =
+        extension.type() == Extension.Type.REQUEST
+            ? adminRecords.with(
+                adminRecords.requests().with(node, extension.payload().bytes(), before))
+            : adminRecords.withExtension(node, extension, context);
   }
 
   private void begin(Entry.Genesis begin) {
@@ -157,8 +167,9 @@ final class EntryApplier {
 
   private void addMember(
       SealedName name, Role role, SortedSet<ScopeId> scopes, Optional<Cid> invitedBy) {
+    boolean keepsWrites = context.isVoidedVoluntarily(node);
     MemberRecord row =
-        new MemberRecord(node, name, invitedBy, List.of(), List.of(), false, List.of());
+        new MemberRecord(node, name, invitedBy, List.of(), List.of(), keepsWrites, List.of());
     RoleAssignment assignment = new RoleAssignment(node, Optional.of(role), scopes);
     members =
         members.put(
@@ -194,7 +205,20 @@ final class EntryApplier {
         known != null ? known : DeviceRecord.device(join.certificate(), join.name());
     if (!device.isActive() || device.changes().isEmpty()) {
       rejoins = rejoins.withJoin(device, node, adminRecords, context);
+      adminRecords =
+          adminRecords.withoutRequest(Revocations.subjectOf(device.key()), node, context);
       DeviceRecord.Change inviteChange = invite.effectiveChange();
+      if (isCancelledVoluntarily(invite)) {
+        // The device counts as removed after its join, so that its writes stay.
+        device =
+            device.with(
+                new DeviceRecord.Change(node, true, invite.member(), inviteChange.invite()),
+                RevocationCutoff.NONE,
+                context);
+        adminRecords =
+            adminRecords.withRemoval(
+                device, inviteChange.invite().orElseThrow(), RevocationEntries.VOLUNTARY, context);
+      }
       applyChange(
           device,
           new DeviceRecord.Change(
@@ -206,6 +230,16 @@ final class EntryApplier {
     }
     bindAuthor(join.certificate());
     recordWrappedKey(join.wrappedKey(), Set.of());
+  }
+
+  private boolean isCancelledVoluntarily(DeviceRecord invite) {
+    return !invite.isActive()
+        && invite.changes().stream()
+            .allMatch(
+                change ->
+                    change.isActive()
+                        || CutoffMarker.isVoluntary(change.node().entry())
+                        || context.isVoidedVoluntarily(change.node()));
   }
 
   /**
@@ -249,7 +283,10 @@ final class EntryApplier {
         device,
         new DeviceRecord.Change(node, false, effective.member(), effective.invite()),
         cutoff);
-    adminRecords = adminRecords.withRemoval(device, node, cutoff, context);
+    adminRecords =
+        adminRecords
+            .withRemoval(device, node, cutoff, context)
+            .withoutRequest(Revocations.subjectOf(device.key()), node, context);
     List<Cid> known = new ArrayList<>();
     invites.forEach(
         invite -> {

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A statement of an admin in the member log that earlier releases ignore. Those releases reject new
- * kinds of entries, so the statement is stored in the revocation of an invite that was never usable
+ * A statement in the member log that earlier releases ignore. Those releases reject new kinds of
+ * entries, so the statement is stored in the revocation of an invite that was never usable
  * (docs/spec/members.md#extensions).
  *
  * @param entry the block that contains the statement
@@ -33,7 +33,10 @@ public record Extension(Cid entry, Type type, Value.ByteString payload) {
     /** Names invites that have expired. */
     EXPIRED_INVITES,
     /** Sets the rules of collections. */
-    RULES
+    RULES,
+
+    /** Asks for a change in the author's own account. Any member may write this type. */
+    REQUEST
   }
 
   static RevocationCutoff encode(Type type, byte[] payload) {

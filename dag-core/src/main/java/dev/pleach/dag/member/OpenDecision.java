@@ -26,22 +26,47 @@ public final class OpenDecision {
   }
 
   /**
-   * Returns the decisions that a device may amend, and in which one of the collections is
-   * undecided.
+   * Returns the decisions of admins that a device may amend without a call, and in which one of the
+   * collections is undecided.
    */
   public static List<OpenDecision> find(MemberState state, PublicKey device, List<ScopeId> scopes) {
     List<Decision> found = new ArrayList<>();
-    DeviceRecord self = state.devices().get(device);
-    if (self != null && state.role(device).filter(Role::mayInvite).isPresent()) {
-      state.adminRecords().revocations().forEach(all -> found.addAll(all.decisions()));
-      found.removeIf(
-          one ->
-              !one.isCurrent()
-                  || one.subject().equals(self.member().digest())
-                  || one.subject().equals(Revocations.subjectOf(device))
-                  || scopes.stream().allMatch(one::isDecided));
+    state
+        .adminRecords()
+        .revocations()
+        .forEach(
+            all -> all.decisions().stream().filter(one -> !one.isVoluntary()).forEach(found::add));
+    return amendable(found, state, device, scopes);
+  }
+
+  /**
+   * Returns the decisions that an admin amends by removing a device again. These include the last
+   * sign-out of the device, which applies to all its earlier author keys.
+   */
+  public static List<OpenDecision> findAbout(
+      PublicKey subject, MemberState state, PublicKey device, List<ScopeId> scopes) {
+    List<Decision> all = state.adminRecords().about(Revocations.subjectOf(subject)).decisions();
+    List<OpenDecision> found = new ArrayList<>(find(state, device, scopes));
+    found.removeIf(one -> one.devices().stream().noneMatch(any -> any.key().equals(subject)));
+    if (!all.isEmpty() && all.get(all.size() - 1).isVoluntary()) {
+      found.addAll(amendable(all.subList(all.size() - 1, all.size()), state, device, scopes));
     }
-    return found.stream()
+    return found;
+  }
+
+  private static List<OpenDecision> amendable(
+      List<Decision> decisions, MemberState state, PublicKey device, List<ScopeId> scopes) {
+    DeviceRecord self = state.devices().get(device);
+    if (self == null || state.role(device).filter(Role::mayInvite).isEmpty()) {
+      return List.of();
+    }
+    return decisions.stream()
+        .filter(
+            one ->
+                one.isCurrent()
+                    && !one.subject().equals(self.member().digest())
+                    && !one.subject().equals(Revocations.subjectOf(device))
+                    && !scopes.stream().allMatch(one::isDecided))
         .sorted(Comparator.comparing(Decision::node))
         .map(one -> new OpenDecision(one, state))
         .toList();
@@ -54,6 +79,9 @@ public final class OpenDecision {
 
   /** Returns the devices that lose a right. */
   public List<Device> devices() {
+    if (decision.coversAccount()) {
+      return new Accounts(state).devicesOf(Cid.ofBlock(decision.subject()));
+    }
     return state.members().stream()
         .flatMap(
             member ->

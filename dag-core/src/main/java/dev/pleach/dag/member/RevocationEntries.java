@@ -24,6 +24,13 @@ import java.util.function.Supplier;
  */
 @InternalApi
 public final class RevocationEntries {
+  /** The cutoff of a voluntary entry, which lists nothing and decides no collection. */
+  static final RevocationCutoff VOLUNTARY =
+      RevocationCutoff.NONE
+          .with(CutoffMarker.CURRENT)
+          .with(CutoffMarker.DECIDED)
+          .with(CutoffMarker.VOLUNTARY);
+
   private final MemberEntries entries;
   private final MemberState state;
   private final AuthorId author;
@@ -41,10 +48,24 @@ public final class RevocationEntries {
    * Creates the entries that change a role or remove a member, and that cancel the invites which
    * the member may no longer give.
    *
-   * @param received called only if the member loses a right
+   * @param received the blocks of the {@linkplain Accounts#devicesOf devices} of the member; called
+   *     only if the member loses a right
    */
   public List<byte[]> assign(
       Cid member, Optional<Role> role, Set<ScopeId> scopes, Supplier<ReceivedBlocks> received) {
+    return assign(member, role, scopes, Optional.of(received));
+  }
+
+  /** Creates the entries with which a member gives up rights. All its writes stay in effect. */
+  public List<byte[]> assignVoluntarily(Cid member, Optional<Role> role, Set<ScopeId> scopes) {
+    return assign(member, role, scopes, Optional.empty());
+  }
+
+  private List<byte[]> assign(
+      Cid member,
+      Optional<Role> role,
+      Set<ScopeId> scopes,
+      Optional<Supplier<ReceivedBlocks>> received) {
     MemberRecord record = state.memberRecords().get(member);
     if (record == null) {
       throw new IllegalStateException("no member " + member);
@@ -73,8 +94,15 @@ public final class RevocationEntries {
           state, member, List.of(RevocationCutoff.NONE.with(CutoffMarker.CURRENT)), entry);
     }
     List<byte[]> decision =
-        entries.inParts(state, member, CutoffEncoder.encode(received.get(), next::mayWrite), entry);
-    List<byte[]> all = new ArrayList<>(lost.isPresent() ? cancelInvitesOf(member) : List.of());
+        received.isEmpty()
+            ? entries.inParts(state, member, List.of(VOLUNTARY), entry)
+            : entries.inParts(
+                state,
+                member,
+                CutoffEncoder.encode(received.get().get(), next::mayWrite),
+                entry.compose(cutoff -> cutoff.with(CutoffMarker.ACCOUNT)));
+    List<byte[]> all =
+        new ArrayList<>(lost.isPresent() ? cancelInvitesOf(member, received.isEmpty()) : List.of());
     all.addAll(decision);
     return all;
   }
@@ -83,9 +111,11 @@ public final class RevocationEntries {
    * An invite for a device of the same member stays, because the invite gives only the member's
    * current role.
    */
-  private List<byte[]> cancelInvitesOf(Cid member) {
+  private List<byte[]> cancelInvitesOf(Cid member, boolean isVoluntary) {
     RevocationCutoff undecided =
-        CutoffEncoder.encode(ReceivedBlocks.UNDECIDED, scope -> false).get(0);
+        isVoluntary
+            ? VOLUNTARY
+            : CutoffEncoder.encode(ReceivedBlocks.UNDECIDED, scope -> false).get(0);
     Role own = state.role(author).orElseThrow();
     return state.members().stream()
         .filter(
@@ -99,21 +129,32 @@ public final class RevocationEntries {
 
   /** Creates the entries that remove a device. */
   public List<byte[]> removeDevice(PublicKey device, ReceivedBlocks received) {
+    return removeDevice(device, CutoffEncoder.encode(received, scope -> false));
+  }
+
+  /** Creates the entry with which a member gives up a device. All its writes stay in effect. */
+  public List<byte[]> removeDeviceVoluntarily(PublicKey device) {
+    return removeDevice(device, List.of(VOLUNTARY));
+  }
+
+  private List<byte[]> removeDevice(PublicKey device, List<RevocationCutoff> cutoffs) {
     DeviceRecord row = state.devices().get(device);
     if (row == null) {
       throw new IllegalStateException("no member has a device " + device.hex());
     }
     return entries.inParts(
-        state,
-        row.member(),
-        CutoffEncoder.encode(received, scope -> false),
-        cutoff -> new Entry.RemoveDevice(device, cutoff));
+        state, row.member(), cutoffs, cutoff -> new Entry.RemoveDevice(device, cutoff));
+  }
+
+  /** Creates the first entry of an extension that requires an admin. */
+  public byte[] beginExtension() {
+    return beginExtension(Extension.Type.AMENDMENT);
   }
 
   /** Creates the first entry of an extension: an expired invite whose secret nobody knows. */
-  public byte[] beginExtension() {
+  public byte[] beginExtension(Extension.Type type) {
     Optional<Role> role = state.role(author);
-    if (role.filter(Role::mayInvite).isEmpty()) {
+    if (type != Extension.Type.REQUEST && role.filter(Role::mayInvite).isEmpty()) {
       throw new IllegalStateException(
           "a member with the role '"
               + role.map(Role::word).orElse("none")

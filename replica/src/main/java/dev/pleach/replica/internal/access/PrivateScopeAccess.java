@@ -10,6 +10,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.BlockFields;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.AuthorRights;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
@@ -321,6 +322,7 @@ final class PrivateScopeAccess implements ScopeAccess {
     MemberState now = log.state();
     Set<ScopeId> readableScopes = now.readsOnly(peer);
     return now.role(peer).isPresent()
+        && !new Accounts(now).isRemovalRequested(peer)
         && (readableScopes.isEmpty()
             || readableScopes.contains(scope)
             || scope.equals(log.catalogue()));

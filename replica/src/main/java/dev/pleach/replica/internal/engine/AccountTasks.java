@@ -2,9 +2,9 @@ package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.member.Accounts;
 import dev.pleach.dag.member.Member;
+import dev.pleach.dag.member.RevocationEntries;
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Writes the entries that accounts need from an admin device without a call. Removes the devices
- * that ask to join again, and applies a demotion to the linked members that the demotion has
- * missed. Must be used only on the engine thread.
+ * Writes the entries that accounts need without a call. Executes the requests of linked members. On
+ * an admin device, also removes the devices that ask to join again, and applies a role assignment
+ * to the linked members that the assignment has missed. Must be used only on the engine thread.
  */
 final class AccountTasks implements ReplicaEvents.Listener {
   /** Lets the remaining entries of a decision arrive. */
@@ -63,21 +63,30 @@ final class AccountTasks implements ReplicaEvents.Listener {
   }
 
   private Optional<Function<LocalMemberLog, List<byte[]>>> nextTask(LocalMemberLog log) {
-    if (scopes.find(log.name().scope()).isEmpty()
-        || !log.isJoined()
-        || log.role().filter(Role::mayInvite).isEmpty()) {
+    if (scopes.find(log.name().scope()).isEmpty() || !log.isJoined()) {
       return Optional.empty();
     }
     Accounts accounts = new Accounts(log.state());
+    Optional<Function<RevocationEntries, List<byte[]>>> request = accounts.nextRequest(log.self());
+    if (request.isPresent() || log.role().filter(Role::mayInvite).isEmpty()) {
+      return request.map(entries -> entries.compose(AccountTasks::entriesOf));
+    }
     List<Cid> linked = accounts.findExcessRights(log.self());
     if (!linked.isEmpty()) {
       Member primary = log.state().member(accounts.idOf(linked.get(0))).orElseThrow();
       return Optional.of(
-          any -> writer.assign(log, linked.get(0), primary.role(), primary.only(), Set.of()));
+          any ->
+              accounts.hasVoluntaryRole(primary.id())
+                  ? entriesOf(log).assignVoluntarily(linked.get(0), primary.role(), primary.only())
+                  : writer.assign(log, linked.get(0), primary.role(), primary.only(), Set.of()));
     }
-    List<PublicKey> devices = accounts.removalRequests();
-    return devices.isEmpty()
-        ? Optional.empty()
-        : Optional.of(any -> writer.removeDevice(log, devices.get(0), Set.of()));
+    // The decision about the member says which writes of such a device count.
+    return accounts.removalRequests().stream()
+        .findFirst()
+        .map(device -> any -> entriesOf(log).removeDeviceVoluntarily(device));
+  }
+
+  private static RevocationEntries entriesOf(LocalMemberLog log) {
+    return log.entries().revocations(log.state());
   }
 }

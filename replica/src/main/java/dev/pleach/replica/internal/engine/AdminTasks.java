@@ -7,6 +7,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Extension;
 import dev.pleach.dag.member.OpenDecision;
 import dev.pleach.dag.member.Role;
+import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
@@ -25,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 
 /**
  * Does what a member log needs from an admin device without a call: decides undecided collections,
@@ -33,9 +33,6 @@ import java.util.stream.Stream;
  */
 final class AdminTasks implements ReplicaEvents.Listener {
   private static final Duration DELAY = Duration.ofSeconds(1);
-
-  /** The longest wait for peers that still send blocks of an undecided collection. */
-  private static final Duration SYNC_WAIT_MAX = Duration.ofMinutes(1);
 
   /** Timers stop while a device sleeps, so the clock is read again after this time. */
   private static final Duration EXPIRY_CHECK_MAX = Duration.ofHours(1);
@@ -50,8 +47,8 @@ final class AdminTasks implements ReplicaEvents.Listener {
   private final JobRunner.Handle job;
   private final Set<DatabaseId> due = new LinkedHashSet<>();
 
-  /** The time since which this device could decide a collection of each database. */
-  private final Map<DatabaseId, Long> undecidedSinceNanos = new HashMap<>();
+  /** The databases in which this device could decide a collection. */
+  private final Set<DatabaseId> undecided = new LinkedHashSet<>();
 
   private final Map<DatabaseId, Scheduler.Cancellation> timers = new HashMap<>();
 
@@ -84,7 +81,17 @@ final class AdminTasks implements ReplicaEvents.Listener {
 
   @Override
   public void scopeInSync(ScopeId scope) {
-    databaseOf(scope).filter(undecidedSinceNanos::containsKey).ifPresent(this::checkSoon);
+    databaseOf(scope).filter(undecided::contains).ifPresent(this::checkSoon);
+  }
+
+  @Override
+  public void syncStateChanged() {
+    undecided.forEach(this::checkSoon);
+  }
+
+  @Override
+  public void peerDisconnected(PeerId peer) {
+    syncStateChanged();
   }
 
   private Optional<DatabaseId> databaseOf(ScopeId scope) {
@@ -101,12 +108,12 @@ final class AdminTasks implements ReplicaEvents.Listener {
       DatabaseId database = due.iterator().next();
       LocalMemberLog log = scopes.logs().log(database);
       Optional.ofNullable(timers.remove(database)).ifPresent(Scheduler.Cancellation::cancel);
+      undecided.remove(database);
       if (scopes.find(log.name().scope()).isPresent()
           && log.isJoined()
           && log.role().filter(Role::mayInvite).isPresent()) {
-        Stream.of(decideCollections(log), expireInvites(log))
-            .flatMap(Optional::stream)
-            .min(Duration::compareTo)
+        decideCollections(log);
+        expireInvites(log)
             .ifPresent(
                 delay ->
                     timers.put(
@@ -117,30 +124,24 @@ final class AdminTasks implements ReplicaEvents.Listener {
     return !due.isEmpty();
   }
 
-  /** Returns the time after which the collections must be checked again. */
-  private Optional<Duration> decideCollections(LocalMemberLog log) {
-    if (OpenDecision.find(log.state(), log.self(), writer.completeScopes(log)).isEmpty()) {
-      undecidedSinceNanos.remove(log.database());
-      return Optional.empty();
+  /** Completes the decisions of admins once no connected peer has anything more to send. */
+  private void decideCollections(LocalMemberLog log) {
+    List<OpenDecision> open =
+        OpenDecision.find(log.state(), log.self(), writer.completeScopes(log));
+    if (open.isEmpty()) {
+      return;
     }
-    long now = ports.ticker().nanos();
-    boolean isOverdue =
-        now - undecidedSinceNanos.computeIfAbsent(log.database(), any -> now)
-            >= SYNC_WAIT_MAX.toNanos();
+    undecided.add(log.database());
     // A transaction may have parts in any collection.
-    boolean isSynced =
-        scopes.scopesOf(log.database()).stream()
-            .allMatch(
-                scope ->
-                    links.peersWithNothingToSend(scope).containsAll(links.peersSharing(scope)));
-    write(
-        log,
-        Extension.Type.AMENDMENT,
-        writer.amendments(
-            log,
-            (devices, scope) ->
-                writer.knowsAcceptedWork(log, devices, scope) && (isOverdue || isSynced)));
-    return isOverdue ? Optional.empty() : Optional.of(SYNC_WAIT_MAX);
+    if (scopes.scopesOf(log.database()).stream()
+        .allMatch(
+            scope -> links.peersWithNothingToSend(scope).containsAll(links.peersSharing(scope)))) {
+      write(
+          log,
+          Extension.Type.AMENDMENT,
+          writer.amendments(
+              log, open, (devices, scope) -> writer.knowsAcceptedWork(log, devices, scope)));
+    }
   }
 
   /** Returns the time after which the invites must be checked again. */

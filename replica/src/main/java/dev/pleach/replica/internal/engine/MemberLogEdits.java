@@ -23,34 +23,39 @@ final class MemberLogEdits {
    */
   static LocalEdit<Boolean> appendEntries(
       LocalMemberLog log, Function<LocalMemberLog, List<byte[]>> payloads) {
+    return appendChange(log, any -> MemberLogChange.of(payloads));
+  }
+
+  /** Returns an edit that appends the requests and the entries of a change. */
+  static LocalEdit<Boolean> appendChange(
+      LocalMemberLog log, Function<LocalMemberLog, MemberLogChange> changes) {
     return append(
         log,
-        write ->
-            createEntries(log, payloads)
-                .forEach(
-                    payload -> {
-                      Cid unused = write.apply(payload);
-                    }));
+        write -> {
+          MemberLogChange change = createEntries(log, changes);
+          writeExtensions(log, Extension.Type.REQUEST, change.requests(), write);
+          for (byte[] payload : createEntries(log, change.entries())) {
+            Cid unused = write.apply(payload);
+          }
+        });
   }
 
   /** Returns an edit that appends one extension for each payload. */
   static LocalEdit<Boolean> appendExtensions(
       LocalMemberLog log, Extension.Type type, Function<LocalMemberLog, List<byte[]>> payloads) {
-    return append(
-        log,
-        write -> {
-          for (byte[] payload : createEntries(log, payloads)) {
-            Cid first =
-                write.apply(
-                    createEntries(
-                            log,
-                            any -> List.of(log.entries().revocations(log.state()).beginExtension()))
-                        .get(0));
-            Cid unused =
-                write.apply(
-                    log.entries().revocations(log.state()).endExtension(first, type, payload));
-          }
-        });
+    return append(log, write -> writeExtensions(log, type, createEntries(log, payloads), write));
+  }
+
+  private static void writeExtensions(
+      LocalMemberLog log, Extension.Type type, List<byte[]> payloads, Function<byte[], Cid> write) {
+    for (byte[] payload : payloads) {
+      Cid first =
+          write.apply(
+              createEntries(
+                  log, any -> log.entries().revocations(log.state()).beginExtension(type)));
+      Cid unused =
+          write.apply(log.entries().revocations(log.state()).endExtension(first, type, payload));
+    }
   }
 
   private static LocalEdit<Boolean> append(
@@ -88,8 +93,7 @@ final class MemberLogEdits {
    * Creates the entries. The entry factory throws for entries that the log would reject, which is
    * reported as {@link NotAllowedException}.
    */
-  private static List<byte[]> createEntries(
-      LocalMemberLog log, Function<LocalMemberLog, List<byte[]>> payloads) {
+  private static <T> T createEntries(LocalMemberLog log, Function<LocalMemberLog, T> payloads) {
     try {
       return payloads.apply(log);
     } catch (IllegalStateException e) {

@@ -10,6 +10,7 @@ import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.OpenDecision;
 import dev.pleach.dag.member.ReceivedBlocks;
+import dev.pleach.dag.member.RevocationEntries;
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
@@ -56,31 +57,34 @@ public final class RevocationWriter {
     this.cutoffs = cutoffs;
   }
 
-  /** Returns the entries that change a role. A member cannot list its own blocks. */
-  public List<byte[]> assign(
+  /**
+   * Returns the entries that change a role. A change of this device's own account lists nothing and
+   * revokes nothing.
+   */
+  List<byte[]> assign(
       LocalMemberLog log,
       Cid member,
       Optional<Role> role,
       Set<ScopeId> allowed,
       Set<ScopeId> incomplete) {
-    MemberState state = log.state();
-    return log.entries()
-        .revocations(state)
-        .assign(
+    Accounts accounts = new Accounts(log.state());
+    RevocationEntries entries = log.entries().revocations(log.state());
+    return isOwnAccount(log, member)
+        ? entries.assignVoluntarily(member, role, allowed)
+        : entries.assign(
             member,
             role,
             allowed,
-            () -> {
-              List<Device> devices = state.member(member).orElseThrow().devices();
-              Accounts accounts = new Accounts(state);
-              return accounts.idOf(log.self()).equals(Optional.of(accounts.idOf(member)))
-                  ? ReceivedBlocks.UNDECIDED
-                  : received(log, devices, scope -> !incomplete.contains(scope));
-            });
+            () -> received(log, accounts.devicesOf(member), scope -> !incomplete.contains(scope)));
   }
 
-  /** Returns the entries that change the role of a member and of its linked members. */
-  public List<byte[]> assignAccount(
+  private static boolean isOwnAccount(LocalMemberLog log, Cid member) {
+    Accounts accounts = new Accounts(log.state());
+    return accounts.idOf(log.self()).equals(Optional.of(accounts.idOf(member)));
+  }
+
+  /** Changes the role of a member and of its linked members. */
+  public MemberLogChange assignAccount(
       LocalMemberLog log,
       Cid account,
       Optional<Role> role,
@@ -89,48 +93,60 @@ public final class RevocationWriter {
     Accounts accounts = new Accounts(log.state());
     List<Cid> members = accounts.membersOf(account).stream().map(Member::id).toList();
     if (members.size() <= 1) {
-      return assign(log, account, role, allowed, incomplete);
+      return MemberLogChange.of(any -> assign(log, account, role, allowed, incomplete));
     }
     if (accounts.hasAllOwnerDevices(account) && !role.equals(Optional.of(Role.OWNER))) {
       throw new IllegalStateException(
           "this would leave no owner; make another member an owner first");
     }
+    List<byte[]> requests = new ArrayList<>();
+    List<Cid> assigned = new ArrayList<>();
+    members.forEach(
+        id ->
+            accounts
+                .requestRole(log.self(), id, role)
+                .ifPresentOrElse(requests::add, () -> assigned.add(id)));
     // This device needs its role for the other entries, so its own member comes last.
     Optional<Cid> own = log.state().member(log.self()).map(Member::id);
-    return members.stream()
-        .sorted(Comparator.comparing(id -> own.equals(Optional.of(id))))
-        .flatMap(id -> assign(log, id, role, allowed, incomplete).stream())
-        .toList();
+    assigned.sort(Comparator.comparing(id -> own.equals(Optional.of(id))));
+    return new MemberLogChange(
+        requests,
+        any ->
+            assigned.stream()
+                .flatMap(id -> assign(log, id, role, allowed, incomplete).stream())
+                .toList());
   }
 
-  /** Returns the entries that remove a device. */
-  public List<byte[]> removeDevice(LocalMemberLog log, PublicKey key, Set<ScopeId> incomplete) {
-    MemberState state = log.state();
+  /** Removes a device. Only an admin's removal of another device lists and revokes writes. */
+  public MemberLogChange removeDevice(LocalMemberLog log, PublicKey key, Set<ScopeId> incomplete) {
+    Optional<byte[]> request = new Accounts(log.state()).requestRemoval(log.self(), key);
+    if (request.isPresent()) {
+      return new MemberLogChange(List.of(request.get()), any -> List.of());
+    }
+    if (log.role().filter(Role::mayInvite).isEmpty() || key.equals(log.self())) {
+      return MemberLogChange.of(
+          any -> log.entries().revocations(log.state()).removeDeviceVoluntarily(key));
+    }
     List<Device> devices =
-        state.member(key).stream()
+        log.state().member(key).stream()
             .flatMap(one -> one.devices().stream())
             .filter(one -> one.key().equals(key))
             .toList();
-    boolean mayList = log.role().filter(Role::mayInvite).isPresent() && !key.equals(log.self());
-    return log.entries()
-        .revocations(state)
-        .removeDevice(
-            key,
-            mayList
-                ? received(
-                    log,
-                    devices,
-                    scope -> !incomplete.contains(scope) && knowsAcceptedWork(log, devices, scope))
-                : ReceivedBlocks.UNDECIDED);
+    ReceivedBlocks received =
+        received(
+            log,
+            devices,
+            scope -> !incomplete.contains(scope) && knowsAcceptedWork(log, devices, scope));
+    return MemberLogChange.of(
+        any -> log.entries().revocations(log.state()).removeDevice(key, received));
   }
 
   /** Returns false if a member might withdraw its own work that other devices have received. */
   boolean knowsAcceptedWork(LocalMemberLog log, List<Device> devices, ScopeId scope) {
     MemberState state = log.state();
     Set<PublicKey> keys = devices.stream().map(Device::key).collect(Collectors.toSet());
-    return state.member(log.self()).stream()
-            .flatMap(own -> own.devices().stream())
-            .noneMatch(own -> keys.contains(own.key()))
+    Accounts accounts = new Accounts(state);
+    return keys.stream().noneMatch(key -> accounts.idOf(key).equals(accounts.idOf(log.self())))
         || !links.peersInSync(scope).isEmpty()
         || state.members().stream()
             .flatMap(member -> member.devices().stream())
@@ -184,14 +200,24 @@ public final class RevocationWriter {
     return new ReceivedBlocks(tips, Optional.of(undecided));
   }
 
+  /** Returns the payloads of the amendments that decide all collections for a removed device. */
+  public List<byte[]> amendments(LocalMemberLog log, PublicKey device) {
+    return amendments(
+        log,
+        OpenDecision.findAbout(device, log.state(), log.self(), completeScopes(log)),
+        (devices, scope) -> true);
+  }
+
   /**
    * Returns the payloads of the amendments that decide the selected collections for the selected
    * devices.
    */
-  public List<byte[]> amendments(
-      LocalMemberLog log, BiPredicate<List<Device>, ScopeId> isSelected) {
+  List<byte[]> amendments(
+      LocalMemberLog log,
+      List<OpenDecision> decisions,
+      BiPredicate<List<Device>, ScopeId> isSelected) {
     List<byte[]> payloads = new ArrayList<>();
-    for (OpenDecision decision : OpenDecision.find(log.state(), log.self(), completeScopes(log))) {
+    for (OpenDecision decision : decisions) {
       List<Device> devices = decision.devices();
       ReceivedBlocks received =
           received(

@@ -1,0 +1,99 @@
+package dev.pleach.dag.member;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.PublicKey;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The requests with which a device that is no admin removes a device, or lowers the role, of
+ * another member of its own account (docs/spec/accounts.md#requests). Immutable.
+ *
+ * @param bySubject the requested role, by the id of the member or the key of the device
+ */
+record AccountRequests(SortedMap<Digest, RoleAssignment> bySubject) {
+  static final AccountRequests NONE = new AccountRequests(new TreeMap<>());
+
+  private static final int SUBJECT_BYTES = 32;
+
+  static byte[] encode(Digest subject, Optional<Role> role) {
+    return ByteBuffer.allocate(SUBJECT_BYTES + 1)
+        .put(subject.bytes())
+        .put((byte) (level(role) + 1))
+        .array();
+  }
+
+  private static int level(Optional<Role> role) {
+    return role.map(Role::ordinal).orElse(-1);
+  }
+
+  /** Returns true if a member may request a change of another member or of one of its devices. */
+  static boolean mayRequest(MemberState state, Cid requester, Role role, Cid target) {
+    Accounts accounts = new Accounts(state);
+    return !requester.equals(target)
+        && accounts.idOf(requester).equals(accounts.idOf(target))
+        && roleOf(state, target)
+            .filter(other -> !other.mayInvite() && other.compareTo(role) <= 0)
+            .isPresent();
+  }
+
+  private static Optional<Role> roleOf(MemberState state, Cid member) {
+    return Optional.ofNullable(state.memberRecords().get(member)).flatMap(MemberRecord::role);
+  }
+
+  /** Adds a request, unless its author may not make the request in the given state. */
+  AccountRequests with(EntryNode node, byte[] payload, MemberState state) {
+    int level = payload.length == SUBJECT_BYTES + 1 ? (payload[SUBJECT_BYTES] & 0xff) - 1 : -2;
+    if (level < -1 || level >= Role.WRITE.ordinal()) {
+      return this;
+    }
+    Digest subject = Digest.of(Arrays.copyOf(payload, SUBJECT_BYTES));
+    Optional<Role> role = level < 0 ? Optional.empty() : Optional.of(Role.values()[level]);
+    RoleAssignment request = new RoleAssignment(node, role, new TreeSet<>());
+    DeviceRecord device = state.devices().get(PublicKey.of(subject.bytes()));
+    if (!isAllowed(state, request, device == null ? Cid.ofBlock(subject) : device.member())) {
+      return this;
+    }
+    SortedMap<Digest, RoleAssignment> all = new TreeMap<>(bySubject);
+    all.merge(subject, request, (old, next) -> level(old.role()) < level ? old : next);
+    return new AccountRequests(all);
+  }
+
+  /** Ends the request about a subject if a later entry has decided about the subject. */
+  AccountRequests without(Digest subject, EntryNode later, CausalContext context) {
+    RoleAssignment request = bySubject.get(subject);
+    if (request == null || !context.happenedBefore(request.node(), later)) {
+      return this;
+    }
+    SortedMap<Digest, RoleAssignment> all = new TreeMap<>(bySubject);
+    all.remove(subject);
+    return new AccountRequests(all);
+  }
+
+  /** Returns the open request for a lower role of a member. */
+  Optional<RoleAssignment> aboutMember(MemberState state, Cid member) {
+    return Optional.ofNullable(bySubject.get(member.digest()))
+        .filter(request -> isAllowed(state, request, member))
+        .filter(request -> level(request.role()) < level(roleOf(state, member)));
+  }
+
+  /** Returns true if the removal of an active device is requested. */
+  boolean removesDevice(MemberState state, PublicKey key) {
+    RoleAssignment request = bySubject.get(Revocations.subjectOf(key));
+    DeviceRecord device = request == null ? null : state.devices().get(key);
+    return request != null
+        && device != null
+        && device.isActive()
+        && isAllowed(state, request, device.member());
+  }
+
+  private static boolean isAllowed(MemberState state, RoleAssignment request, Cid target) {
+    Authorization author = request.node().authorization().orElseThrow();
+    return mayRequest(state, author.member(), author.role(), target);
+  }
+}
