@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the answers to "may I delete my copy?", and what a deletion removes. */
@@ -50,7 +51,7 @@ class AcceptanceTest {
   }
 
   @Test
-  void evictCollection_ownEditAndOnlyAnotherWriter_waitsForAnAdmin() {
+  void evictCollection_ownEditAndOnlyAnotherWriter_waitsForTheOwner() {
     try (Team team = new Team(true)) {
       TestDevice bob = team.join("bob");
       TestDevice cat = team.join("cat");
@@ -64,12 +65,43 @@ class AcceptanceTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"ADMIN, WRITE", "WRITE, ADMIN", "ADMIN, ADMIN"})
+  void evictCollection_besideAMemberWhomTheOwnerRemoves_waitsForTheOwner(Role own, Role other) {
+    try (Team team = new Team(true)) {
+      TestDevice cat = team.join("cat", other, "*");
+      TestDevice bob = team.join("bob", own, "*");
+      team.transfer(bob);
+      team.database(bob).evictCollection("till");
+      team.network.meet(bob, cat);
+      assertThat(bob.pleach().pendingRemovals()).isNotEmpty();
+      team.database(team.ann).members().revoke("cat");
+      team.network.meet(bob, team.ann);
+      assertThat(team.sum(team.ann, "till")).isEqualTo(60);
+      assertThat(bob.pleach().pendingRemovals()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void evictCollection_ofTheOwnerBesideAWriter_waitsOnlyIfAnotherAdminExists(boolean hasAdmin) {
+    try (Team team = new Team(true)) {
+      TestDevice bob = team.join("bob");
+      team.invite("cat", hasAdmin ? Role.ADMIN : Role.WRITE);
+      team.transfer(team.ann);
+      team.database(team.ann).evictCollection("till");
+      team.network.meet(team.ann, bob);
+      assertThat(team.ann.pleach().pendingRemovals()).hasSize(hasAdmin ? 1 : 0);
+    }
+  }
+
   @Test
   void evictedWrite_onlyOnARemovedAdmin_arrivesAfterAGrantOfTheRelayRole() {
     try (Team team = new Team(true)) {
       TestDevice bob = team.join("bob", Role.ADMIN, "*");
       TestDevice cat = team.join("cat");
       team.collection(cat, "till").insertOne(Document.of("_id", "of cat"));
+      cat.pleach().setStoragePeers(Set.of(bob.peerId()));
       team.database(cat).evictCollection("till");
       team.network.meet(cat, bob);
       team.collection(bob, "till").insertOne(Document.of("_id", "of bob"));

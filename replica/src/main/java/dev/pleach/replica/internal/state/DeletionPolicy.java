@@ -4,6 +4,8 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.member.Device;
+import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
@@ -19,9 +21,12 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.WeakHashMap;
+import java.util.stream.Stream;
 
 /**
  * Decides which peers may take over this device's data, and whether this device takes over a peer's
@@ -42,6 +47,7 @@ public final class DeletionPolicy {
   private final LocalStore local;
   private final Scopes scopes;
   private final LocalAuthor author;
+  private final Map<MemberState, List<Object>> admins = new WeakHashMap<>();
 
   DeletionPolicy(LocalStore local, Scopes scopes, LocalAuthor author) {
     this.local = local;
@@ -75,9 +81,9 @@ public final class DeletionPolicy {
   }
 
   /**
-   * Returns true if a peer may accept data that may exist only on this device. One ordinary member
-   * does not rely on another, because an admin may be removing the other member without knowing of
-   * the data.
+   * Returns true if a peer may accept data that may exist only on this device. A removed device
+   * cannot pass data on, so a peer other than an owner or a relay counts only if no third device
+   * can be removing the peer without knowing of the data.
    */
   boolean countsForOnlyCopy(PeerId peer, ScopeId scope) {
     Optional<LocalMemberLog> log =
@@ -85,12 +91,34 @@ public final class DeletionPolicy {
     if (log.isEmpty() || !storagePeers().isEmpty()) {
       return counts(peer);
     }
-    boolean isAdmin = log.get().role().filter(Role::mayInvite).isPresent();
     return log.get()
         .state()
         .role(peer.key())
-        .filter(role -> isAdmin || role.mayInvite() || role == Role.RELAY)
+        .filter(
+            role ->
+                role == Role.OWNER
+                    || role == Role.RELAY
+                    || List.<Object>of(log.get().self(), peer.key())
+                        .containsAll(adminsOf(log.get().state())))
         .isPresent();
+  }
+
+  /**
+   * Returns the peer keys of the admin devices, and the ids of the open invites for admins. The
+   * result is cached, because an eviction asks for each document.
+   */
+  private List<Object> adminsOf(MemberState state) {
+    return admins.computeIfAbsent(
+        state,
+        any ->
+            state.members().stream()
+                .filter(member -> member.role().filter(Role::mayInvite).isPresent())
+                .<Object>flatMap(
+                    member ->
+                        Stream.concat(
+                            member.invites().stream().filter(member.id()::equals),
+                            member.devices().stream().filter(one -> !one.isOut()).map(Device::key)))
+                .toList());
   }
 
   /**
