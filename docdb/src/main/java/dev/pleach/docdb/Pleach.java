@@ -13,6 +13,7 @@ import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.DefaultAdapters;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.catalog.PendingRemovals;
+import dev.pleach.docdb.internal.catalog.ProblemSubjects;
 import dev.pleach.docdb.internal.executor.EngineInvoker;
 import dev.pleach.docdb.internal.executor.EngineShutdown;
 import dev.pleach.docdb.internal.executor.EngineThread;
@@ -171,6 +172,7 @@ public final class Pleach implements AutoCloseable {
               undoManagers);
       databases =
           new DatabaseRegistry(replica, executor, collections, attachmentPrefetcher, options);
+      replica.describeProblemsWith(new ProblemSubjects(replica, executor, databases)::describe);
       peerDiscovery = new PeerDiscovery(replica);
       relays = new RelaySettings(options.store(), options.transports());
       invites = new InviteFactory(replica, executor, relays);
@@ -1056,8 +1058,9 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Registers a listener for the problems that occur in the background from now on. The listener
-   * runs on a separate thread, and may be slow or throw exceptions. See {@link
+   * Registers a listener for the problems that occur in the background from now on. On an admin
+   * device, the listener also receives the writes and changes that earlier decisions have voided.
+   * The listener runs on a separate thread, and may be slow or throw exceptions. See {@link
    * Replica#watchProblems(Consumer)}.
    */
   public Subscription watchProblems(Consumer<Problem> listener) {

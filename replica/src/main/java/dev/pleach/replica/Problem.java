@@ -6,7 +6,7 @@ import dev.pleach.port.PeerId;
 import java.util.Optional;
 
 /**
- * A failure in background work, which no method call could report.
+ * A failure in background work, or a consequence of a decision, which no method call could report.
  *
  * @param kind the kind of failure
  * @param peer the peer involved, if known
@@ -16,7 +16,10 @@ import java.util.Optional;
  * @param document the document involved, if known
  * @param message a human-readable description, whose wording may change
  * @param cause the exception, if one was thrown
- * @param count the number of rejected blocks or of missed problems; 1 for all other kinds
+ * @param count the number of rejected blocks, of missed problems or of documents with revoked
+ *     writes; 1 for all other kinds
+ * @param member the id of the member whose write, invite, role, removal or rule a decision has
+ *     voided
  */
 public record Problem(
     Kind kind,
@@ -26,7 +29,21 @@ public record Problem(
     Optional<DocumentId> document,
     String message,
     Optional<Throwable> cause,
-    long count) {
+    long count,
+    Optional<String> member) {
+  /** Creates a problem without a member. */
+  public Problem(
+      Kind kind,
+      Optional<PeerId> peer,
+      Direction direction,
+      Optional<ScopeId> scope,
+      Optional<DocumentId> document,
+      String message,
+      Optional<Throwable> cause,
+      long count) {
+    this(kind, peer, direction, scope, document, message, cause, count, Optional.empty());
+  }
+
   /** The kind of a problem. Later releases may add kinds. */
   public enum Kind {
     /**
@@ -66,7 +83,40 @@ public record Problem(
      * The write rule of this device is missing or differs from the rule that an admin has recorded.
      * This device may show other documents than its peers, and does not purge.
      */
-    WRITE_RULE_DIFFERS
+    WRITE_RULE_DIFFERS,
+
+    /**
+     * A decision has revoked writes of a member, which {@code acceptWrites} restores. Only admin
+     * devices report this kind. For each member and collection, the first 100 problems name one
+     * document each, and further problems only count documents.
+     */
+    MEMBER_WRITES_REVOKED,
+
+    /**
+     * A concurrent decision has voided an invite, a join, a role change or a change of rules. Only
+     * admin devices report this kind.
+     */
+    ADMIN_CHANGE_VOIDED,
+
+    /**
+     * A concurrent decision has voided the removal of a member or a device, or the cancellation of
+     * an invite. <b>The member, device or invite has access again</b>, until an admin repeats the
+     * removal. Only admin devices report this kind.
+     */
+    REMOVAL_VOIDED,
+
+    /**
+     * This device shows a part of a transaction whose other parts are revoked, or have not arrived
+     * from an author who may no longer write. The problem names the document of the visible part.
+     * An admin restores revoked parts with {@code acceptWrites}.
+     */
+    TRANSACTION_SPLIT,
+
+    /**
+     * A revoked purge hides valid writes of a document. {@code acceptWrites} for the member in the
+     * message restores the writes.
+     */
+    REVOKED_PURGE
   }
 
   /** Returns a problem with only a kind and a message. */
@@ -85,7 +135,18 @@ public record Problem(
   /** Returns a copy with the given peer and direction. */
   public Problem withPeer(PeerId other, Direction newDirection) {
     return new Problem(
-        kind, Optional.of(other), newDirection, scope, document, message, cause, count);
+        kind, Optional.of(other), newDirection, scope, document, message, cause, count, member);
+  }
+
+  /** Returns a copy with the given scope. */
+  public Problem withScope(ScopeId newScope) {
+    return new Problem(
+        kind, peer, direction, Optional.of(newScope), document, message, cause, count, member);
+  }
+
+  /** Returns a copy with the given message. */
+  public Problem withMessage(String newMessage) {
+    return new Problem(kind, peer, direction, scope, document, newMessage, cause, count, member);
   }
 
   /** Returns a copy with the given scope and document. */
@@ -98,17 +159,18 @@ public record Problem(
         Optional.of(newDocument),
         message,
         cause,
-        count);
+        count,
+        member);
   }
 
   /** Returns a copy with the given cause. */
   public Problem withCause(Throwable newCause) {
     return new Problem(
-        kind, peer, direction, scope, document, message, Optional.of(newCause), count);
+        kind, peer, direction, scope, document, message, Optional.of(newCause), count, member);
   }
 
   /** Returns a copy with the given count. */
   public Problem withCount(long other) {
-    return new Problem(kind, peer, direction, scope, document, message, cause, other);
+    return new Problem(kind, peer, direction, scope, document, message, cause, other, member);
   }
 }

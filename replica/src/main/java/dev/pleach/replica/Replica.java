@@ -28,6 +28,7 @@ import dev.pleach.port.TransportException;
 import dev.pleach.port.support.FutureBackports;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.commit.SteppedEdits;
+import dev.pleach.replica.internal.engine.DecisionProblems;
 import dev.pleach.replica.internal.engine.DeferredLeaves;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.engine.ProblemDispatcher;
@@ -52,6 +53,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -74,6 +76,7 @@ public final class Replica implements AutoCloseable {
   final EngineExecutor executor;
   final Engine engine;
   private final Thresholds thresholds;
+  private final DecisionProblems decisionProblems;
   private final ProblemDispatcher problems = new ProblemDispatcher();
 
   private final Set<String> featuresWithoutDiscovery = ConcurrentHashMap.newKeySet();
@@ -92,6 +95,7 @@ public final class Replica implements AutoCloseable {
             executor);
     this.engine = new Engine(ports, executor, options, directory);
     engine.events().addListener(ListenerOrder.PROBLEMS, problems);
+    decisionProblems = new DecisionProblems(engine, executor);
     executor.failure().thenAccept(this::stop);
   }
 
@@ -1169,6 +1173,9 @@ public final class Replica implements AutoCloseable {
    * Registers a listener that receives each later {@link Problem}, in order, on a dedicated daemon
    * thread. The listener may be slow or throw. Up to 1,024 problems are queued for the listener,
    * and further problems are counted and reported as {@link Problem.Kind#MISSED}.
+   *
+   * <p>On an admin device, the listener also receives the earlier problems that have a {@linkplain
+   * Problem#member member} and are unresolved, even after a restart.
    */
   public Subscription watchProblems(Consumer<Problem> listener) {
     return watchProblems(Workers.newWorker(ports.scheduler())::run, listener);
@@ -1179,7 +1186,20 @@ public final class Replica implements AutoCloseable {
    * executor. The executor must not run a slow listener on the calling thread.
    */
   public Subscription watchProblems(Executor executor, Consumer<Problem> listener) {
-    return problems.watch(executor, listener);
+    return problems.watch(executor, listener, decisionProblems::watch);
+  }
+
+  /**
+   * Sets the function that names the collection and the document at the start of a problem's
+   * message. The function receives the scope of the database's member log, and runs on the engine
+   * thread.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void describeProblemsWith(
+      BiFunction<ScopeMembership, Problem, CompletionStage<String>> subjects) {
+    decisionProblems.describeWith(subjects);
   }
 
   CompletionStage<Void> run(Runnable task) {

@@ -62,7 +62,7 @@ public final class CollectionSelector {
   private final CollectionWaits waits;
   private final int collectionsMax;
   private final DatabaseSecrets secrets;
-  private final CatalogueScopes knownScopes;
+  final CatalogueScopes knownScopes;
 
   private volatile boolean hasLeft;
 

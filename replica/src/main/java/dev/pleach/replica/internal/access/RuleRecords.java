@@ -51,7 +51,10 @@ public final class RuleRecords {
   }
 
   public static RuleRecords of(MemberState state) {
-    List<Extension> extensions = state.extensions(Extension.Type.RULES);
+    return of(state.extensions(Extension.Type.RULES));
+  }
+
+  public static RuleRecords of(List<Extension> extensions) {
     return extensions.isEmpty() ? EMPTY : new RuleRecords(extensions);
   }
 

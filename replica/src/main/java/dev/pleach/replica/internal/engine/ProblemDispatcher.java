@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +41,21 @@ public final class ProblemDispatcher implements ReplicaEvents.Listener {
 
   /** Registers a listener, which the executor calls for one problem at a time. */
   public Subscription watch(Executor executor, Consumer<Problem> listener) {
+    return watch(executor, listener, receiver -> () -> {});
+  }
+
+  /**
+   * Registers a listener that has a further source of problems.
+   *
+   * @param source starts to send problems to this listener alone
+   */
+  public Subscription watch(
+      Executor executor,
+      Consumer<Problem> listener,
+      Function<Consumer<Problem>, Subscription> source) {
     Watcher watcher = new Watcher(executor, listener);
     watchers.add(watcher);
+    watcher.source = source.apply(watcher::add);
     return watcher;
   }
 
@@ -96,6 +110,7 @@ public final class ProblemDispatcher implements ReplicaEvents.Listener {
     private long missed;
     private boolean isDelivering;
     private volatile boolean isClosed;
+    private volatile Subscription source = () -> {};
 
     Watcher(Executor executor, Consumer<Problem> listener) {
       this.executor = executor;
@@ -103,7 +118,7 @@ public final class ProblemDispatcher implements ReplicaEvents.Listener {
     }
 
     void add(Problem problem) {
-      if (enqueue(problem)) {
+      if (!isClosed && enqueue(problem)) {
         try {
           executor.execute(this::deliver);
         } catch (RuntimeException e) {
@@ -164,6 +179,7 @@ public final class ProblemDispatcher implements ReplicaEvents.Listener {
     public void close() {
       isClosed = true;
       watchers.remove(this);
+      source.close();
     }
   }
 }

@@ -23,6 +23,8 @@ import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,8 +79,41 @@ public final class RevokedWriteScan {
                     log.state()
                         .memberId(tip.author())
                         .filter(member::equals)
-                        .flatMap(any -> local.name(document))
-                        .flatMap(name -> affectedDocument(name, tip))));
+                        .flatMap(any -> affectedDocument(document, tip))));
+  }
+
+  /** Finds the writes of all members. Skips the collections in which nobody has lost a right. */
+  CompletionStage<Map<ScopeId, List<Finding>>> ofAllMembers() {
+    MemberState state = log.state();
+    List<AuthorId> authors =
+        state.members().stream()
+            .flatMap(member -> member.devices().stream())
+            .flatMap(device -> device.authors().stream())
+            .toList();
+    Map<ScopeId, Boolean> isRestricted = new HashMap<>();
+    return scan(
+        scope ->
+            isRestricted.computeIfAbsent(
+                    scope,
+                    any ->
+                        authors.stream()
+                            .map(author -> state.rights(author, scope))
+                            .anyMatch(rights -> !rights.writes().isAll() || rights.hasLostRole()))
+                ? Optional.of(this::affectedDocument)
+                : Optional.empty());
+  }
+
+  /** Finds the writes of all members in some documents of a collection. */
+  CompletionStage<Map<ScopeId, List<Finding>>> ofDocuments(
+      ScopeId scope, Iterator<DocumentId> documents) {
+    return run(
+        () -> {
+          if (!documents.hasNext() || scopes.find(scope).isEmpty()) {
+            return false;
+          }
+          check(scope, this::affectedDocument, documents.next());
+          return true;
+        });
   }
 
   /**
@@ -104,6 +139,10 @@ public final class RevokedWriteScan {
     List<byte[]> payloads = new ArrayList<>();
     byMember.forEach((member, blocks) -> payloads.addAll(OpenDecision.accept(member, blocks)));
     return payloads;
+  }
+
+  private Optional<DocumentId> affectedDocument(DocumentId document, Tip tip) {
+    return local.name(document).flatMap(name -> affectedDocument(name, tip));
   }
 
   private Optional<DocumentId> affectedDocument(DocumentName name, Tip tip) {
@@ -153,26 +192,35 @@ public final class RevokedWriteScan {
             .map(
                 scope ->
                     BackgroundJob.scanning(
-                        from -> tests.apply(scope).flatMap(test -> scanPage(scope, test, from))))
+                        from ->
+                            scopes
+                                .find(scope)
+                                .flatMap(any -> tests.apply(scope))
+                                .flatMap(test -> scanPage(scope, test, from))))
             .toList();
     return parts.isEmpty()
         ? CompletableFuture.completedFuture(found)
-        : jobs.runNow(JobRunner.Policy.CONTINUOUS, jobs.timeSliced(BackgroundJob.inOrder(parts)))
-            .thenApply(done -> found);
+        : run(BackgroundJob.inOrder(parts));
+  }
+
+  private CompletionStage<Map<ScopeId, List<Finding>>> run(BackgroundJob job) {
+    return jobs.runNow(JobRunner.Policy.CONTINUOUS, jobs.timeSliced(job)).thenApply(done -> found);
+  }
+
+  private void check(ScopeId scope, Test test, DocumentId document) {
+    for (Tip tip : local.rows().tips(document)) {
+      test.apply(document, tip)
+          .ifPresent(
+              affected ->
+                  found
+                      .computeIfAbsent(scope, any -> new ArrayList<>())
+                      .add(new Finding(affected, tip)));
+    }
   }
 
   private Optional<byte[]> scanPage(ScopeId scope, Test test, byte[] from) {
     List<DocumentId> page = local.rows().pageOfScope(scope, from, PAGE_SIZE);
-    for (DocumentId document : page) {
-      for (Tip tip : local.rows().tips(document)) {
-        test.apply(document, tip)
-            .ifPresent(
-                affected ->
-                    found
-                        .computeIfAbsent(scope, any -> new ArrayList<>())
-                        .add(new Finding(affected, tip)));
-      }
-    }
+    page.forEach(document -> check(scope, test, document));
     return Optional.of(page)
         .filter(full -> full.size() == PAGE_SIZE)
         .map(full -> full.get(PAGE_SIZE - 1).bytes())

@@ -1,0 +1,175 @@
+package dev.pleach.dag.member;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.PublicKey;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Finds the entries of one member log that a concurrent decision has voided. An entry is omitted
+ * once its goal is reached anyway, or an admin who knows the entry has decided again. Not
+ * thread-safe.
+ *
+ * @hidden
+ */
+@InternalApi
+public final class VoidedEntries {
+  /** The purpose of a voided entry. */
+  public enum Kind {
+    INVITE,
+    JOIN,
+    ROLE_CHANGE,
+    MEMBER_REMOVAL,
+    DEVICE_REMOVAL,
+    INVITE_CANCELLATION,
+    RULES
+  }
+
+  /**
+   * A voided entry.
+   *
+   * @param member the affected member, or the author's member for a change of rules
+   * @param device the device that has joined or was removed
+   * @param rules for a change of rules, the voided extension, followed by the effective extensions
+   *     whose authors knew the voided extension
+   */
+  public record Finding(Kind kind, Cid member, Optional<PublicKey> device, List<Extension> rules) {}
+
+  private final Set<EntryNode> heads = new HashSet<>();
+  private final Set<EntryNode> candidates = new TreeSet<>();
+  private int readCount;
+
+  /**
+   * Returns the findings in log order. Each call must pass the same log, because a call examines
+   * only the earlier findings, the new entries, and the entries that are concurrent with the new
+   * entries.
+   */
+  public List<Finding> find(MemberLog log) {
+    List<EntryNode> added = log.entriesFrom(readCount);
+    readCount += added.size();
+    TreeSet<EntryNode> pending = new TreeSet<>(added);
+    pending.addAll(heads);
+    while (pending.size() > 1) {
+      EntryNode next = Objects.requireNonNull(pending.pollLast());
+      candidates.add(next);
+      pending.addAll(next.links());
+    }
+    for (EntryNode node : added) {
+      node.links().forEach(heads::remove);
+      heads.add(node);
+    }
+    MemberState state = log.now();
+    List<Finding> found = new ArrayList<>();
+    for (EntryNode node : List.copyOf(candidates)) {
+      examine(node, state).ifPresentOrElse(found::add, () -> candidates.remove(node));
+    }
+    return found;
+  }
+
+  private static Optional<Finding> examine(EntryNode node, MemberState state) {
+    Entry entry = node.entry();
+    if (entry instanceof Entry.Invite) {
+      return findingIf(member(state, node.cid()).assignments().isEmpty(), Kind.INVITE, node.cid());
+    }
+    if (entry instanceof Entry.AssignRole change) {
+      MemberRecord member = member(state, change.member());
+      return findingIf(
+          !(member.role().equals(change.role()) && member.scopes().equals(change.scopes()))
+              && !member.assignments().isEmpty()
+              && !isKnownTo(member.assignments().stream().map(RoleAssignment::node), node),
+          change.role().isEmpty() ? Kind.MEMBER_REMOVAL : Kind.ROLE_CHANGE,
+          change.member());
+    }
+    if (entry instanceof Entry.RemoveDevice removal) {
+      DeviceRecord device = Objects.requireNonNull(state.devices().get(removal.device()));
+      return findingIf(
+          state.role(device.key()).isPresent()
+              && !isKnownTo(device.changes().stream().map(DeviceRecord.Change::node), node),
+          Kind.DEVICE_REMOVAL,
+          device);
+    }
+    if (entry instanceof Entry.Join join) {
+      DeviceRecord device =
+          Objects.requireNonNull(state.devices().get(join.certificate().device()));
+      // A removal that follows the join replaces the join among the changes.
+      return findingIf(
+          !device.isActive()
+              && member(state, device.member()).role().isPresent()
+              && device.changes().stream().anyMatch(change -> change.node().equals(node)),
+          Kind.JOIN,
+          device);
+    }
+    return entry instanceof Entry.RevokeInvite revocation
+        ? examineRevocation(node, revocation, state)
+        : Optional.empty();
+  }
+
+  private static Optional<Finding> examineRevocation(
+      EntryNode node, Entry.RevokeInvite revocation, MemberState state) {
+    DeviceRecord invite = Objects.requireNonNull(state.invites().get(revocation.invite()));
+    Optional<Extension> extension = Extension.decode(node.cid(), revocation.cutoff());
+    if (extension.isEmpty()) {
+      return findingIf(
+          state.isOpen(invite) && member(state, invite.member()).role().isPresent(),
+          Kind.INVITE_CANCELLATION,
+          invite.member());
+    }
+    if (extension.get().type() != Extension.Type.RULES
+        || state.adminRecords().extensions().containsKey(node)) {
+      return Optional.empty();
+    }
+    List<Extension> rules = new ArrayList<>(List.of(extension.get()));
+    state
+        .adminRecords()
+        .extensions()
+        .tailMap(node)
+        .forEach(
+            (later, effective) -> {
+              if (effective.type() == Extension.Type.RULES && isKnownTo(Stream.of(later), node)) {
+                rules.add(effective);
+              }
+            });
+    return Optional.of(new Finding(Kind.RULES, invite.member(), Optional.empty(), rules));
+  }
+
+  /** Returns true if an entry is one of the given entries, or an ancestor of one of them. */
+  private static boolean isKnownTo(Stream<EntryNode> entries, EntryNode entry) {
+    Deque<EntryNode> pending = new ArrayDeque<>(entries.toList());
+    Set<EntryNode> visited = new HashSet<>();
+    while (!pending.isEmpty()) {
+      EntryNode next = pending.pop();
+      if (next.equals(entry)) {
+        return true;
+      }
+      if (next.height() > entry.height() && visited.add(next)) {
+        next.links().forEach(pending::push);
+      }
+    }
+    return false;
+  }
+
+  private static MemberRecord member(MemberState state, Cid id) {
+    return Objects.requireNonNull(state.memberRecords().get(id));
+  }
+
+  private static Optional<Finding> findingIf(boolean isVoided, Kind kind, Cid member) {
+    return isVoided
+        ? Optional.of(new Finding(kind, member, Optional.empty(), List.of()))
+        : Optional.empty();
+  }
+
+  private static Optional<Finding> findingIf(boolean isVoided, Kind kind, DeviceRecord device) {
+    return isVoided
+        ? Optional.of(new Finding(kind, device.member(), Optional.of(device.key()), List.of()))
+        : Optional.empty();
+  }
+}

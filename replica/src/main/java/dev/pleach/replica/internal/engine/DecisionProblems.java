@@ -1,0 +1,82 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.replica.Problem;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.Subscription;
+import dev.pleach.replica.internal.scheduling.EngineExecutor;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells an admin device what decisions have voided. These problems are derived from the stored
+ * blocks for each listener, so a listener also receives the problems that have arisen before its
+ * registration or before a restart. Thread-safe.
+ */
+public final class DecisionProblems {
+  private static final Logger LOG = LoggerFactory.getLogger(DecisionProblems.class);
+
+  private final Engine engine;
+  private final EngineExecutor executor;
+
+  private volatile BiFunction<ScopeMembership, Problem, CompletionStage<String>> subjects =
+      (log, problem) -> CompletableFuture.completedFuture("");
+
+  /** Starts to log the voided entries, because an application need not have a listener. */
+  public DecisionProblems(Engine engine, EngineExecutor executor) {
+    this.engine = engine;
+    this.executor = executor;
+    engine
+        .events()
+        .addObserver(
+            new VoidedEntryReporter(
+                engine.scopes().logs(), withSubject(problem -> LOG.warn("{}", problem.message()))));
+  }
+
+  /** Sets the function that returns the start of the message for a problem with a scope. */
+  public void describeWith(BiFunction<ScopeMembership, Problem, CompletionStage<String>> finder) {
+    subjects = finder;
+  }
+
+  /** Sends the existing problems and all later problems to a receiver, which must not block. */
+  public Subscription watch(Consumer<Problem> receiver) {
+    List<ReplicaEvents.Listener> reporters =
+        List.of(
+            new VoidedEntryReporter(engine.scopes().logs(), withSubject(receiver)),
+            new RevokedWriteReporter(
+                executor, engine.scopes(), engine::newRevokedWriteScan, withSubject(receiver)));
+    reporters.forEach(engine.events()::addObserver);
+    var unused =
+        executor.call(
+            () -> {
+              for (DatabaseId database : engine.scopes().logs().loaded()) {
+                reporters.forEach(reporter -> reporter.memberLogChanged(database));
+              }
+              return true;
+            });
+    return () -> reporters.forEach(engine.events()::removeObserver);
+  }
+
+  private BiConsumer<DatabaseId, Problem> withSubject(Consumer<Problem> receiver) {
+    return (database, problem) -> {
+      if (problem.scope().isEmpty()) {
+        receiver.accept(problem);
+        return;
+      }
+      var unused =
+          executor
+              .call(() -> subjects.apply(ScopeMembership.memberLog(database), problem))
+              .thenCompose(subject -> subject)
+              .exceptionally(failure -> "")
+              .thenAccept(
+                  subject -> receiver.accept(problem.withMessage(subject + problem.message())));
+    };
+  }
+}

@@ -1,0 +1,148 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.Role;
+import dev.pleach.port.Scheduler;
+import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.Problem;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.CommitEvent;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/**
+ * Reports the revoked writes to one receiver, in the databases in which this device is an admin.
+ * The reporter searches each database once, and afterwards checks only the documents that change.
+ * Must be used only on the engine thread.
+ */
+final class RevokedWriteReporter implements ReplicaEvents.Listener {
+  /** The number of writes of a member in a collection that get a problem of their own. */
+  private static final int NAMED_MAX = 100;
+
+  /**
+   * The time for which changes are collected, unless a sync ends earlier. During a sync, a block
+   * may arrive before the listed block that gives the block effect.
+   */
+  private static final Duration DELAY = Duration.ofSeconds(2);
+
+  private final Scopes scopes;
+  private final Function<DatabaseId, RevokedWriteScan> newScan;
+  private final BiConsumer<DatabaseId, Problem> receiver;
+  private final Scheduler scheduler;
+  private final Set<DatabaseId> searched = new HashSet<>();
+  private final Map<ScopeId, Set<DocumentId>> changed = new TreeMap<>();
+
+  /** The tips that have had a problem of their own, by collection and member. */
+  private final Map<ScopeId, Map<Cid, Set<Cid>>> named = new HashMap<>();
+
+  RevokedWriteReporter(
+      Scheduler scheduler,
+      Scopes scopes,
+      Function<DatabaseId, RevokedWriteScan> newScan,
+      BiConsumer<DatabaseId, Problem> receiver) {
+    this.scopes = scopes;
+    this.newScan = newScan;
+    this.receiver = receiver;
+    this.scheduler = scheduler;
+  }
+
+  @Override
+  public void memberLogChanged(DatabaseId database) {
+    LocalMemberLog log = scopes.logs().log(database);
+    if (log.role().filter(Role::mayInvite).isEmpty()) {
+      searched.remove(database);
+    } else if (searched.add(database)) {
+      var unused = newScan.apply(database).ofAllMembers().thenAccept(found -> report(log, found));
+    }
+  }
+
+  @Override
+  public void changed(CommitEvent change) {
+    ScopeId scope = change.scope();
+    if (!change.isRemoval()
+        && searchedDatabaseOf(scope).isPresent()
+        && (change.cause() != ChangeCause.COMMITTED
+            || !change.added().stream()
+                .allMatch(one -> scopes.access(scope).isFullyAuthorized(one.block().author())))) {
+      if (!changed.containsKey(scope)) {
+        var unused = scheduler.runAfter(DELAY, () -> scopeInSync(scope));
+      }
+      changed.computeIfAbsent(scope, any -> new LinkedHashSet<>()).add(change.document());
+    }
+  }
+
+  private Optional<DatabaseId> searchedDatabaseOf(ScopeId scope) {
+    return scopes
+        .find(scope)
+        .filter(membership -> !membership.isMemberLog())
+        .flatMap(ScopeMembership::closedDatabase)
+        .filter(searched::contains);
+  }
+
+  @Override
+  public void scopeInSync(ScopeId scope) {
+    Set<DocumentId> documents = changed.remove(scope);
+    Optional<DatabaseId> database = searchedDatabaseOf(scope);
+    if (documents != null && database.isPresent()) {
+      var unused =
+          newScan
+              .apply(database.get())
+              .ofDocuments(scope, documents.iterator())
+              .thenAccept(found -> report(scopes.logs().log(database.get()), found));
+    }
+  }
+
+  private void report(LocalMemberLog log, Map<ScopeId, List<RevokedWriteScan.Finding>> found) {
+    found.forEach(
+        (scope, findings) -> {
+          Map<Cid, Set<DocumentId>> further = new TreeMap<>();
+          for (RevokedWriteScan.Finding finding : findings) {
+            Cid member = log.state().memberId(finding.tip().author()).orElseThrow();
+            Set<Cid> tips =
+                named
+                    .computeIfAbsent(scope, any -> new HashMap<>())
+                    .computeIfAbsent(member, any -> new HashSet<>());
+            if (tips.size() < NAMED_MAX && tips.add(finding.tip().cid())) {
+              receiver.accept(
+                  log.database(),
+                  problemOf(log, member, "").withDocument(scope, finding.document()));
+            } else if (!tips.contains(finding.tip().cid())) {
+              further.computeIfAbsent(member, any -> new HashSet<>()).add(finding.document());
+            }
+          }
+          further.forEach(
+              (member, documents) ->
+                  receiver.accept(
+                      log.database(),
+                      problemOf(log, member, " to " + documents.size() + " further documents")
+                          .withScope(scope)
+                          .withCount(documents.size())));
+        });
+  }
+
+  private static Problem problemOf(LocalMemberLog log, Cid member, String target) {
+    return VoidedEntryReporter.problemOf(
+        log,
+        member,
+        Problem.Kind.MEMBER_WRITES_REVOKED,
+        "a decision has revoked writes of %s"
+            + target
+            + "; call revokedWrites to list the documents, and acceptWrites to restore the writes",
+        Optional.empty());
+  }
+}

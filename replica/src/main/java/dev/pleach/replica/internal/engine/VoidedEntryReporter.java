@@ -1,0 +1,146 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.member.Accounts;
+import dev.pleach.dag.member.Member;
+import dev.pleach.dag.member.MemberLog;
+import dev.pleach.dag.member.Role;
+import dev.pleach.dag.member.VoidedEntries;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.Direction;
+import dev.pleach.replica.Problem;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.access.MemberLogs;
+import dev.pleach.replica.internal.access.RuleRecords;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.function.BiConsumer;
+
+/**
+ * Reports each of the {@link VoidedEntries} once to one receiver, in the databases in which this
+ * device is an admin. Must be used only on the engine thread.
+ */
+final class VoidedEntryReporter implements ReplicaEvents.Listener {
+  private final MemberLogs logs;
+  private final BiConsumer<DatabaseId, Problem> receiver;
+
+  /** The keys are weak, because a log is replaced when it is unloaded or reloaded. */
+  private final Map<MemberLog, VoidedEntries> searches = new WeakHashMap<>();
+
+  private final Map<DatabaseId, Set<Problem>> reported = new HashMap<>();
+
+  VoidedEntryReporter(MemberLogs logs, BiConsumer<DatabaseId, Problem> receiver) {
+    this.logs = logs;
+    this.receiver = receiver;
+  }
+
+  @Override
+  public void memberLogChanged(DatabaseId database) {
+    LocalMemberLog log = logs.log(database);
+    if (log.role().filter(Role::mayInvite).isEmpty()) {
+      return;
+    }
+    Set<Problem> current = new LinkedHashSet<>();
+    searches
+        .computeIfAbsent(log.log(), any -> new VoidedEntries())
+        .find(log.log())
+        .forEach(finding -> current.addAll(describe(log, finding)));
+    Set<Problem> former = reported.getOrDefault(database, Set.of());
+    reported.put(database, current);
+    current.stream()
+        .filter(problem -> !former.contains(problem))
+        .forEach(problem -> receiver.accept(database, problem));
+  }
+
+  private static List<Problem> describe(LocalMemberLog log, VoidedEntries.Finding finding) {
+    Optional<PeerId> device = finding.device().map(PeerId::new);
+    String text =
+        switch (finding.kind()) {
+          case INVITE ->
+              "the invite of %s, who is therefore no member; call grant to admit the member,"
+                  + " or revoke to confirm";
+          case JOIN ->
+              "the invite with which the device %2$s of %1$s has joined; call inviteDevice to add"
+                  + " the device again";
+          case ROLE_CHANGE -> "a role change of %s; call grant with the right role";
+          case MEMBER_REMOVAL ->
+              "the removal of %s, who is a member again and receives new writes; call revoke to"
+                  + " remove the member, or grant to confirm the role";
+          case DEVICE_REMOVAL ->
+              "the removal of the device %2$s of %1$s, which receives new writes again; call"
+                  + " removeDevice";
+          case INVITE_CANCELLATION ->
+              "the cancellation of an invite of %s, which works again; call revoke";
+          case RULES -> "a change of the rules by %s; call setRules";
+        };
+    Problem.Kind kind =
+        switch (finding.kind()) {
+          case MEMBER_REMOVAL, DEVICE_REMOVAL, INVITE_CANCELLATION -> Problem.Kind.REMOVAL_VOIDED;
+          default -> Problem.Kind.ADMIN_CHANGE_VOIDED;
+        };
+    Problem problem =
+        problemOf(log, finding.member(), kind, "a concurrent decision has voided " + text, device);
+    if (finding.kind() != VoidedEntries.Kind.RULES) {
+      return List.of(problem);
+    }
+    RuleRecords voided = RuleRecords.of(finding.rules().subList(0, 1));
+    RuleRecords later = RuleRecords.of(finding.rules().subList(1, finding.rules().size()));
+    RuleRecords current = RuleRecords.of(log.state());
+    if (voided.writeRule().isPresent()) {
+      return later.writeRule().isPresent() || voided.writeRule().equals(current.writeRule())
+          ? List.of()
+          : List.of(
+              problemOf(
+                  log,
+                  finding.member(),
+                  kind,
+                  "a concurrent decision has voided the write rule that %s has recorded; call"
+                      + " recordWriteRule",
+                  device));
+    }
+    // The rules also name the scopes that a collection gets after erasures, which are not in use.
+    return log.state().scopes().stream()
+        .map(secret -> ScopeMembership.closed(secret, log.database()).scopeId())
+        .filter(voided.scopes()::contains)
+        .filter(scope -> later.extensionsOf(scope).isEmpty())
+        .filter(scope -> !voided.rulesOf(scope, log).equals(current.rulesOf(scope, log)))
+        .map(problem::withScope)
+        .toList();
+  }
+
+  /**
+   * Returns a problem about the account of a member.
+   *
+   * @param format the message, whose arguments are the member and the device
+   */
+  static Problem problemOf(
+      LocalMemberLog log, Cid member, Problem.Kind kind, String format, Optional<PeerId> device) {
+    Member account = log.state().member(new Accounts(log.state()).idOf(member)).orElseThrow();
+    String id = account.id().digest().hex().substring(0, 16);
+    String name =
+        log.entries()
+            .nameOf(account)
+            .filter(given -> !given.isEmpty())
+            .or(() -> account.devices().stream().findFirst().flatMap(log.entries()::nameOf))
+            .orElse("");
+    return new Problem(
+        kind,
+        device,
+        Direction.BOTH,
+        Optional.empty(),
+        Optional.empty(),
+        String.format(
+            format, "'" + name + "' (" + id + ")", device.map(PeerId::toString).orElse("")),
+        Optional.empty(),
+        1,
+        Optional.of(id));
+  }
+}
