@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
@@ -44,6 +45,11 @@ public final class Replicators {
   private final ReplicaPorts ports;
   private final ReplicaOptions options;
   private final Predicate<PeerId> isConnected;
+  private final Function<Predicate<PeerId>, List<ScopeId>> formerInvites;
+
+  /** The addresses that the application has added since the start. */
+  private final Set<PeerAddress> requested = new HashSet<>();
+
   private final Map<PeerAddress, ReplicatorTask> tasks = new LinkedHashMap<>();
 
   /**
@@ -61,12 +67,16 @@ public final class Replicators {
    * Creates an instance without replicators.
    *
    * @param isConnected tests whether a connection to a peer is currently open
+   * @param formerInvites returns the scopes that are synced with the matching peer, if an earlier
+   *     release has added the peer because of an invite, and otherwise an empty list
    */
   public Replicators(
       ReplicaPorts ports,
       ReplicaOptions options,
       ReplicaEvents events,
-      Predicate<PeerId> isConnected) {
+      Predicate<PeerId> isConnected,
+      Function<Predicate<PeerId>, List<ScopeId>> formerInvites) {
+    this.formerInvites = formerInvites;
     this.events = events;
     this.ports = ports;
     this.options = options;
@@ -135,6 +145,7 @@ public final class Replicators {
     if (transportFor(address).isEmpty()) {
       throw new IllegalArgumentException("no transport dials '" + address + "'");
     }
+    requested.add(address);
     ReplicatorTask known = tasks.get(address);
     Selection selection =
         scopes.with(
@@ -220,9 +231,27 @@ public final class Replicators {
    */
   public boolean isHintFor(PeerAddress address, Predicate<ScopeId> commonScopes) {
     ReplicatorTask task = tasks.get(address);
-    return task != null
-        && task.settings.isHint()
-        && task.settings.owners().stream().allMatch(commonScopes);
+    if (task == null || !task.isPersistent) {
+      return false;
+    }
+    ReplicatorRecord settings = task.settings;
+    if (!settings.owners().isEmpty()) {
+      return settings.isHint() && settings.owners().stream().allMatch(commonScopes);
+    }
+    if (requested.contains(address) || !settings.selection().equals(Selection.ALL)) {
+      return false;
+    }
+    List<ScopeId> shared = formerInvites.apply(task::appliesTo);
+    return !shared.isEmpty() && shared.stream().allMatch(commonScopes);
+  }
+
+  /**
+   * Returns the common scopes of the databases that have added a replicator, or an empty set for a
+   * replicator of the application.
+   */
+  public Set<ScopeId> ownersOf(PeerAddress address) {
+    ReplicatorTask task = tasks.get(address);
+    return task == null ? Set.of() : task.settings.owners();
   }
 
   /**

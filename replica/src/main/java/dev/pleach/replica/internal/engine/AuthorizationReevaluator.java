@@ -1,9 +1,7 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.AuthorId;
-import dev.pleach.dag.Backports;
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Tip;
@@ -29,7 +27,6 @@ import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.PurgeRecord;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -39,6 +36,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -51,8 +51,8 @@ import org.slf4j.LoggerFactory;
  * have arrived. Must be used only on the engine thread.
  *
  * <p>A state record named {@code counted/} plus the id of the log's scope in hexadecimal contains
- * the heads of the log (32 bytes each) for which the reevaluation is complete. A scope that was
- * left has such a record of its own, because the scope misses the later reevaluations.
+ * the {@link EvaluatedHeads} for which the reevaluation is complete. A scope that was left has such
+ * a record of its own, because the scope misses the later reevaluations.
  */
 final class AuthorizationReevaluator {
   private static final Logger LOG = LoggerFactory.getLogger(AuthorizationReevaluator.class);
@@ -69,6 +69,7 @@ final class AuthorizationReevaluator {
 
   private final Reevaluator reevaluator;
   private final Function<ScopeId, BackgroundJob> reauthorizePurges;
+  private final BiConsumer<ScopeId, CompletionStage<?>> onUpgrade;
 
   /** Contains a log once for each unfinished run. */
   private final List<LocalMemberLog> runningLogs = new ArrayList<>();
@@ -78,6 +79,8 @@ final class AuthorizationReevaluator {
    *
    * @param reevaluator merges documents again and notifies their subscribers and views
    * @param reauthorizePurges returns the job that checks the purge records of a scope
+   * @param onUpgrade receives the scope of a member log, and a stage that completes when the
+   *     results of an earlier release have been replaced
    */
   AuthorizationReevaluator(
       JobRunner jobs,
@@ -85,7 +88,9 @@ final class AuthorizationReevaluator {
       Scopes scopes,
       ReplicaEvents events,
       Reevaluator reevaluator,
-      Function<ScopeId, BackgroundJob> reauthorizePurges) {
+      Function<ScopeId, BackgroundJob> reauthorizePurges,
+      BiConsumer<ScopeId, CompletionStage<?>> onUpgrade) {
+    this.onUpgrade = onUpgrade;
     this.reauthorizePurges = reauthorizePurges;
     this.jobs = jobs;
     this.local = local;
@@ -95,7 +100,11 @@ final class AuthorizationReevaluator {
     this.reevaluator = reevaluator;
   }
 
-  /** One reevaluation, from the previous state of the log to the current state. */
+  /**
+   * One reevaluation, from the previous state of the log to the current state.
+   *
+   * @param isUpgrade true if a release with other semantics has evaluated the documents
+   */
   private record Run(
       LocalMemberLog log,
       Set<AuthorId> knownAuthors,
@@ -104,7 +113,8 @@ final class AuthorizationReevaluator {
       List<Cid> heads,
       MissingKeys missingKeys,
       List<ScopeId> scopes,
-      Set<Cid> checkedParts) {
+      Set<Cid> checkedParts,
+      boolean isUpgrade) {
 
     /**
      * Returns an author's previously authorized blocks. An author who was unknown had write access
@@ -126,13 +136,29 @@ final class AuthorizationReevaluator {
     }
 
     boolean hasOtherRoles(AuthorId author, ScopeId scope) {
-      return !before.rights(author, scope).version().equals(now.rights(author, scope).version());
+      return !before.rights(author, scope).version().equals(now.rights(author, scope).version())
+          || (isUpgrade && isRestricted(author, scope));
+    }
+
+    /** All releases agree about the blocks of an author who is not restricted. */
+    private boolean isRestricted(AuthorId author, ScopeId scope) {
+      return !now.mayWrite(author, scope)
+          || !now.counting(author, scope).isAll()
+          || now.rights(author, scope).hasLostRole();
+    }
+
+    /** Returns true if another release may have excluded a tip that counts now. */
+    private boolean mayHaveGainedEffect(ScopeId scope, Tip tip, Seen authorizedNow) {
+      return authorizedNow.isAll()
+          ? !now.mayWrite(tip.author(), scope)
+          : now.rights(tip.author(), scope).isAccepted(tip.cid());
     }
 
     boolean isAffected(ScopeId scope, Tip tip) {
       Seen authorizedBefore = before(tip.author(), scope);
       Seen authorizedNow = now.counting(tip.author(), scope);
       return missingKeys.scopesWithNewKeys().contains(scope)
+          || (isUpgrade && mayHaveGainedEffect(scope, tip, authorizedNow))
           || (isNewlyRetired(tip.author()) && !coversTip(authorizedNow, tip))
           || !authorizedBefore.equals(authorizedNow)
               && !(coversTip(authorizedBefore, tip) && coversTip(authorizedNow, tip));
@@ -155,30 +181,31 @@ final class AuthorizationReevaluator {
   private void startRuns(LocalMemberLog log, MemberState lastScanned) {
     events.notifyListeners(listener -> listener.memberLogChanged(log.database()));
     reevaluateUndecrypted(log);
-    List<Cid> heads = log.log().heads();
-    List<Cid> evaluatedHeads = readEvaluatedHeads(recordName(log));
+    EvaluatedHeads evaluated = EvaluatedHeads.read(local.store(), recordName(log));
     MissingKeys missingKeys =
         MissingKeys.of(
             log,
             log.role().filter(Role::mayRead).isPresent() ? scopes(log) : List.of(),
             local.store());
-    if (heads.equals(evaluatedHeads) && missingKeys.record().isEmpty()) {
+    if (evaluated.isCurrent(log) && missingKeys.record().isEmpty()) {
       return;
     }
-    MemberState before =
-        log.log().knows(evaluatedHeads) ? log.log().at(evaluatedHeads) : log.log().at(List.of());
-    Run run = newRun(log, before, missingKeys);
+    Run run = newRun(log, evaluated.state(log), missingKeys, evaluated.hasOtherSemantics());
     if (runningLogs.contains(log)) {
       // An unfinished run has applied rights that this change may take back.
-      start(log, scansOf(newRun(log, lastScanned, missingKeys)));
+      Run earlier = newRun(log, lastScanned, missingKeys, false);
+      start(earlier, scansOf(earlier));
     }
     start(run);
   }
 
-  private Run newRun(LocalMemberLog log, MemberState before, MissingKeys missingKeys) {
+  private Run newRun(
+      LocalMemberLog log, MemberState before, MissingKeys missingKeys, boolean isUpgrade) {
     List<Cid> heads = log.log().heads();
     MemberState now = log.state();
-    Run all = new Run(log, authors(before), before, now, heads, missingKeys, List.of(), Set.of());
+    Run all =
+        new Run(
+            log, authors(before), before, now, heads, missingKeys, List.of(), Set.of(), isUpgrade);
     List<ScopeId> affected =
         scopes(log).stream()
             .filter(
@@ -187,7 +214,15 @@ final class AuthorizationReevaluator {
                         || authors(now).stream().anyMatch(author -> all.differs(author, scope)))
             .toList();
     return new Run(
-        log, all.knownAuthors(), before, now, heads, missingKeys, affected, new HashSet<>());
+        log,
+        all.knownAuthors(),
+        before,
+        now,
+        heads,
+        missingKeys,
+        affected,
+        new HashSet<>(),
+        isUpgrade);
   }
 
   /** A block gains effect when its key arrives, and its transaction marker becomes readable. */
@@ -233,14 +268,13 @@ final class AuthorizationReevaluator {
   /** Applies the changes of rights that a scope has missed while the scope was not joined. */
   void catchUp(ScopeId scope) {
     String record = RECORD + scope.hex();
-    Optional<LocalMemberLog> found =
-        local.store().states().get(record).flatMap(any -> logOf(scope));
-    if (found.isEmpty()) {
+    Optional<LocalMemberLog> found = logOf(scope);
+    if (found.isEmpty() || local.store().states().get(record).isEmpty()) {
       return;
     }
     LocalMemberLog log = found.get();
-    List<Cid> heads = readEvaluatedHeads(record);
-    MemberState before = log.log().at(log.log().knows(heads) ? heads : List.of());
+    EvaluatedHeads evaluated = EvaluatedHeads.read(local.store(), record);
+    MemberState before = evaluated.state(log);
     MissingKeys none = MissingKeys.of(log, List.of(), local.store());
     Run run =
         new Run(
@@ -248,10 +282,11 @@ final class AuthorizationReevaluator {
             authors(before),
             before,
             log.state(),
-            heads,
+            evaluated.heads(),
             none,
             List.of(scope),
-            new HashSet<>());
+            new HashSet<>(),
+            evaluated.hasOtherSemantics());
     BackgroundJob finish =
         () -> {
           if (scopes.find(scope).isPresent()) {
@@ -261,7 +296,7 @@ final class AuthorizationReevaluator {
         };
     boolean isAffected = authors(run.now()).stream().anyMatch(author -> run.differs(author, scope));
     start(
-        log,
+        run,
         isAffected
             ? List.of(BackgroundJob.scanning(from -> step(run, scope, from)), finish)
             : List.of(finish));
@@ -286,10 +321,15 @@ final class AuthorizationReevaluator {
           recordCompletion(run);
           return false;
         });
-    start(run.log(), parts);
+    start(run, parts);
   }
 
-  private void start(LocalMemberLog log, List<BackgroundJob> scans) {
+  private void start(Run run, List<BackgroundJob> scans) {
+    LocalMemberLog log = run.log();
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    if (run.isUpgrade() && !run.scopes().isEmpty()) {
+      onUpgrade.accept(log.name().scope(), ended);
+    }
     log.beginScan();
     runningLogs.add(log);
     List<BackgroundJob> parts = new ArrayList<>(scans);
@@ -297,6 +337,7 @@ final class AuthorizationReevaluator {
         () -> {
           runningLogs.remove(log);
           log.endScan();
+          ended.complete(null);
           return false;
         });
     var unused =
@@ -309,6 +350,7 @@ final class AuthorizationReevaluator {
                       && !(failure instanceof StoreException)) {
                     LOG.error(
                         "documents could not be merged again after a change of members", failure);
+                    ended.completeExceptionally(failure);
                   }
                 });
   }
@@ -328,13 +370,17 @@ final class AuthorizationReevaluator {
     if (!found.isEmpty()) {
       LOG.info(
           "merging {} documents again because their authorized blocks have changed", found.size());
-      Map<AuthorId, Seen> before = new HashMap<>();
+      Map<DocumentId, Map<AuthorId, Seen>> before = new HashMap<>();
       reevaluator.reevaluate(
           found,
           run.checkedParts(),
           block ->
               before
-                  .computeIfAbsent(block.author(), author -> run.before(author, id))
+                  .computeIfAbsent(block.document(), any -> new HashMap<>())
+                  .computeIfAbsent(
+                      block.author(),
+                      author ->
+                          run.before(author, local.name(block.document()).orElseThrow().scope()))
                   .names(block.cid()));
       reportRevokedLocalWrites(id, found);
     }
@@ -383,26 +429,9 @@ final class AuthorizationReevaluator {
         .toList();
   }
 
-  private List<Cid> readEvaluatedHeads(String record) {
-    List<Cid> heads = new ArrayList<>();
-    local
-        .store()
-        .states()
-        .get(record)
-        .ifPresent(
-            bytes -> {
-              for (int at = 0; at + ID_BYTES <= bytes.length; at += ID_BYTES) {
-                heads.add(Cid.ofBlock(Digest.of(Arrays.copyOfRange(bytes, at, at + ID_BYTES))));
-              }
-            });
-    return heads;
-  }
-
   private void recordCompletion(Run run) {
-    ByteArrayOutputStream heads = new ByteArrayOutputStream();
-    run.heads().forEach(head -> Backports.writeBytes(heads, head.digest().bytes()));
     List<StateRecord> records = new ArrayList<>();
-    records.add(StateRecord.put(recordName(run.log()), heads.toByteArray()));
+    records.add(StateRecord.put(recordName(run.log()), EvaluatedHeads.encode(run.heads())));
     run.missingKeys().record().ifPresent(records::add);
     local.store().commit(Batch.ofStates(records));
   }

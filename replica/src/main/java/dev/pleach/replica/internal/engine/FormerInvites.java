@@ -1,0 +1,73 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.member.CollectionSecret;
+import dev.pleach.dag.member.Member;
+import dev.pleach.dag.member.Role;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.access.LocalMemberLog;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.scope.StoredReplica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Recognizes the peers that an invite has named, for releases that have stored the replicators of
+ * an invite like those of the application. Such releases have not recorded completeness either.
+ * Must be used only on the engine thread.
+ */
+final class FormerInvites {
+  private final Scopes scopes;
+  private final StoredReplica stored;
+
+  FormerInvites(Scopes scopes, StoredReplica stored) {
+    this.scopes = scopes;
+    this.stored = stored;
+  }
+
+  /**
+   * Returns the scopes that are synced with the matching peer, or an empty list if no such invite
+   * has named the peer.
+   */
+  List<ScopeId> scopesOf(Predicate<PeerId> isPeer) {
+    List<ScopeId> shared = new ArrayList<>();
+    for (LocalMemberLog log : List.copyOf(scopes.logs().all())) {
+      namedPeers(log)
+          .filter(isPeer)
+          .forEach(
+              peer -> {
+                shared.add(log.name().scope());
+                scopes.all().keySet().stream()
+                    .filter(scope -> stored.lastAgreement(peer, scope).isPresent())
+                    .forEach(shared::add);
+              });
+    }
+    return shared;
+  }
+
+  /** An invite names the inviter, and the relays that other members have added. */
+  private Stream<PeerId> namedPeers(LocalMemberLog log) {
+    ScopeId catalogue =
+        ScopeMembership.closed(CollectionSecret.catalogue(log.database()), log.database())
+            .scopeId();
+    if (scopes.find(catalogue).isEmpty() || stored.completeness().hasRecord(catalogue)) {
+      return Stream.empty();
+    }
+    Member self = log.state().member(log.self()).orElse(null);
+    if (self == null || self.invitedBy().isEmpty()) {
+      return Stream.empty();
+    }
+    return log.state().members().stream()
+        .filter(
+            other ->
+                self.invitedBy().equals(Optional.of(other.id()))
+                    || (other.role().equals(Optional.of(Role.RELAY))
+                        && !other.invitedBy().equals(Optional.of(self.id()))))
+        .flatMap(member -> member.devices().stream())
+        .map(device -> new PeerId(device.key()));
+  }
+}
