@@ -199,6 +199,7 @@ class GivingUpRightsTest extends MemberFixture {
     assertNotes(owner, "first", "kept");
 
     members(owner).acceptWrites("bob");
+    network.settle();
     assertNotes(owner, "first", "kept", "late");
   }
 
