@@ -138,12 +138,14 @@ class AccountsTest extends MemberFixture {
     TestDevice lost = add("bob", Role.WRITE);
     PeerId lostDevice = lost.peerId();
     insert(lost, "kept");
-    network.settle();
+    add("carol", Role.READ);
     network.partition(lost);
     Pleach pleach = owner.pleach();
     Members members = members(owner);
 
-    pleach.sync(Duration.ofMinutes(1));
+    if (!pleach.sync(Duration.ofMinutes(1)).isComplete()) {
+      throw new IllegalStateException("Connect first, or the removal can hide saved work.");
+    }
     members.removeDevice(lostDevice);
     Invite invite = members.inviteDevice("bob", Optional.of(Duration.ofDays(1)));
 
@@ -166,7 +168,7 @@ class AccountsTest extends MemberFixture {
 
     if (pleach.sync(Duration.ofMinutes(1)).isComplete()) {
       database.members().signOut();
-      pleach.sync(Duration.ofMinutes(1)); // Sends the removal, and reports this device as removed.
+      pleach.sync(Duration.ofMinutes(1)); // Complete once a peer has received the sign-out.
     }
     tablet.stop();
     network.settle();

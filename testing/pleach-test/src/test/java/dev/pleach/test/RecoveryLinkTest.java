@@ -39,7 +39,9 @@ class RecoveryLinkTest extends MemberFixture {
   private static Database recover(Pleach pleach, String recoveryLink, PeerId lostDevice) {
     Database database = pleach.join(Invite.parse(recoveryLink), "replacement");
     database.awaitCollection("notes", Duration.ofMinutes(1));
-    pleach.sync(Duration.ofMinutes(1));
+    if (!pleach.sync(Duration.ofMinutes(1)).isComplete()) {
+      throw new IllegalStateException("Connect first, or the removal can hide saved work.");
+    }
     database.members().removeDevice(lostDevice);
     return database;
   }
