@@ -116,7 +116,15 @@ public record Problem(
      * A revoked purge hides valid writes of a document. {@code acceptWrites} for the member in the
      * message restores the writes.
      */
-    REVOKED_PURGE
+    REVOKED_PURGE,
+
+    /**
+     * An erasure of a document was revoked, but the document has returned without some writes.
+     * Either the erasure has deleted the writes, or the writes have followed the erasure and wait
+     * for their author's device, which is the problem's peer. Reported once for each document after
+     * each start.
+     */
+    REVOKED_ERASURE
   }
 
   /** Returns a problem with only a kind and a message. */
